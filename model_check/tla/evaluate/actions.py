@@ -29,7 +29,7 @@ from ..names import (
 )
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_cheap_and_total
-from .binders import compile_quantifier_bounds
+from .binders import compile_quantifier_bounds, evaluate_sets_of_skipped_loops
 from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
@@ -499,7 +499,7 @@ class ActionCompiler:
             ]
         if self.mode.ordered or self.mode.enabled:  # in TLC the first name varies fastest
             targets = targets[::-1]
-        for target, over in reversed(targets):
+        for target, over in reversed(evaluate_sets_of_skipped_loops(self.x, targets)):
             body = [code.for_statement(target, over, body)]
         return body
 

@@ -24,7 +24,13 @@ __all__ = [
 FILENAME = "<tla>"
 FILE = 1_000_000
 """A Python line number is the file's index times this, plus the TLA+ line."""
-EAGER_CALLERS = ("apply_except_at_path", "choose", "chosen", "evaluate_deferring_error")
+EAGER_CALLERS = (
+    "apply_except_at_path",
+    "choose",
+    "chosen",
+    "evaluate_deferring_error",
+    "evaluate_if_empty",
+)
 """Run-time helpers that call a function before they return, and do not keep it."""
 
 

@@ -21,6 +21,7 @@ __all__ = [
     "compile_function_domain_and_body",
     "compile_quantifier_bounds",
     "compile_quantifier_loops_in_tlc_order",
+    "evaluate_sets_of_skipped_loops",
 ]
 
 
@@ -57,7 +58,7 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
     """Compile a set for iteration in TLC's order, so that no result depends on Python's hashes. A
     small constant set is sorted once. An integer range is not built as a set."""
     known = x.try_evaluate_constant(e, scope)
-    if known is not None and isinstance(known[0], frozenset) and len(known[0]) <= MANY:
+    if known is not None and isinstance(known[0], frozenset) and 0 < len(known[0]) <= MANY:
         return x.code.call(
             "charge_constant_loop", x.code.name(x.store_sorted_set_as_global(known[0]))
         )
@@ -69,11 +70,53 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
     return x.code.call("in_tlc_order", charged)
 
 
+def evaluate_sets_of_skipped_loops(
+    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]]
+) -> list[tuple[ast.expr, ast.expr]]:
+    """Rewrite nested loops, outermost first, so that an empty set hides no error in a later one.
+    TLC evaluates all sets of a binder before it takes an element."""
+    found: list[tuple[ast.expr, ast.expr]] = []
+    for i, (target, over) in enumerate(loops, 1):
+        later = [other for _, other in loops[i:] if other is not over and may_fail(other)]
+        if later and not is_nonempty_constant(over):
+            others = x.code.lambda_([], x.code.tuple(later))
+            found.append((target, x.code.call("evaluate_if_empty", over, others)))
+        else:
+            found.append((target, over))
+    return found
+
+
+def is_nonempty_constant(iterable: ast.expr) -> bool:
+    match iterable:
+        case ast.Call(ast.Name("expect_tuples"), [inner]):
+            return is_nonempty_constant(inner)
+        case ast.Call(ast.Name("charge_constant_loop")):
+            return True
+        case _:
+            return False
+
+
+def may_fail(iterable: ast.expr) -> bool:
+    """Whether the set of a loop has to be computed."""
+    match iterable:
+        case ast.Call(ast.Name("in_tlc_order"), [ast.Call(_, [over])]):
+            return not is_cheap_and_total(over)
+        case _:
+            return not is_nonempty_constant(iterable)
+
+
+def as_comprehension_clauses(
+    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]]
+) -> list[ast.comprehension]:
+    rewritten = evaluate_sets_of_skipped_loops(x, loops)
+    return [ast.comprehension(target, over, [], 0) for target, over in rewritten]
+
+
 def compile_comprehension_clauses(
     x: Compiler, bounds: Sequence[s.QuantifierBound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
     found, inside = compile_quantifier_bounds(x, bounds, scope, frame, e)
-    return [ast.comprehension(target, over, [], 0) for target, over in found], inside
+    return as_comprehension_clauses(x, found), inside
 
 
 def compile_quantifier(x: Compiler, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
@@ -89,8 +132,8 @@ def compile_quantifier_loops_in_tlc_order(
 ) -> tuple[list[ast.comprehension], Scope]:
     """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
     The order decides whether an element without a value is met before one that ends the loop."""
-    over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
-    return over[::-1], inside
+    found, inside = compile_quantifier_bounds(x, e.bounds, scope, frame, e)
+    return as_comprehension_clauses(x, found[::-1]), inside
 
 
 def compile_choose(

@@ -188,6 +188,13 @@ def charge_constant_loop(items: tuple[Value, ...]) -> tuple[Value, ...]:
     return items
 
 
+def evaluate_if_empty(items: Iterable[Value], others: Callable[[], object]) -> Iterable[Value]:
+    """Return the items of an outer loop. Without any, evaluate the sets of the inner loops."""
+    if not items:
+        others()
+    return items
+
+
 def raise_unassigned_read(name: str) -> Value:
     raise EvaluationError(*unassigned_read_message(name))
 
@@ -235,6 +242,7 @@ HELPERS: dict[str, Any] = {
     "unbounded_choose": unbounded_choose,
     "apply": apply,
     "evaluate_deferring_error": evaluate_deferring_error,
+    "evaluate_if_empty": evaluate_if_empty,
     "equivalent": equivalent,
     "choose": choose,
     "domain": domain,

@@ -28,10 +28,12 @@ def tuple_fold_term(t: TermFactory, op: Operator, base: Term, over: Term) -> Ter
     t.depth += 3
     try:
         more = t.let(t("apply", q, i), lambda x: op(x, so_far))
+        procedure = RecursiveOperator(first, more.slots & ((1 << first) - 1), t.bad)
+        following = add_constant_term(t, i, 1)
+        # Each result must have a value, even if the next step does not read it.
+        rest = t.let(more, lambda x: t("call", q, following, x, data=(procedure,)))
     finally:
         t.depth = first
-    procedure = RecursiveOperator(first, more.slots & ((1 << first) - 1), t.bad)
-    rest = t("call", q, add_constant_term(t, i, 1), more, data=(procedure,))
     procedure.body = t("if", t("less", sequence_length_term(t, q), i), so_far, rest)
     return t("call", over, t.constant(1), base, data=(procedure,))
 
@@ -64,6 +66,13 @@ def min_or_max_term(t: TermFactory, s: Term, *, greatest: bool) -> Term:
     return t.let(t("ordered", s), choose_end)
 
 
+def contains(t: TermFactory, q: Term, x: Term) -> Term:
+    """If two items clash, the evaluator decides whether one is met before ``x``."""
+    items = t("range", q)
+    needed = sequence_length_term(t, q), t("cardinality", items)
+    return t.let_all(needed, lambda *_: t("in", x, items))
+
+
 def is_prefix(t: TermFactory, a: Term, b: Term) -> Term:
     front = t("sub_seq", b, t.constant(1), sequence_length_term(t, a))
     return t.conjunction(
@@ -84,8 +93,8 @@ def fall_back_to_python_for_strings(name: str, make: Operator) -> Operator:
 
 
 def copies_in_bag(t: TermFactory, x: Term, bag: Term, *, checked: bool = True) -> Term:
-    """If ``checked``, this is undefined for an ``x`` that clashes with an element. Adding to a bag,
-    like adding to a set, need not check that."""
+    """If ``checked``, this is undefined for an ``x`` that clashes with an element. A sum of bags,
+    like a union of sets, need not check that."""
     return t(
         "if", t("in_domain", bag, x, data=(int(checked),)), t.application(bag, x), t.constant(0)
     )
@@ -108,7 +117,7 @@ def make_bag_from_counts(t: TermFactory, over: Term, count: Operator) -> Term:
 
 
 def add_copies_to_bag(t: TermFactory, bag: Term, x: Term, more: int) -> Term:
-    count = add_constant_term(t, copies_in_bag(t, x, bag, checked=False), more)
+    count = add_constant_term(t, copies_in_bag(t, x, bag), more)
     one = t("function", t("set", x), count, data=(t.depth,))
     return t("merge", one, bag)
 
@@ -169,9 +178,7 @@ BY_NAME: dict[str, dict[str, Operator]] = {
     "Sequences": {"SelectSeq": lambda t, q, test: t.loop("select_seq", q, test)},
     "SequencesExt": {
         "SetToSeq": lambda t, s: t("ordered", s),
-        "Contains": lambda t, q, x: t.let(
-            sequence_length_term(t, q), lambda _: t("in", x, t("range", q))
-        ),
+        "Contains": contains,
         "Last": last_element_term,
         "Front": fall_back_to_python_for_strings(
             "Front",

@@ -10,14 +10,16 @@ from ..evaluate.built_in_modules import MODULES
 from ..evaluate.sets import LazySet
 from ..evaluate.values import Value
 from ..evaluate.work_budget import BudgetExceeded, aborting_if_slow
-from .community_terms import COMMUNITY
+from .community_terms import COMMUNITY, Operator
 from .kernel import layout as at
 from .terms import Term, TermFactory
 
 __all__ = [
     "with_lazy_operands",
     "call_term",
+    "evaluate_if_empty_term",
     "lazy_set_constant_as_term",
+    "order_tracking_choose_term",
     "pack_into_tuple",
     "record_term",
     "set_of",
@@ -54,24 +56,42 @@ def call_term(t: TermFactory, function: Callable[..., Value], *args: Term) -> Te
 
 def with_lazy_operands(t: TermFactory, args: Sequence[object], call: Term) -> Term:
     """A call may skip an operand of a lazy set among its arguments, which TLC evaluates."""
-    if not call.is_lazy_set:
-        lazy = [arg for arg in args if isinstance(arg, Term) and arg.is_lazy_set]
-        for operand in [x for arg in lazy for x in operands_of_lazy_set(arg)]:
-            call = evaluate_before(t, operand, call)
+    for arg in args:
+        if isinstance(arg, Term) and arg.is_lazy_set:
+            call = t.evaluate_before(arg, call)
     return call
 
 
-def operands_of_lazy_set(s: Term) -> list[Term]:
-    """Return the terms from which a set is built, without enumerating it or an interval in it."""
-    if not (s.is_lazy_set or s.op == "interval"):
-        return [s]
-    parts = s.args[0].args if s.op == "product" else s.args
-    return [x for part in parts for x in operands_of_lazy_set(part)]
+def evaluate_if_empty_term(t: TermFactory, s: Term, others: Sequence[Term]) -> Term:
+    """Build the set ``s``. If it is empty, it is undefined unless the others are sets."""
+    if isinstance(s.value, frozenset) and s.value:
+        return s
+
+    def check_others(named: Term) -> Term:
+        own, *sizes = (t("size", x, data=(at.SET,)) for x in (named, *others))
+        is_empty = t("equal", own, t.constant(0))
+        return t("if", is_empty, t.let_all(sizes, lambda *_: named), named)
+
+    return t.let(s, check_others)
 
 
-def evaluate_before(t: TermFactory, first: Term, result: Term) -> Term:
-    """Build a term that is ``result``, but undefined if ``first`` is."""
-    return t.let(first, lambda _: result)
+def order_tracking_choose_term(
+    t: TermFactory, line: object, field: object, over: Term, test: Operator
+) -> Term:
+    """Build a CHOOSE that records if several elements fit and differ in the field used."""
+    if over.op == "interval":
+        return t.loop("choose", over, test)
+
+    def choose_among(fitting: Term) -> Term:
+        first = t("head", t("ordered", fitting))
+        found = t("otherwise", first, t.loop("choose", over, test))
+        if field:
+            seen = t.loop("image", fitting, lambda x: t.application(x, t.constant(field)))
+            one = t("equal", t("size", seen, data=(at.SET,)), t.constant(1))
+            return t("order_dependent", t("if", one, seen, fitting), found, data=(line,))
+        return t("order_dependent", fitting, found, data=(line,))
+
+    return t.let(t.loop("filter", over, test), choose_among, needed=False)
 
 
 def record_term(t: TermFactory, fields: Mapping[str, Term]) -> Term:
@@ -138,6 +158,14 @@ def is_integer_range_from(s: Value, low: int) -> bool:
     return isinstance(s, frozenset) and all(type(x) is int and 0 <= x - low < len(s) for x in s)
 
 
+def has_filtered_set(t: TermFactory, s: Term) -> bool:
+    """Whether a membership test runs a predicate, so that it can fail otherwise than by a clash."""
+    if isinstance(s.value, sets.Filtered):
+        return True
+    operands = lazy_set_constant_as_term(t, s).set_operands if s.is_lazy_set else ()
+    return any(has_filtered_set(t, x) for x in operands)
+
+
 def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
     def if_kind(kinds: Sequence[int], then: Term, sample: Value) -> Term:
         """A value of another kind is compared with a sample, which is false or undefined."""
@@ -153,7 +181,8 @@ def symbolic_membership_term(t: TermFactory, s: Term, x: Term) -> Term:
             other = if_kind([at.FUNCTION], t("checked_equal", t("domain", x), indices), ())
             return t("if", kind_test_term(t, x, at.TUPLE), all_values_in_set_term(t, x, of), other)
         case "cup", (a, b):
-            return t("either_true", membership_term(t, a, x), membership_term(t, b, x))
+            tests = membership_term(t, a, x), membership_term(t, b, x)
+            return t("or" if has_filtered_set(t, a) else "either_true", *tests)
         case "minus", (a, b):
             return t.conjunction(membership_term(t, a, x), t.negation(membership_term(t, b, x)))
         case "product", (of,):
@@ -195,7 +224,7 @@ def all_values_in_set_term(t: TermFactory, f: Term, s: Term) -> Term:
 
 def assertion_term(t: TermFactory, test: Term, message: Term) -> Term:
     """TLC evaluates the message even if the test is true."""
-    return evaluate_before(t, message, t("if", test, t.true, t.bad))
+    return t.evaluate_before(message, t("if", test, t.true, t.bad))
 
 
 def cardinality_term(t: TermFactory, s: Term) -> Term:

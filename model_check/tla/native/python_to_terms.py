@@ -24,7 +24,15 @@ from .community_terms import COMMUNITY, Operator
 from .except_clauses import except_term, split_except_into_function_and_clauses
 from .heap import NotCompilable
 from .kernel import layout as at
-from .operators import call_term, pack_into_tuple, record_term, set_of, with_lazy_operands
+from .operators import (
+    call_term,
+    evaluate_if_empty_term,
+    order_tracking_choose_term,
+    pack_into_tuple,
+    record_term,
+    set_of,
+    with_lazy_operands,
+)
 from .terms import RecursiveOperator, Term, TermFactory
 
 __all__ = ["ANYTHING", "TermTranslator"]
@@ -312,7 +320,8 @@ class TermTranslator:
                     return t.constant(Function({k: v.value for k, v in fields.items()}))
                 return record_term(t, fields)
             case "chosen", [ast.Constant(line), over, test, ast.Constant(field)]:
-                return self.translate_order_tracking_choose(
+                return order_tracking_choose_term(
+                    t,
                     line,
                     field,
                     self.translate_expression(over, names),
@@ -325,25 +334,6 @@ class TermTranslator:
                 )
             case _:
                 return None
-
-    def translate_order_tracking_choose(
-        self, line: object, field: object, over: Term, test: Operator
-    ) -> Term:
-        """Translate a CHOOSE that records if several elements fit and differ in the field used."""
-        t = self.t
-        if over.op == "interval":
-            return t.loop("choose", over, test)
-
-        def choose_among(fitting: Term) -> Term:
-            first = t("head", t("ordered", fitting))
-            found = t("otherwise", first, t.loop("choose", over, test))
-            if field:
-                seen = t.loop("image", fitting, lambda x: t.application(x, t.constant(field)))
-                one = t("equal", t("size", seen, data=(at.SET,)), t.constant(1))
-                return t("order_dependent", t("if", one, seen, fitting), found, data=(line,))
-            return t("order_dependent", fitting, found, data=(line,))
-
-        return t.let(t.loop("filter", over, test), choose_among, needed=False)
 
     # ------------------------------------------------------------------------------- loops
     def translate_comprehension(self, name: str, args: list[ast.expr], names: Names) -> Term | None:
@@ -387,6 +377,9 @@ class TermTranslator:
         match e:
             case ast.Call(ast.Name(wrapper), [inner]) if wrapper in LOOP_WRAPPERS:
                 return self.translate_iterable(inner, names)
+            case ast.Call(ast.Name("evaluate_if_empty"), [inner, ast.Lambda(_, ast.Tuple(rest))]):
+                over, *others = (self.translate_iterable(x, names) for x in (inner, *rest))
+                return evaluate_if_empty_term(self.t, over, others)
             case ast.Call(ast.Name("range"), [low, ast.BinOp(high)]):
                 return self.translate_helper(sets.interval, [low, high], names)
             case ast.Call(ast.Name("range"), [_, ast.Constant(int(end))]):

@@ -120,6 +120,11 @@ class Term:
             return any(arg.is_lazy_set for arg in self.args)
         return self.op in ("subsets", "product", "sequences") or isinstance(self.value, LazySet)
 
+    @property
+    def set_operands(self) -> tuple[Term, ...]:
+        """The terms from which a lazy set is built."""
+        return self.args[0].args if self.op == "product" else self.args
+
 
 class RecursiveOperator:
     """The body of a recursive operator.
@@ -256,18 +261,35 @@ class TermFactory:
 
     def let(self, value: Term, body: Callable[[Term], Term], *, needed: bool = True) -> Term:
         """Bind a value that is computed once. Unless it is ``needed``, it may be undefined."""
-        if value.op in ("slot", "constant") or value.is_lazy_set or (value.path and not needed):
+        if value.op in ("slot", "constant") or (value.path and not needed):
             return body(value)
         if value.op == "tuple" and all(part.op == "slot" for part in value.args):
             return body(value)
-        if self.is_unencodable_sequence_item(value):
-            return body(value)
+        if value.is_lazy_set or self.is_unencodable_sequence_item(value):
+            return self.evaluate_before(value, body(value)) if needed else body(value)
         return self(
             "let",
             value,
             self.build_body_binding_fresh_slot(body),
             data=(self.depth, int(not needed)),
         )
+
+    def evaluate_before(self, first: Term, result: Term) -> Term:
+        """Build a term that is ``result``, but undefined if ``first`` is. Of a lazy set, an
+        interval or an item that the kernel cannot hold, only the operands are evaluated."""
+        if first.op == "interval":
+            return self.evaluate_before(self("at_most", *first.args), result)
+        if not (first.is_lazy_set or self.is_unencodable_sequence_item(first)):
+            return self.let(first, lambda _: result)
+        if result.is_lazy_set:  # it has to stay one
+            return result
+        if first.op == "apply":
+            log, index = first.args
+            is_inside = self("between", self.constant(1), index, self.constant(len(log.value)))
+            return self("if", is_inside, result, self.bad)
+        for operand in first.set_operands:
+            result = self.evaluate_before(operand, result)
+        return result
 
     def let_all(self, values: Sequence[Term], body: Callable[..., Term]) -> Term:
         if not values:

@@ -141,6 +141,9 @@ class NativeWalks(Search):
             self._report_pending_violation()
             self._cross_check_with_evaluator()
             raise
+        except (DeadlineReached, MemoryError):
+            self._report_pending_violation()
+            raise
         finally:
             self._count_enabling_states()
         self._cross_check_with_evaluator()

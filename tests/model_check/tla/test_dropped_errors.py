@@ -1,0 +1,90 @@
+"""An error counts even if the result does not depend on the expression that has it, as in TLC.
+
+Method: each formula has an error only where x is 3, which TLC reports. Validation is turned off.
+"""
+
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import Holds
+from ballotproof.model_check.check import RuntimeErrorWithTrace, SimulationSettings, simulate
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla.evaluate.work_budget import DeadlineReached
+from ballotproof.model_check.tla.native.search import TlaSearch
+from ballotproof.model_check.tla.native.walk_batch import WalkBatch
+from ballotproof.model_check.tla_model import TlaModel
+
+from .checking import traces_of
+from .test_native import checked, put
+
+MODULE = r"""EXTENDS Integers, Sequences, TLC, FiniteSetsExt, SequencesExt, Functions, Bags, BagsExt
+VARIABLES x, y
+Log == <<[time |-> 2000000000], [time |-> 2000000001], [time |-> 2]>>
+Bad == 10 \div (3 - x)
+Few == 1..(2 - x)
+Odd == IF x = 3 THEN "a" ELSE 2
+Init == x = 0 /\ y = 0
+Next == (x < LAST /\ x' = x + 1 /\ y' = y) \/ ACTION
+Inv == FORMULA"""
+
+FORMULAS = [
+    r"FoldSet(LAMBDA e, sum : 10 \div e, 0, {3 - x, 7}) >= 0",
+    "FoldLeft(LAMBDA sum, e : IF e = 9 THEN 0 ELSE sum + <<1, 2, 3>>[e + 1], 0, <<x, 9>>) = 0",
+    'FoldFunction(LAMBDA e, all : Assert(e < 3, "large"), TRUE, <<x, 0>>)',
+    r"FoldBag(LAMBDA sum, e : 10 \div e, 0, SetToBag({3 - x, 7})) >= 0",
+    r"\A f \in [Few -> {Bad}] : Len(f) >= 0",
+    r"<<1, 2>> \notin {5} \X (1..Odd)",
+    r"(3 - x) \in {n \in Nat : 10 \div n > 0} \cup Nat",
+    "Contains(<<<<Odd>>, <<1>>>>, <<1>>)",
+    "BagAdd(SetToBag({<<1>>}), <<Odd>>) # <<>>",
+    r"~ENABLED (y' = SUBSET {Bad} /\ x > 7 /\ x' = x)",
+    r"\A j \in {Bad}, i \in Few : i > 0",
+    r"\A j \in {Bad}, i \in {} : i > 0",
+    r"\A <<j, k>> \in {<<Bad, 1>>}, i \in Few, n \in {1, 2} : i > 0",
+    r"{i + j : i \in Few, j \in {Bad}} # {77}",
+    r"\A p \in DOMAIN [i \in Few, j \in {Bad} |-> 1] : p[1] > 0",
+]
+ACTIONS = [
+    r"y' = SUBSET {Bad} /\ x > 7 /\ x' = x",
+    r"y' = Log[x + 1] /\ x > 7 /\ x' = x",
+    r"\E i \in Few, j \in {Bad} : UNCHANGED <<x, y>>",
+]
+
+
+def module_with(folder, action="FALSE", formula="TRUE", last=3):
+    text = MODULE.replace("ACTION", f"({action})").replace("FORMULA", formula)
+    given = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"
+    return put(folder, text.replace("LAST", str(last)), given)
+
+
+@pytest.mark.parametrize(
+    ("action", "formula"), [("FALSE", x) for x in FORMULAS] + [(x, "TRUE") for x in ACTIONS]
+)
+def test_both_engines_find_the_error(action, formula, tmp_path):
+    with patch.object(TlaSearch, "_cross_check_with_evaluator", return_value=None):
+        for engine in ("interpret", "native"):
+            with pytest.raises(RuntimeErrorWithTrace):
+                checked(module_with(tmp_path, action, formula), engine)
+    verdict, search = checked(module_with(tmp_path, action, formula, last=2), "native")
+    assert isinstance(verdict, Holds)
+    assert (verdict.evidence.states, search.fallback.calls) == (3, 0)
+
+
+@pytest.mark.parametrize("limit", [DeadlineReached, MemoryError])
+def test_a_limit_keeps_the_violation_of_a_later_walk(limit, tmp_path):
+    """It is held back while earlier walks go on."""
+    advance = WalkBatch.advance
+
+    def advance_until_a_walk_is_abandoned(batch):
+        size = batch.size
+        yield from advance(batch)
+        if batch.size < size:
+            raise limit
+
+    model, plan = (
+        TlaModel(module_with(tmp_path, formula="x < 2")),
+        SimulationSettings(seed=1, number=5, steps=9),
+    )
+    with patch.object(WalkBatch, "advance", advance_until_a_walk_is_abandoned):
+        assert set(traces_of(simulate(model, plan, engine=Engine.NATIVE))) == {"Inv"}
