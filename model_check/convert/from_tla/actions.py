@@ -31,6 +31,7 @@ from .statements import (
     assertions_in,
     join_evaluated_expressions,
     reachability_condition,
+    written_fields,
 )
 from .typed_code import (
     FALSE,
@@ -202,7 +203,7 @@ class ActionTranslator:
         said: list[TypedCode] = []
         for part in test.how[1:] if test.how[:1] == ("and",) else [test]:
             how = part.how[1].how if part.how[:1] == ("not",) else part.how
-            if how[:1] == ("class",) and how[1] in m.parameters and not m.nested:
+            if how[:1] == ("class",) and self.can_narrow_parameter(how[1], part, m):
                 self.record_conjuncts_skipped_by_narrowing(
                     m.copy_and_append(*map(GuardOrLocal, said)), how[1]
                 )
@@ -214,6 +215,13 @@ class ActionTranslator:
             elif part is not TRUE:
                 said.append(part)
         return [m.copy_and_append(*[GuardOrLocal(part) for part in said])]
+
+    def can_narrow_parameter(self, name: str, test: TypedCode, m: ActionMethodInProgress) -> bool:
+        """Whether a narrower type of a parameter can replace a test of its class. The cases of
+        ``init`` share their parameters, and a test from a LET may predate another narrowing."""
+        if name not in m.parameters or m.nested or self.first:
+            return False
+        return test.yes[name] <= m.parameters[name]
 
     def record_conjuncts_skipped_by_narrowing(
         self, m: ActionMethodInProgress, parameter: str
@@ -479,6 +487,12 @@ class ActionTranslator:
             if isinstance(x, GuardOrLocal) and x.name and x not in shared
         ]
         shared = [x for x in shared if not local or (isinstance(x, GuardOrLocal) and x.name)]
+        # The order and the number of the updates of a bag matter.
+        shared = [
+            x
+            for x in shared
+            if not written_fields(x) or (isinstance(x, FieldUpdate) and x.how == "=")
+        ]
         draws = {x.name: x for m in ways for x in m.body if isinstance(x, ParameterChoice)}
         for x in (x for m in ways for x in m.body if isinstance(x, ParameterChoice)):
             self.record_init_choice_assumption(x, draws[x.name], is_needed=x in everywhere)

@@ -13,7 +13,7 @@ from functools import partial
 
 from .statements import Branch, FieldUpdate, Statement
 from .typed_code import TRUE, Thing, TypedCode, add_integer_offset, make_comparison, make_junction
-from .types import INT, NEVER, make_type, only_alternative
+from .types import EMPTY, INT, NEVER, make_type, only_alternative
 from .values import ValueCodeBuilder
 
 __all__ = [
@@ -38,7 +38,7 @@ def translate_bag_add_or_remove(
 ) -> TypedCode:
     if other.how[:1] != ("one",) or bag.how[:1] not in (("field",), ("add",), ("remove",), ("if",)):
         raise t.types.retry_without_bags()
-    type_ = t.types.join(bag.type, other.type)
+    type_ = t.join_bag_types(NEVER if bag.type == EMPTY else bag.type, other.type)
     bag = replace(bag, type=type_)
     return TypedCode(f"{how}({bag.text}, {other.text})", type_, how=(how, bag, other.how[1]))
 

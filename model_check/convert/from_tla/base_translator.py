@@ -151,6 +151,15 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     def record_possibly_failing_cast(self, cast: TypedCode) -> None:
         self.risky.append(PossiblyUndefinedOperand(cast.text, LONGEST))
 
+    def make_set(self, things: Sequence[Thing], *, is_fixed: bool = False) -> TypedCode:
+        """A constant's value is a whole sort only as long as that sort keeps its size."""
+        made = super().make_set(things, is_fixed=is_fixed)
+        if is_fixed and made.how == ("all",):
+            form = only_alternative(self.element_type(made))
+            if form.kind == "sort" and (source := self.narrowing.sort_sources.get(form.of)):
+                self.narrowing.record_fixed_constants(*source)
+        return made
+
     def assume_equal_constant_sets(
         self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
     ) -> bool:

@@ -248,6 +248,17 @@ class TranslationContext(ABC):
         type_ = self.types.join(*[x.type for x in codes])
         return type_, [self.convert_to(x, type_) for x in codes]
 
+    def join_bag_types(self, *types: Type) -> Type:
+        """Join types of bags or of their elements, which are never converted."""
+        joined = self.types.join(*types)
+        if not all(is_assignable(x, joined) for x in types):
+            raise self.types.retry_without_bags()
+        return joined
+
+    def count_copies_in_bag(self, elements: TypedCode, x: TypedCode) -> TypedCode:
+        self.join_bag_types(self.element_type(elements), x.type)
+        return TypedCode(f"{elements.text}.count({x.text})", INT)
+
     def convert_to(self, code: TypedCode, to: Type, *, declared: bool = False) -> TypedCode:
         """Convert a value to a type that was joined with its own. If the target type is
         ``declared``, a tuple is accepted as a sequence."""

@@ -182,7 +182,7 @@ def lambda_lift(
     more = {n: t.facts.get(n, type_) for n, type_ in around.items() if mentions_name(n, text)}
     parameters = {**helper.parameters, **more}
     text = text.replace(marks[1], "".join(f", {n}" for n in more))
-    key = (helper.name, text.replace(marks[0], ""), *parameters.items())
+    key = (helper.name, text.replace(marks[0], ""), helper.result, *parameters.items())
     if key not in t.helpers:
         name = t.reserve_member_name(helper.name)
         t.helpers[key] = replace(helper, name=name, parameters=parameters, lines=text.split("\n"))
@@ -203,7 +203,9 @@ def translate_recursive_helper_call(
     definition, outer = defined.definition, t.recursions.get(defined)
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
     t.risks += 1
-    if outer and all(scope.find(n) is meaning for n, meaning in outer.fixed.items()):
+    if outer and all(
+        given[n] == s.Apply(n) and scope.find(n) is meaning for n, meaning in outer.fixed.items()
+    ):
         args = {n: t.to_storable(t.translate(given[n], scope)) for n in outer.types}
         outer.types = {n: t.types.join(outer.types[n], x.type) for n, x in args.items()}
         if not outer.result:

@@ -439,6 +439,8 @@ def guard_test_with_type_family(
     t.types.lessons.mixes_kinds |= has_record_alternative(code.type)
     if kind == "int" and (numbers := t.types.integers_in_enum(only_alternative(code.type))):
         there = t.make_membership(code, t.make_set([t.make_enum_member(n) for n in numbers]))
+    elif kind == "int" and t.types.has_enum_with_integers(code.type):
+        raise cannot_import_error("a place with values of several kinds")
     return t.make_short_circuit_junction(
         "and", [lambda: there, lambda: test(t.cast_to_family(code, kind, is_tested=True))]
     )

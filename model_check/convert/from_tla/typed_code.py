@@ -64,9 +64,9 @@ class TypedCode:
 
     def is_same_as(self, other: TypedCode) -> bool:
         """Whether two expressions are equal in every state. Equal texts do not show that, because
-        ``None`` stands for another value in each type."""
+        the type says what ``None`` stands for, and at which index a sequence starts."""
         return self.text == other.text and (
-            self.type == other.type or not mentions_name("None", self.text)
+            self.type == other.type or (self.is_narrowable and self.text != "None")
         )
 
     @property

@@ -268,6 +268,15 @@ class TypeInference:
             else []
         )
 
+    def has_enum_with_integers(self, forms: Iterable[UnionMember]) -> bool:
+        """Whether a value may be a number in an enumeration, in a box or not."""
+        return any(
+            self.has_enum_with_integers(form.of.fields["value"])
+            if form.kind == "record" and form.of.box == "label"
+            else self.integers_in_enum(form)
+            for form in forms
+        )
+
     def may_be_string(self, form: UnionMember) -> bool:
         if form.kind == "record":
             return bool(form.of.box) and any(map(self.may_be_string, form.of.fields["value"]))
@@ -310,7 +319,8 @@ class TypeInference:
         return found
 
     def note_incomparable_types(self, a: Type, b: Type) -> None:
-        """Record it if TLC may be unable to compare values of these types."""
+        """Record it if TLC may be unable to compare values of these types. **Errors** TlaError."""
+        self.require_one_representation(a | b)
         for kinds_of in (self.comparability_kinds_of, self.key_kinds_of):
             ours, theirs = kinds_of(a), kinds_of(b)
             self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
@@ -364,9 +374,15 @@ class TypeInference:
             joined = self.join_families(kinds, bool(nones))
         else:
             joined = [f for kind, x in kinds.items() for f in self.join_within_family(kind, x)]
-        if has_record_alternative(joined) and self.may_be_record_as_pairs(joined):
-            raise cannot_import_error("a place with records and with functions of strings")
+        self.require_one_representation(frozenset(joined))
         return frozenset([*nones, *joined])
+
+    def require_one_representation(self, type_: Type) -> None:
+        """Refuse a type in which two different Python values may stand for one TLA+ value."""
+        if has_record_alternative(type_) and self.may_be_record_as_pairs(type_):
+            raise cannot_import_error("a place with records and with functions of strings")
+        if self.find_wrapper_record(type_, "int") and self.has_enum_with_integers(type_):
+            raise cannot_import_error("a place with values of several kinds")
 
     def join_families(
         self, kinds: dict[object, list[UnionMember]], optional: bool

@@ -413,7 +413,7 @@ class ValueCodeBuilder(TranslationContext):
         f = self.cast_to_family(f, "seq")
         form = only_alternative(f.type)
         if form.kind == "bag":
-            return TypedCode(f"{self.make_domain(f).text}.count({self.to_storable(key).text})", INT)
+            return self.count_copies_in_bag(self.make_domain(f), self.to_storable(key))
         if form.kind == "fun":
             self.risks += 1
             with self.nested_scope():

@@ -1,0 +1,79 @@
+"""The translation itself is right: the comparison with the module has nothing to correct.
+
+That comparison covers only the first states, so a rule that depends on it is unsound.
+"""
+
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.convert.from_tla import module
+from ballotproof.model_check.tla.large_stack import run_on_large_stack
+from ballotproof.model_check.tla.model import load
+
+from .test_native import put
+
+HEAD = "EXTENDS Integers, Bags, TLC  CONSTANTS Nil, Null, Node, A, B  VARIABLES x, y"
+CONSTANTS = "CONSTANTS Nil = Nil Null = Null Node = {a, b} A = a B = b"
+COUNT = r"x < 3 /\ x' = x + 1 /\ y' = y"
+LONG = "LET F(n) == IF " + " + ".join("n" * 15) + " > 0 THEN {} ELSE n IN F(x)"
+KEYS = r"""y = [p \in {1, 2, Null} |-> 0]"""
+PICK = r"\E p \in DOMAIN y : x' = p /\ y' = y"
+
+
+def imported(folder, claim="TRUE", first=r"x = 0 /\ y = 0", step=COUNT, more=""):
+    text = f"{HEAD}\n{more}\nInit == {first}\nNext == {step}\nInv == {claim}"
+    configuration = f"INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE {CONSTANTS}"
+    model = load(put(folder, text, configuration))
+    with patch.object(
+        module._ModuleTranslator, "retract_guess_or_omit_property", side_effect=AssertionError
+    ):
+        return run_on_large_stack(lambda: module.import_as_text(model))
+
+
+CASES = {
+    "a test of the class from a LET": (
+        "Holds(states=2,", "TRUE",
+        r'x = 0 /\ y = {[type |-> "a"], [type |-> "b"], [type |-> "c"]}',
+        r'\E m \in y : LET d == m.type # "b" IN m.type # "a" /\ d'
+        r" /\ x' = x /\ y' = y \ {m}"),
+    "a test of the class in one case of Init": (
+        "Holds(states=4,", "TRUE",
+        r'(x = 1 /\ y = 0) \/ \E m \in {[type |-> "a", v |-> 0], [type |-> "b", v |-> 1]} :'
+        r' m.type = "a" /\ x = 0 /\ y = m.v'),
+    "the cases of Init add to a bag": (
+        "Holds(states=14,", "TRUE",
+        r"x \in 0..1 /\ (y = Z (+) SetToBag({1}) (+) SetToBag({1}) \/ y = Z (+) SetToBag({1}))",
+        COUNT, "Z == IF x = 0 THEN EmptyBag ELSE SetToBag({2})"),
+    "sets of functions on two intervals": (
+        'Violated("Inv", steps=2)', "x > 1 => [0..1 -> {x, 7}] = [1..2 -> {x, 7}]"),
+    "two local operators with one name": (
+        'Violated("Inv", steps=1)', f"({LONG.format('Nil')}) = ({LONG.format('Null')})"),
+    "copies of a function on another interval": (
+        'Violated("Inv", steps=1)', r"x > 0 => CopiesIn([i \in 0..0 |-> 1], y) > 0",
+        r"x = 0 /\ y = EmptyBag", r"x < 2 /\ x' = x + 1 /\ y' = y (+) SetToBag({<<1>>})"),
+    "removal of a function on another interval": (
+        'Violated("Inv", steps=0)', r"BagCardinality(y (-) SetToBag({[i \in 0..0 |-> 1]})) = 0",
+        r"x = 0 /\ y = SetToBag({<<1>>})"),
+    "a folded constant is a whole sort": (
+        'sizes={"Node": 2}', r"x >= 0 /\ (CHOOSE t \in {<<1, {A, B}>>} : TRUE)[2] = Node"),
+    "an optional number in an enumeration": (
+        "Inv is left out", r"x \notin Nat",
+        KEYS + r" /\ \E k \in 0..0 : x = IF k = 0 THEN Nil ELSE 1", PICK),
+    "a number in an enumeration in a box": (
+        "Inv is left out", "x # 1", KEYS + r" /\ x = Null",
+        PICK.replace("x' = p", "x' = (IF y[p] = 0 THEN p ELSE {1})")),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_comparison_corrects_nothing(name, tmp_path):
+    expected, *parts = CASES[name]
+    assert expected in imported(tmp_path, *parts)
+
+
+def test_a_recursive_operator_that_is_an_argument_gets_its_own_arguments(tmp_path):
+    more = r"""RECURSIVE F(_, _)
+Call(G(_, _), f, n) == G(f, n)
+F(f, n) == IF n = 0 THEN f[1] ELSE IF n = 1 THEN F(f, 0) ELSE Call(F, [i \in 1..1 |-> 5], n - 2)"""
+    assert "Inv is left out" in imported(tmp_path, r"F([i \in 1..1 |-> 0], x) = 0", more=more)
