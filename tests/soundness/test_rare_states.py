@@ -283,3 +283,63 @@ def test_native_code_tells_record_classes_apart_inside_the_elements_of_a_set(
     file = NESTED_CLASSES.format(payload=payload, value=value) + listed("Rare", nodes=1)
     code, said = run(file, "check", "--engine", "native")
     assert code == 0, said[-1000:]
+
+
+FEWER_CLASSES = """
+@record
+class Ask:
+    n: {payload}
+@record
+class Reply:
+    n: {payload}
+class Rare(Spec):
+    asks: frozenset[Ask]
+    replies: frozenset[Reply]
+    asked: Bag[Ask]
+    sent: Bag[Ask | Reply]
+    asked_pairs: Bag[tuple[Ask, bool]]
+    sent_pairs: Bag[tuple[Ask | Reply, bool]]
+    received: bool
+    def init(self) -> None:
+        super().init()
+        self.asks = frozenset({{Ask({value})}})
+        self.replies = frozenset()
+        self.asked = Bag()
+        self.sent = Bag()
+        self.asked_pairs = Bag()
+        self.sent_pairs = Bag()
+        self.received = False
+    @action
+    def send(self) -> None:
+        require(len(self.sent) < 2)
+        self.asked.add(Ask({value}))
+        self.sent.add(Ask({value}))
+        self.asked_pairs.add((Ask({value}), True))
+        self.sent_pairs.add((Reply({value}), True))
+    @action
+    def receive(self, own: bool, m: Reply) -> None:
+        require(m in (self.asks if own else self.replies))
+        self.received = True
+    @invariant
+    def drawn(self) -> bool:
+        return not self.received
+    @invariant
+    def filtered(self) -> bool:
+        known: Set[Ask | Reply] = Set(self.asks)
+        return len(known.of(Reply)) == 0 and len(known.of(Ask)) == 1
+    @invariant
+    def bags(self) -> bool:
+        return self.asked == self.sent
+    @invariant
+    def bags_of_pairs(self) -> bool:
+        return len(self.sent) == 0 or self.asked_pairs != self.sent_pairs
+"""
+
+
+@pytest.mark.parametrize(("payload", "value"), [("bool", "True"), ("tuple[int, ...]", "(1,)")])
+def test_native_code_handles_a_collection_with_fewer_record_classes_than_expected(
+    run: Run, payload: str, value: str
+) -> None:
+    file = FEWER_CLASSES.format(payload=payload, value=value) + listed("Rare", nodes=1)
+    code, said = run(file, "check", "--engine", "native")
+    assert code == 0, said[-1000:]

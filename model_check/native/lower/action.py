@@ -11,7 +11,7 @@ from ....spec.lang.errors import InternalError, Span
 from ...backends.codec import Value
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import RecordSort, SeqSort, Sort, UnionSort, common_sort
+from ...ir.sorts import RecordSort, SeqSort, SetSort, Sort, common_sort, record_alternatives
 from . import terms as t
 from .code_writer import Lines, ProgramWriter, make_if_header
 from .coercion import coerce
@@ -30,7 +30,7 @@ from .layout import Layout
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection
 from .set_comprehensions import LARGEST_WRITTEN_OUT
 from .shape_inference import loop_carried_shape
-from .shapes import BitSetElementDomain, BitSetShape, MapShape, SetSplitByClassShape, Shape
+from .shapes import BitSetElementDomain, BitSetShape, MapShape, Shape
 from .state_function import Env, Fields
 from .static_evaluation import StaticEvaluator
 from .terms import FALSE, TRUE, Const, Name, Term
@@ -225,10 +225,11 @@ class SuccessorWriter(ExpressionWriter):
             self.write_statements(rest, done)
             self.env, self.fields = outer_env, outer_fields
 
-        if isinstance(domain, RuntimeValue) and isinstance(domain.shape, SetSplitByClassShape):
-            wanted = s.sort.records if isinstance(s.sort, UnionSort) else (s.sort,)
-            for record, piece in split_set_by_class(domain):
-                if record in wanted:
+        wanted = record_alternatives(s.sort)
+        if wanted and isinstance(domain, RuntimeValue) and isinstance(domain.sort, SetSort):
+            # A set of one class is filtered too: a value can have fewer classes than its sort.
+            for of, piece in split_set_by_class(domain):
+                if of in wanted or not isinstance(of, RecordSort):
                     self.write_choice_in_domain(s, rest, piece, continue_with_element)
         else:
             self.write_choice_in_domain(s, rest, domain, continue_with_element)
@@ -338,13 +339,8 @@ class SuccessorWriter(ExpressionWriter):
 
     def lower_sort_test(self, x: Val, sort: Sort) -> Term:
         """Return the condition that an element has this sort."""
-        match sort:
-            case RecordSort():
-                return lower_record_class_test(self, x, sort)
-            case UnionSort():
-                return t.disjunction(lower_record_class_test(self, x, r) for r in sort.records)
-            case _:
-                return TRUE
+        tests = [lower_record_class_test(self, x, r) for r in record_alternatives(sort)]
+        return t.disjunction(tests) if tests else TRUE
 
     def downcast_to_record(self, x: Val, sort: Sort) -> Val:
         return narrow_to_record(self, x, sort) if isinstance(sort, RecordSort) else x

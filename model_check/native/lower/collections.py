@@ -160,12 +160,10 @@ def lower_class_filter(f: StateFunctionWriter, e: n.ClassFilter) -> Val:
     collection = coerce_to_inferred_shape(f, f.lower_expression(e.collection))
     assert isinstance(e.sort, SetSort)
     match collection.shape:
-        case BitSetShape() | SetSplitByClassShape():
+        case BitSetShape() | SetSplitByClassShape() | SortedListShape(sort=SetSort()):
             return dict(split_set_by_class(collection)).get(e.record) or unreachable_placeholder(
                 f, e.sort
             )
-        case SortedListShape(sort=SetSort()):
-            return collection
         case SortedListShape():
             start = all_zero_value(shape_for_temporary(f, e.sort))
             return add_filtered_elements(

@@ -7,6 +7,7 @@ from functools import partial
 
 from ...ir.sorts import (
     NEVER,
+    BagSort,
     IntSort,
     MapSort,
     OptionSort,
@@ -150,6 +151,8 @@ def join_two_shapes(f: FunctionWriter, a: Shape, b: Shape) -> Shape:
             return _tuple_shape(map(partial(join_two_shapes, f), a.parts, b.parts))
         case SortedListShape(), SortedListShape() if a.of == b.of:
             return SortedListShape(a.sort, a.of, max(a.room, b.room), a.place)
+        case SortedListShape(sort=BagSort()), SortedListShape():
+            return shape_for_temporary(f, BagSort(add_record_classes(a.of.sort, b.of.sort)))
         case SetSplitByClassShape(), SetSplitByClassShape() if a.sort == b.sort:
             both_ = map(partial(join_two_shapes, f), a.parts, b.parts)
             split = tuple(p for p in both_ if isinstance(p, BitSetShape | SortedListShape))
