@@ -12,6 +12,7 @@ from operator import is_not
 from typing import Any, TypeVar, get_args
 
 from . import nodes as n
+from .sorts import OptionSort, SetSort
 
 __all__ = [
     "bound_names",
@@ -20,6 +21,7 @@ __all__ = [
     "fields_read",
     "fields_written",
     "guard_statements_in",
+    "is_partial_operation",
     "map_children",
     "map_spec_expressions",
     "map_statement_expressions",
@@ -221,14 +223,20 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
             work += children(e)[::-1]
 
 
+def is_partial_operation(e: n.Expr) -> bool:
+    """Return whether this node itself is an error for some values of its operands, or a call."""
+    match e:
+        case n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX):
+            return e.default is None or isinstance(e.body.sort, OptionSort)
+        case n.WithoutElement():
+            return not isinstance(e.sort, SetSort)
+        case _:
+            return isinstance(e, (n.SeqItem, n.Slice, n.Unwrap, n.Cast, n.Div, n.Mod, n.Call))
+
+
 def may_raise_error(e: n.Expr) -> bool:
-    """Return whether an expression has a part that is an error for some values, or a call."""
-    partial = (n.SeqItem, n.Slice, n.Unwrap, n.Cast, n.Div, n.Mod, n.Call)
-    return any(
-        isinstance(x, partial)
-        or (isinstance(x, n.Fold) and x.op in (n.FoldOp.MIN, n.FoldOp.MAX) and x.default is None)
-        for x in subexpressions(e)
-    )
+    """Return whether an expression contains a partial operation."""
+    return any(map(is_partial_operation, subexpressions(e)))
 
 
 def guard_statements_in(body: Iterable[n.Stmt]) -> Iterator[n.Require | n.Choose]:

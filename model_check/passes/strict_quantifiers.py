@@ -313,18 +313,11 @@ def _may_raise_for_some_elements(e: n.Fold) -> bool:
 def _may_raise(e: n.Expr, known: frozenset[Fact]) -> bool:
     """Return whether an expression may raise an error where these facts are known."""
     match e:
-        case n.Unwrap() if (n.IsNone(e.of), False) not in known:
-            return True
+        case n.Unwrap() if (n.IsNone(e.of), False) in known:
+            return _may_raise(e.of, known)
         case n.Cast(sort=s.RecordSort() as record) if (n.IsRecord(e.of, record), True) in known:
             return _may_raise(e.of, known)
-        case n.Cast() | n.SeqItem() | n.Slice() | n.Div() | n.Mod() | n.Call():
-            return True
-        case (
-            n.WithoutElement(sort=s.BagSort())
-            | n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX, default=None)
-        ):
-            return True
-        case n.Fold(op=n.FoldOp.MIN | n.FoldOp.MAX) if isinstance(e.body.sort, s.OptionSort):
+        case _ if walk.is_partial_operation(e):
             return True
         case n.And() | n.Or():
             for part in e.parts:

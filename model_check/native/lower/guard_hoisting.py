@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from ...ir import nodes as n
 from ...ir import walk
-from .static_evaluation import can_fail
 
 __all__ = ["Block", "hoist_guards"]
 
@@ -38,4 +37,4 @@ def hoist_guards(body: Block, names: set[str]) -> tuple[Block, Block]:
 
 def _cannot_fail(s: n.Stmt) -> bool:
     (e,) = walk.direct_expressions(s)
-    return not can_fail(e) and not any(isinstance(x, n.Cast) for x in walk.subexpressions(e))
+    return not walk.may_raise_error(e)

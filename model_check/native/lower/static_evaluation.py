@@ -26,11 +26,10 @@ class StaticEvaluationError(Exception):
 
 
 def can_fail(e: n.Expr) -> bool:
-    """Test whether evaluating an expression can raise an error, by its syntax alone."""
+    """Test whether an expression can raise an error where it stands. A cast cannot, because it
+    follows its test."""
     return any(
-        isinstance(x, n.Unwrap | n.SeqItem | n.Slice | n.WithoutElement | n.Div | n.Mod | n.Call)
-        or (isinstance(x, n.Fold) and x.op in (n.FoldOp.MIN, n.FoldOp.MAX) and x.default is None)
-        for x in walk.subexpressions(e)
+        walk.is_partial_operation(x) and not isinstance(x, n.Cast) for x in walk.subexpressions(e)
     )
 
 
