@@ -141,6 +141,7 @@ class ProtocolContext:
     truth_only: set[str] = field(default_factory=set)  # helpers usable only as conditions
     sharing: CrossStepSharingFacts = field(default_factory=CrossStepSharingFacts)
     wrong_kind: dict[Span, SpecError] = field(default_factory=dict)  # see `field_flow`
+    frozen_as_mutable: dict[Span, SpecError] = field(default_factory=dict)  # likewise
     errors: ErrorCollector = field(default_factory=ErrorCollector)
     unknown_names: set[str] = field(default_factory=set)  # members whose declaration has an error
     total_dicts: dict[str, DictSort] = field(default_factory=dict)  # stored as maps

@@ -43,6 +43,7 @@ from .error_recovery import (
     nested_blocks,
     nodes_outside_nested_blocks,
 )
+from .field_flow import check_frozensets_used_as_mutable
 from .local_type_inference import infer_from_insertions
 from .places import snapshot_invalidated_references
 from .python_sorts import (
@@ -309,6 +310,7 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                 try:
                     before = dict(scope.locals) if m.declared.references else {}
                     translated = _translate_statement(m, node, scope)
+                    check_frozensets_used_as_mutable(m.declared, tuple(translated))
                     if before and not nested_blocks(node):
                         result += snapshot_invalidated_references(
                             m, node, translated, before, scope

@@ -13,10 +13,15 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ..ir import nodes as n
-from ..ir.walk import direct_expressions, subexpressions
+from ..ir.walk import direct_expressions, statements_in, subexpressions
 from .context import ProtocolContext
+from .python_sorts import is_mutable
 
-__all__ = ["check_reads_of_wrong_collection_kind", "definitely_assigned_fields"]
+__all__ = [
+    "check_frozensets_used_as_mutable",
+    "check_reads_of_wrong_collection_kind",
+    "definitely_assigned_fields",
+]
 
 Unreadable = frozenset[tuple[str, SpecError | None]]
 """The fields that must not be read at some point: each with the error of the assignment that gave
@@ -36,6 +41,23 @@ def check_reads_of_wrong_collection_kind(d: ProtocolContext, action: n.Action) -
     """Record BP404 for each collection of the wrong kind that the same step goes on to use."""
     if d.wrong_kind:
         _FieldFlowAnalysis(d).analyse_function(action.body, frozenset())
+
+
+def check_frozensets_used_as_mutable(d: ProtocolContext, body: tuple[n.Stmt, ...]) -> None:
+    """Raise BP404 for a ``frozenset()`` in place of a mutable set, unless it is only stored in a
+    field. That field has its declared type in the next state, and must not be read until then."""
+
+    def errors_in(e: n.Expr) -> list[SpecError]:
+        sets = (x for x in subexpressions(e) if isinstance(x, n.SetOf) and is_mutable(x.sort))
+        return [d.frozen_as_mutable[x.span] for x in sets if x.span in d.frozen_as_mutable]
+
+    for s in statements_in(body) if d.frozen_as_mutable else ():
+        for e in direct_expressions(s):
+            for error in errors_in(e):
+                calls = (x for x in subexpressions(e) if isinstance(x, n.Call))
+                if not isinstance(s, n.Assign) or any(map(errors_in, calls)):
+                    raise error
+                d.wrong_kind[s.span] = error
 
 
 @dataclass

@@ -343,3 +343,30 @@ def test_native_code_handles_a_collection_with_fewer_record_classes_than_expecte
     file = FEWER_CLASSES.format(payload=payload, value=value) + listed("Rare", nodes=1)
     code, said = run(file, "check", "--engine", "native")
     assert code == 0, said[-1000:]
+
+
+LISTS_IN_A_UNION = """
+from dataclasses import dataclass
+@dataclass(frozen=True)
+class Numbers:
+    items: list[int]
+@dataclass(frozen=True)
+class Others:
+    items: list[ELEMENT]
+class Reads(Spec):
+    @invariant
+    def unchanged(self) -> bool:
+        mine = [1]
+        either: Numbers | Others = Numbers(mine) if len(self.on) < 9 else Others([])
+        same = either.items
+        mine.append(2)
+        return len(same) == 1
+""" + listed("Reads")
+
+
+@pytest.mark.parametrize(("element", "error"), [("int", "BP227"), ("int | None", "BP301")])
+def test_a_list_that_is_read_from_a_union_is_no_copy(run: Run, element: str, error: str) -> None:
+    text = LISTS_IN_A_UNION.replace("ELEMENT", element)
+    code, said = run(text, "check", "--engine", "interpret")
+    assert code == 65
+    assert f"error[{error}]" in said

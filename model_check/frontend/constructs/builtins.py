@@ -27,7 +27,7 @@ from ..dispatch import (
     translate_expression,
 )
 from ..narrowing import split_isinstance_by_class
-from ..python_sorts import DictSort, ListSort, reinterpret_as_sort
+from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, reinterpret_as_sort
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import (
@@ -204,6 +204,10 @@ def translate_frozenset(
 ) -> n.Expr:
     if not node.args and not node.keywords:
         sort = expect if isinstance(expect, ir.SetSort) else ir.SetSort(NEVER)
+        if is_mutable(sort):
+            error = m.make_error(Diagnostic.EXPECTED, node, expected=sort, found="a frozenset")
+            advice = f"write `{'set' if isinstance(sort, MutableSetSort) else 'Set'}()`"
+            m.declared.frozen_as_mutable[m.span(node)] = error.advised(advice)
         return n.SetOf((), sort, span=m.span(node))
     (argument,) = m.expect_arguments(node, 1, "frozenset")
     return translate_as_set(m, argument, scope, expect)

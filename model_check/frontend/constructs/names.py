@@ -35,6 +35,7 @@ from ..context import (
 from ..dict_encoding import map_to_pairs
 from ..dispatch import register_expression, translate_expression
 from ..functions import translate_value_returning_call
+from ..python_sorts import mutable_part_sorts
 from ..scope import Scope
 
 __all__ = [
@@ -191,6 +192,11 @@ def make_record_field_access(m: MethodContext, of: n.Expr, name: str, node: ast.
         raise m.make_error(
             Diagnostic.UNION_FIELD, node, type=of.sort, name=name, expression=text, record=having[0]
         )
+    if not all(
+        mutable_part_sorts(r.field(name) or sort) <= mutable_part_sorts(sort) for r in records
+    ):
+        what = f"reading `{name}`, a mutable object of different types in {of.sort},"
+        raise m.unsupported_error(node, what, "test the class first with `isinstance` or `match`")
     return n.Attr(of, name, sort, span=m.span(node))
 
 
