@@ -411,8 +411,7 @@ class TlaSystem:
     def broken_step_invariants(
         self, state: State, target: State, only: Container[str] | None = None
     ) -> Sequence[str]:
-        if self._is_ignored_self_loop(state, target) and not self.machine.x.asks_level:
-            return ()
+        """As in TLC, ``[A]_v`` is also evaluated on a self-loop, where ``A`` may have no value."""
         step, formulas = (as_tla_state(state), as_tla_state(target)), self.formulas
         if only is None or only == self.step_invariants:
             return self._violated_formula_names(formulas.step_claims, formulas.steps_hold, *step)

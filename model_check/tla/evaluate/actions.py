@@ -609,9 +609,9 @@ class ActionCompiler:
             ):
                 found[name] = Substitution(arg, scope)
             else:
-                code = self.code.fresh_name(name)
-                if not is_cheap_and_total(value) and not is_strict_in(definition.body, name):
-                    value = self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
+                is_lazy = not is_cheap_and_total(value) and not is_strict_in(definition.body, name)
+                code = self.code.fresh_parameter_name(name, deferred=is_lazy)
+                value = self.code.defer_error(value) if is_lazy else value
                 values.append(self.code.assign(code, value))
                 found[name] = CachedExpression(code, arg, scope, frame.now)
                 names.append((name, code))

@@ -56,6 +56,7 @@ class AstBuilder:
         }
         self.made = 0
         self.states: set[str] = set()
+        self.deferred: set[str] = set()  # the names that may hold the error of an argument
 
     def tla_span_of_generated_line(self, line: int) -> Span:
         """Return the TLA+ line from which a line of generated code was compiled."""
@@ -89,6 +90,33 @@ class AstBuilder:
         made = self.fresh_name(name)
         self.states.add(made)
         return made
+
+    # ------------------------------------------------------------------- deferred errors
+    def fresh_parameter_name(self, name: str, *, deferred: bool) -> str:
+        """Return a fresh name for an argument, whose error may be ``deferred`` until it is read."""
+        made = self.fresh_name(name)
+        if deferred:
+            self.deferred.add(made)
+        return made
+
+    def read(self, name: str) -> ast.expr:
+        """Build the value of a name. As in TLC, reading an argument without a value is an error."""
+        found = self.name(name)
+        return self.call("expect_value", found) if name in self.deferred else found
+
+    def pass_on(self, value: ast.expr) -> ast.expr:
+        """If code only reads an argument, leave out the test for its error."""
+        match value:
+            case ast.Call(ast.Name("expect_value"), [name]):
+                return name
+            case _:
+                return value
+
+    def defer_error(self, value: ast.expr) -> ast.expr:
+        """Build code that gives a value, or its error as a DeferredArgumentError."""
+        if is_cheap_and_total(passed := self.pass_on(value)):
+            return passed
+        return self.call("evaluate_deferring_error", self.lambda_([], value))
 
     # ----------------------------------------------------------------------- expressions
     def name(self, name: str) -> ast.expr:

@@ -190,6 +190,14 @@ def compile_set_map(x: Compiler, e: s.SetMap, scope: Scope, frame: Frame) -> ast
     return x.code.call("set_of", x.code.comprehension(body, over))
 
 
+def keep_errors_of_arguments_deferred(x: Compiler, value: ast.expr) -> ast.expr:
+    """Let a function hold an argument without a value. TLC may only apply it at other keys."""
+    if isinstance(value, ast.IfExp):
+        value.body = keep_errors_of_arguments_deferred(x, value.body)
+        value.orelse = keep_errors_of_arguments_deferred(x, value.orelse)
+    return x.code.pass_on(value)
+
+
 def compile_function_literal(
     x: Compiler, e: s.FunctionLiteral, scope: Scope, frame: Frame
 ) -> ast.expr:
@@ -205,7 +213,7 @@ def compile_function_literal(
     if any(isinstance(domain, LazySet) and not domain.finite for domain in domains):
         return code.call("LazyFunction", *compile_function_domain_and_body(x, e, scope, frame))
     over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
-    body = x.compile_expression(e.body, inside, frame)
+    body = keep_errors_of_arguments_deferred(x, x.compile_expression(e.body, inside, frame))
     keys = [target_as_load_expression(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
     if known is not None and len(over) == 1 and len(known):
@@ -331,12 +339,7 @@ def compile_except_clause(
     code = x.code
     if len(path) == 1 and not count_uses(value, s.AT):
         new = x.compile_expression(value, scope, frame)
-        deferred = (
-            new
-            if is_cheap_and_total(new)
-            else code.call("evaluate_deferring_error", code.lambda_([], new))
-        )
-        return code.call("except_at_key", f, path[0], deferred)
+        return code.call("except_at_key", f, path[0], code.defer_error(new))
     old = code.fresh_name("old")
     inside = scope.child_scope({s.AT: LocalBinding(old)})
     new = code.lambda_([old], x.compile_expression(value, inside, frame))

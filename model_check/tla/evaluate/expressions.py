@@ -42,6 +42,7 @@ from .levels import (
     LevelAnalysis,
     count_uses,
     has_forward_reference,
+    is_lazy_in,
     is_strict_in,
 )
 from .memoisation import (
@@ -134,7 +135,7 @@ class ExpressionCompiler:
     def compile_number(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         code = self.compile_expression(e, scope, frame)
         sure = isinstance(e, s.Number) or isinstance(code, ast.BinOp)
-        return code if sure else self.code.call("expect_number", code)
+        return code if sure else self.code.call("expect_number", self.code.pass_on(code))
 
     def compile_by_node_type(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         match e:
@@ -305,12 +306,12 @@ class ExpressionCompiler:
         code = self.code
         match meaning:
             case LocalBinding(name):
-                values = [self.compile_argument(a, frame) for a in args]
-                return code.call(name, *values) if args else code.name(name)
+                values = [code.pass_on(self.compile_argument(a, frame)) for a in args]
+                return code.call(name, *values) if args else code.read(name)
             case CachedExpression(name, expression, scope, now, later):
                 if now is not frame.now:
                     return self.compile_expression(expression, scope, frame)
-                return code.call(name) if later else code.name(name)
+                return code.call(name) if later else code.read(name)
             case Variable():
                 if frame.now is None:
                     raise constant_needed_error(f"{meaning.name} is a variable", e.at)
@@ -433,12 +434,11 @@ class ExpressionCompiler:
         """Compile an operator to a Python function."""
         if arity < 0:  # it is already a Python function
             return self.compile_application(s.Apply(e.name, at=e.at), scope, frame)  # type: ignore[union-attr]  # a Local has a name
-        names = [
-            self.code.fresh_name(n) for n in (e.names if isinstance(e, s.Lambda) else "abcdefgh")
-        ]
-        inside = scope.child_scope({n: LocalBinding(n) for n in names[:arity]})
-        args = [(s.Apply(n, at=e.at), inside) for n in names[:arity]]
-        return self.code.lambda_(names[:arity], self.compile_operator_call(e, scope, args, frame))
+        written = e.names if isinstance(e, s.Lambda) else "abcdefgh"
+        names = [self.code.fresh_parameter_name(n, deferred=True) for n in written[:arity]]
+        inside = scope.child_scope({n: LocalBinding(n) for n in names})
+        args = [(s.Apply(n, at=e.at), inside) for n in names]
+        return self.code.lambda_(names, self.compile_operator_call(e, scope, args, frame))
 
     # ------------------------------------------------------------------------- definitions
     def compile_defined_operator(
@@ -569,10 +569,7 @@ class ExpressionCompiler:
         if parameter.arity:
             return self.compile_as_function(*arg, parameter.arity, frame)
         value = self.compile_argument(arg, frame)
-        assert not isinstance(definition.body, s.Instance)
-        if is_cheap_and_total(value) or is_strict_in(definition.body, parameter.name):
-            return value
-        return self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
+        return self.code.defer_error(value) if is_lazy_in(definition, parameter) else value
 
     def generate_function_for_definition(
         self, defined: DefinedOperator, level: int, made: _GeneratedFunction, here: Frame | None
@@ -589,10 +586,10 @@ class ExpressionCompiler:
             )
             frame = Frame(now, then if level & NEXT else None)
             names = [now.code] * bool(level & NOW) + [then.code] * bool(level & NEXT)
-        locals_ = {
-            p.name: LocalBinding(code.fresh_name(p.name), p.arity > 0)
-            for p in definition.parameters
-        }
+        locals_: dict[str, LocalBinding] = {}
+        for p in definition.parameters:
+            name = code.fresh_parameter_name(p.name, deferred=is_lazy_in(definition, p))
+            locals_[p.name] = LocalBinding(name, p.arity > 0)
         names += [p.code for p in locals_.values()]
         if locals_:
             assert not isinstance(definition.body, s.Instance)

@@ -41,6 +41,7 @@ __all__ = [
     "children",
     "count_uses",
     "has_forward_reference",
+    "is_lazy_in",
     "is_strict_in",
     "select_subexpression",
 ]  # fmt: skip
@@ -492,6 +493,12 @@ def has_forward_reference(e: s.Let) -> bool:
         if any(isinstance(body, s.Instance) or count_uses(body, name) for name in later):
             return True
     return False
+
+
+def is_lazy_in(definition: s.Definition, parameter: s.Parameter) -> bool:
+    """Whether a parameter is a value that a call may not need."""
+    assert not isinstance(definition.body, s.Instance)
+    return not parameter.arity and not is_strict_in(definition.body, parameter.name)
 
 
 def is_strict_in(e: s.Expr, name: str) -> bool:

@@ -9,7 +9,7 @@ from functools import cache
 from .. import syntax as s
 from ..errors import EvaluationError
 from .levels import bound_names, children
-from .values import Value, agree_on_boolean_versus_integer
+from .values import DeferredArgumentError, Value, agree_on_boolean_versus_integer
 from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
@@ -50,13 +50,15 @@ def memoise_by_arguments(function: Callable[..., Value]) -> Callable[..., Value]
     known: dict[tuple[Value, ...], tuple[tuple[Value, ...], Value]] = {}
 
     def memoised(*args: Value) -> Value:
+        if DeferredArgumentError in map(type, args):  # it may not be needed
+            return function(*args)
         try:
             asked, value = known[args]
             if agree_on_boolean_versus_integer(asked, args):
                 return value
         except KeyError:
             pass
-        except EvaluationError:  # an argument without a value, which may not be needed
+        except EvaluationError:  # an argument that cannot be compared
             return function(*args)
         value = function(*args)
         if len(known) < MOST:

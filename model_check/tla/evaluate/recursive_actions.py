@@ -201,7 +201,7 @@ class RecursiveActionCompiler:
             value = self.x.compile_expression(arg, scope, frame)
         except TlaError:  # it reads a variable that the call may assign first
             return None
-        return self.code.call("evaluate_deferring_error", self.code.lambda_([], value))
+        return self.code.defer_error(value)
 
     def argument_key(self, arg: Substitution) -> Hashable:
         """Return what is equal for arguments that are certainly the same."""
@@ -222,7 +222,7 @@ class RecursiveActionCompiler:
             raise changing_argument_error(definition)
         known = actions.state_being_assigned(frame).codes.keys()
         locals_ = {
-            p.name: LocalBinding(code.fresh_name(p.name))
+            p.name: LocalBinding(code.fresh_parameter_name(p.name, deferred=True))
             for p in definition.parameters
             if p.name not in by_name
         }

@@ -11,7 +11,7 @@ from typing import Any
 from ..errors import EvaluationError
 from .comparability import equal, has_mixed_kinds, is_element, is_subset, require_one_kind
 from .sets import Filtered, LazySet
-from .values import Value, contains, show, type_error
+from .values import DeferredArgumentError, Value, contains, show, type_error
 from .work_budget import charge_work, check_budget_before_long_work
 
 __all__ = [
@@ -25,6 +25,7 @@ __all__ = [
     "expect_number",
     "expect_set",
     "expect_string",
+    "expect_value",
     "member",
     "member_of_literal",
     "set_difference",
@@ -42,6 +43,12 @@ class BooleanIntegerClash(EvaluationError):
             f"a set has {show(x)}, and the same with a truth value for a number or the reverse",
             "write a model value for anything that is not a number",
         )
+
+
+def expect_value(value: Value) -> Value:
+    if value.__class__ is DeferredArgumentError:
+        raise value.error
+    return value
 
 
 def expect_boolean(value: Value) -> bool:

@@ -135,7 +135,7 @@ class LazyFunction:
 
 
 class DeferredArgumentError:
-    """An argument whose evaluation failed. Passing it is fine; using it raises the error."""
+    """An argument whose evaluation failed. Passing it on is fine; reading it raises the error."""
 
     def __init__(self, error: Exception) -> None:
         self.error = error

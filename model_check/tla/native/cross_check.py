@@ -205,10 +205,7 @@ class CrossCheck:
         for row in targets[:: 1 + len(targets) // MOST_SUCCESSORS]:
             target = self.kernel.decode(row)
             REGISTERS["level"] = state.level
-            if not values_equal(state.values, target):
-                self.require_formulas_true_in_evaluator(
-                    self.kernel.step_claims, state.values, target
-                )
+            self.require_formulas_true_in_evaluator(self.kernel.step_claims, state.values, target)
             allowed = formulas.allowed is None or formulas.allowed(state.values, target) is True
             REGISTERS["level"] = state.level + 1
             if allowed and (formulas.within is None or formulas.within(target) is True):

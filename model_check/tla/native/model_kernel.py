@@ -122,8 +122,7 @@ class ModelKernel:
         self.holds = self.machine.compile_conjunction(invariants)
         self.steps_hold = self.machine.compile_conjunction(step_claims, steps=True)
         self.words[at.DEADLOCK] = deadlock
-        sees_level = self.steps_hold and self.machine.x.asks_level
-        self.words[at.CHECKS_STUTTERS] = bool(self.formulas.allowed or sees_level)
+        self.words[at.CHECKS_STUTTERS] = bool(self.formulas.allowed or self.steps_hold)
         self._compile_terms_to_nodes()
 
     def _compile_terms_to_nodes(self) -> None:

@@ -18,6 +18,7 @@ __all__ = [
     "with_lazy_operands",
     "call_term",
     "evaluate_if_empty_term",
+    "expect_tuples_term",
     "lazy_set_constant_as_term",
     "order_tracking_choose_term",
     "pack_into_tuple",
@@ -73,6 +74,19 @@ def evaluate_if_empty_term(t: TermFactory, s: Term, others: Sequence[Term]) -> T
         return t("if", is_empty, t.let_all(sizes, lambda *_: named), named)
 
     return t.let(s, check_others)
+
+
+def expect_tuples_term(t: TermFactory, s: Term) -> Term:
+    """Build the set ``s``, which is undefined unless all its elements are tuples."""
+    if isinstance(s.value, frozenset) and all(type(x) is tuple for x in s.value):
+        return s
+    if isinstance(s.value, sets.Products) or (s.op == "product" and s.args[0].op == "tuple"):
+        return s
+
+    def check_elements(named: Term) -> Term:
+        return t("if", t.loop("all", named, lambda x: kind_test_term(t, x, at.TUPLE)), named, t.bad)
+
+    return t.let(s, check_elements)
 
 
 def order_tracking_choose_term(

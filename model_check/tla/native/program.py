@@ -216,7 +216,7 @@ class NodeProgram:
                 args, data = args[:1], (self.encode_and_pin_value(args[1].value),)
             case "cup" if (only := self.singleton_element(args[1])) is not None:
                 op, args = "set_insert", (args[0], only)
-            case "product" if args[0].op == "function" and args[0].args[1].args:
+            case "product" if args[0].op == "function" and args[0].args[1].may_be_undefined:
                 # The range of [S -> T] must have a value even if S is empty.
                 to, slot = self.compile_operand(args[0].args[1]), at.SLOTS + args[0].data[0]
                 functions = self.emit_node(op, [self.compile_operand(args[0], around)])

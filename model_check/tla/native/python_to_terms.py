@@ -27,6 +27,7 @@ from .kernel import layout as at
 from .operators import (
     call_term,
     evaluate_if_empty_term,
+    expect_tuples_term,
     order_tracking_choose_term,
     pack_into_tuple,
     record_term,
@@ -50,7 +51,7 @@ USUAL = frozenset({
     "interval",
 })  # fmt: skip
 """Functions that take nothing but plain values."""
-LOOP_WRAPPERS = ("charge_loop_work", "expect_tuples", "in_tlc_order", "charge_constant_loop")
+LOOP_WRAPPERS = ("charge_loop_work", "in_tlc_order", "charge_constant_loop")
 IMPURE_NAMES: dict[object, str] = {
     some[name]: name for some in MODULES.values() for name in IMPURE if name in some
 }
@@ -206,7 +207,7 @@ class TermTranslator:
 
     def translate_without_fallback(self, e: ast.expr, names: Names) -> Term:
         t = self.t
-        match e:
+        match self.x.code.pass_on(e):  # an argument without a value is an undefined term
             case ast.Name(name):
                 found = names[name] if name in names else t.constant(self.x.globals[name])
                 if isinstance(found, Term):
@@ -377,6 +378,8 @@ class TermTranslator:
         match e:
             case ast.Call(ast.Name(wrapper), [inner]) if wrapper in LOOP_WRAPPERS:
                 return self.translate_iterable(inner, names)
+            case ast.Call(ast.Name("expect_tuples"), [inner]):
+                return expect_tuples_term(self.t, self.translate_iterable(inner, names))
             case ast.Call(ast.Name("evaluate_if_empty"), [inner, ast.Lambda(_, ast.Tuple(rest))]):
                 over, *others = (self.translate_iterable(x, names) for x in (inner, *rest))
                 return evaluate_if_empty_term(self.t, over, others)
@@ -462,7 +465,7 @@ class TermTranslator:
 
     # ------------------------------------------------------------------------- definitions
     def try_make_closure(self, e: ast.expr, names: Names) -> Closure | None:
-        match e:
+        match self.x.code.pass_on(e):
             case ast.Name(name) if isinstance(found := names.get(name), Closure):
                 return found
             case ast.Lambda() | ast.Call(
@@ -494,20 +497,16 @@ class TermTranslator:
         def bind_remaining(first: Thing) -> Term:
             return self.bind_arguments(args[1:], names, lambda rest: body([first, *rest]))
 
+        if name in self.x.code.states:
+            return bind_remaining(self.translate_state(e, names))
+        if code := self.try_make_closure(e, names):
+            return bind_remaining(code)
         match e:
-            case _ if name in self.x.code.states:
-                return bind_remaining(self.translate_state(e, names))
-            case ast.Call(ast.Name("evaluate_deferring_error"), [ast.Lambda(_, value)]):
-                return self.t.let(
-                    self.translate_expression(value, names), bind_remaining, needed=False
-                )
+            case ast.Call(ast.Name("evaluate_deferring_error")):
+                needed = False
             case _:
-                code = self.try_make_closure(e, names)
-                return (
-                    bind_remaining(code)
-                    if code
-                    else self.t.let(self.translate_expression(e, names), bind_remaining)
-                )
+                needed = not (isinstance(e, ast.Name) and e.id in self.x.code.deferred)
+        return self.t.let(self.translate_expression(e, names), bind_remaining, needed=needed)
 
     def inline_closure_call(self, closure: Thing, args: list[ast.expr], names: Names) -> Term:
         if not isinstance(closure, Closure):
@@ -538,14 +537,20 @@ class TermTranslator:
         return self.known[key]
 
     def inline_definition(self, code: ast.FunctionDef, args: list[ast.expr], names: Names) -> Term:
+        def recursive_body(things: list[Thing]) -> Term:
+            lazy = [name in self.x.code.deferred for name in parameter_names(code)]
+            marked = [
+                self.t.possibly_undefined(x) if is_lazy and isinstance(x, Term) else x
+                for x, is_lazy in zip(things, lazy, strict=True)
+            ]
+            return self.translate_body(None, code, marked)
+
         def called_with(things: list[Thing]) -> Term:
             # With the lowest slots that are free, all uses of a definition are one term.
             lowest = max([2 * self.width + 2, *map(first_free_slot, things)])
             with self.at_binding_depth(self.t.depth if self.open else lowest):
                 if code.name in self.x.recursive:
-                    return self.translate_recursive_call(
-                        code, things, lambda xs: self.translate_body(None, code, xs)
-                    )
+                    return self.translate_recursive_call(code, things, recursive_body)
                 return self.translate_body(None, code, things)
 
         if len(args) != len(code.args.args):

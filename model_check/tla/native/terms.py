@@ -108,6 +108,15 @@ class Term:
         return self.op == "constant"
 
     @property
+    def is_defined_slot(self) -> bool:
+        """Whether this is a slot that always has a value."""
+        return self.op == "slot" and len(self.data) == 1
+
+    @property
+    def may_be_undefined(self) -> bool:
+        return not (self.is_defined_slot or self.is_constant)
+
+    @property
     def is_boolean(self) -> bool:
         if self.op in ("let", "if"):
             return all(arg.is_boolean for arg in self.args[1:])
@@ -192,6 +201,10 @@ class TermFactory:
             raise NotCompilable("too many names, one inside the other")
         return self("slot", data=(number,))
 
+    def possibly_undefined(self, slot: Term) -> Term:
+        """Mark the slot of an argument that may have no value, so that no read of it is dropped."""
+        return self("slot", data=(slot.data[0], "possibly undefined"))
+
     def python_call(self, function: Callable[..., Value], *args: Term) -> Term:
         return self("python", *args, data=(function,))
 
@@ -240,7 +253,7 @@ class TermFactory:
         if isinstance(f.value, LazyFunction):
             return self.python_call(LazyFunction.apply, f, key)
         if f.op == "tuple" and type(key.value) is int and 0 < key.value <= len(f.args):
-            if all(part.op == "slot" for part in f.args):
+            if all(part.is_defined_slot for part in f.args):
                 return f.args[key.value - 1]
         if type(key.value) is str and self.is_unencodable_sequence_item(f):
             log, index = f.args
@@ -261,18 +274,16 @@ class TermFactory:
 
     def let(self, value: Term, body: Callable[[Term], Term], *, needed: bool = True) -> Term:
         """Bind a value that is computed once. Unless it is ``needed``, it may be undefined."""
-        if value.op in ("slot", "constant") or (value.path and not needed):
+        if not value.may_be_undefined or (value.path and not needed):
             return body(value)
-        if value.op == "tuple" and all(part.op == "slot" for part in value.args):
+        if value.op == "tuple" and all(part.is_defined_slot for part in value.args):
             return body(value)
         if value.is_lazy_set or self.is_unencodable_sequence_item(value):
             return self.evaluate_before(value, body(value)) if needed else body(value)
-        return self(
-            "let",
-            value,
-            self.build_body_binding_fresh_slot(body),
-            data=(self.depth, int(not needed)),
+        made = self.build_body_binding_fresh_slot(
+            lambda slot: body(slot if needed else self.possibly_undefined(slot))
         )
+        return self("let", value, made, data=(self.depth, int(not needed)))
 
     def evaluate_before(self, first: Term, result: Term) -> Term:
         """Build a term that is ``result``, but undefined if ``first`` is. Of a lazy set, an

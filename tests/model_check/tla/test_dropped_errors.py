@@ -24,6 +24,19 @@ Log == <<[time |-> 2000000000], [time |-> 2000000001], [time |-> 2]>>
 Bad == 10 \div (3 - x)
 Few == 1..(2 - x)
 Odd == IF x = 3 THEN "a" ELSE 2
+Message(a) == x > 9 \/ Assert(TRUE, a)
+Base(a) == x > 9 \/ FoldSet(LAMBDA e, sum : e, a, {1}) = 1
+Lists(a) == x > 9 \/ <<>> \in Seq(a)
+Stored(a) == x > 9 \/ \A i \in {1} : <<a, i>>[2] = 1
+Inner(a) == x > 9 \/ \A j \in a, i \in Few : i > 0
+Maps(a) == x > 9 \/ \A f \in [Few -> a] : Len(f) >= 0
+Apply(Op(_), a) == x > 9 \/ Op(a)
+RECURSIVE Down(_, _, _)
+Down(a, n, read) == IF n = 0 THEN read => Assert(TRUE, a) ELSE Down(a, n - 1, read)
+Outside(a) == [<<1>> EXCEPT ![2] = a] = <<1>>
+OtherKey(a) == [i \in 1..2 |-> IF i = 1 THEN 0 ELSE a][1] = 0
+Assign(a) == y' = a /\ x > 7 /\ x' = a
+Guarded(a) == x >= 0 /\ Assign(a) /\ a > 0
 Init == x = 0 /\ y = 0
 Next == (x < LAST /\ x' = x + 1 /\ y' = y) \/ ACTION
 Inv == FORMULA"""
@@ -44,17 +57,27 @@ FORMULAS = [
     r"\A <<j, k>> \in {<<Bad, 1>>}, i \in Few, n \in {1, 2} : i > 0",
     r"{i + j : i \in Few, j \in {Bad}} # {77}",
     r"\A p \in DOMAIN [i \in Few, j \in {Bad} |-> 1] : p[1] > 0",
+    "Message(Bad)",
+    "Base(Bad)",
+    "Lists({Bad})",
+    "Maps({Bad})",
+    "Stored(Bad)",
+    "Inner({Bad})",
+    "Apply(LAMBDA v : Assert(TRUE, v), Bad)",
+    "Down(Bad, x, TRUE)",
+    r"\E <<a, b>> \in {<<1, 2>>, IF x = 3 THEN [p |-> 1, q |-> 2, r |-> 3] ELSE <<3, 4>>} : a = 1",
 ]
 ACTIONS = [
     r"y' = SUBSET {Bad} /\ x > 7 /\ x' = x",
     r"y' = Log[x + 1] /\ x > 7 /\ x' = x",
     r"\E i \in Few, j \in {Bad} : UNCHANGED <<x, y>>",
+    "Guarded(Bad)",
 ]
 
 
-def module_with(folder, action="FALSE", formula="TRUE", last=3):
+def module_with(folder, action="FALSE", formula="TRUE", last=3, kind="INVARIANT"):
     text = MODULE.replace("ACTION", f"({action})").replace("FORMULA", formula)
-    given = "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"
+    given = f"INIT Init NEXT Next {kind} Inv CHECK_DEADLOCK FALSE"
     return put(folder, text.replace("LAST", str(last)), given)
 
 
@@ -69,6 +92,35 @@ def test_both_engines_find_the_error(action, formula, tmp_path):
     verdict, search = checked(module_with(tmp_path, action, formula, last=2), "native")
     assert isinstance(verdict, Holds)
     assert (verdict.evidence.states, search.fallback.calls) == (3, 0)
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+def test_an_action_property_is_evaluated_on_a_self_loop(engine, tmp_path):
+    stays, formula = r"\E i \in 1..2 : UNCHANGED <<x, y>>", r"[][Bad > 0]_x"
+    with (
+        patch.object(TlaSearch, "_cross_check_with_evaluator", return_value=None),
+        pytest.raises(RuntimeErrorWithTrace),
+    ):
+        checked(module_with(tmp_path, stays, formula, kind="PROPERTY"), engine)
+    verdict, _ = checked(module_with(tmp_path, stays, formula, last=2, kind="PROPERTY"), engine)
+    assert isinstance(verdict, Holds)
+    assert verdict.evidence.states == 3
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "Down(Bad, x, FALSE)",
+        r"Apply(LAMBDA v : x = 3 \/ v > 0, Bad)",
+        "Apply(Outside, Bad)",
+        "OtherKey(Bad)",
+    ],
+)
+def test_an_argument_that_tlc_does_not_evaluate_needs_no_value(formula, engine, tmp_path):
+    verdict, _ = checked(module_with(tmp_path, formula=formula), engine)
+    assert isinstance(verdict, Holds)
+    assert verdict.evidence.states == 4
 
 
 @pytest.mark.parametrize("limit", [DeadlineReached, MemoryError])

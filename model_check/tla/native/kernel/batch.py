@@ -38,11 +38,12 @@ def formula_holds_in_all_lanes(m: int, register: int, lanes: int, count: int, fr
 
 def list_changing_steps(m: int, count: int, deadlock: int) -> int:
     """Count the steps out of the PARENTS in TALLY, and list those that change the state in ORDER,
-    by parent. Return how many are listed, or -1 for a ``deadlock`` if that is checked."""
+    by parent. With CHECKS_STUTTERS, also list one self-loop of each parent that has any. Return how
+    many are listed, or -1 for a ``deadlock`` if that is checked."""
     tally = ld(m, at.TALLY)
     order = ld(m, at.ORDER)
     summaries = ld(m, at.SUMMARIES)
-    keeps_all = ld(m, at.STUTTERS) | ld(m, at.CHECKS_STUTTERS)
+    keeps_all = ld(m, at.STUTTERS)
     ends = ld(m, at.STACK)
     fill(tally, 0, 6 * ld(m, at.ACTIONS))
     sort_steps_by_parent(m, count, ends)
@@ -52,6 +53,7 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
         if ld32(ends, lane) == done and deadlock:
             sto(m, at.STUCK, ld32(ld(m, at.POSITIONS), lane) + 1)
             return -1
+        wants_self_loop = ld(m, at.CHECKS_STUTTERS)
         for i in range(done, ld32(ends, lane)):
             step = ld32(order, i)
             summary = ld32(summaries, step)
@@ -60,7 +62,9 @@ def list_changing_steps(m: int, count: int, deadlock: int) -> int:
             sto(own, 1, ld(own, 1) + (ld(own, 2) != lane + 1))
             sto(own, 2, lane + 1)
             sto32(order, changing, step)
-            changing += keeps_all | summary >> at.CHANGES_BIT & 1
+            changes = summary >> at.CHANGES_BIT & 1
+            changing += keeps_all | wants_self_loop | changes
+            wants_self_loop = wants_self_loop & changes
         done = ld32(ends, lane)
     return changing
 
