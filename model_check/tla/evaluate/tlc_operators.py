@@ -21,6 +21,10 @@ __all__ = ["compile_tlc_operator", "wrap_lazy_built_in_arguments"]
 
 DISPLAYED = {"Print": 0, "PrintT": 0, "Assert": 1}
 """Operators that only show one of their arguments, with its position."""
+MAY_BE_SKIPPED = {
+    "Restrict": [0], "Pointwise": [1], "Remove": [1], "ReplaceAt": [2], "ReplaceAll": [1, 2],
+}  # fmt: skip
+"""The operands that TLC may not need, since it evaluates the operator's TLA+ definition."""
 MAKE_TEXT = ("ToString", "ToJson", "ToJsonArray", "ToJsonObject")
 """Operators that refuse an uncertain text unless it is only shown."""
 
@@ -90,6 +94,8 @@ def wrap_lazy_built_in_arguments(x: Compiler, name: str, given: list[ast.expr]) 
     code = x.code
     if name == "AssertError":
         return [code.call("evaluate_deferring_error", code.lambda_([], a)) for a in given]
+    for i in MAY_BE_SKIPPED.get(name, ()):
+        given[i] = code.pass_on(given[i])
     if name in DISPLAYED and any(text in x.root.facts.used for text in MAKE_TEXT):
         given[DISPLAYED[name]] = code.call(
             "evaluate_for_display", code.lambda_([], given[DISPLAYED[name]])

@@ -64,6 +64,7 @@ FORMULAS = [
     "Stored(Bad)",
     "Inner({Bad})",
     "Apply(LAMBDA v : Assert(TRUE, v), Bad)",
+    "Apply(LAMBDA v : Len(ReplaceAll(<<1>>, 1, v)) = 1, Bad)",
     "Down(Bad, x, TRUE)",
     r"\E <<a, b>> \in {<<1, 2>>, IF x = 3 THEN [p |-> 1, q |-> 2, r |-> 3] ELSE <<3, 4>>} : a = 1",
 ]
@@ -115,6 +116,7 @@ def test_an_action_property_is_evaluated_on_a_self_loop(engine, tmp_path):
         r"Apply(LAMBDA v : x = 3 \/ v > 0, Bad)",
         "Apply(Outside, Bad)",
         "OtherKey(Bad)",
+        "Apply(LAMBDA v : Remove(<<>>, v) = <<>>, Bad)",
     ],
 )
 def test_an_argument_that_tlc_does_not_evaluate_needs_no_value(formula, engine, tmp_path):

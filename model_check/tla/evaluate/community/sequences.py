@@ -21,7 +21,7 @@ from ..standard_modules import (
     sort_seq,
     sub_seq,
 )
-from ..strict import cup, expect_boolean, expect_number, expect_set, set_of
+from ..strict import cup, expect_boolean, expect_number, expect_set, expect_value, set_of
 from ..values import Value, apply, domain, make_canonical_function, show
 from .folds import fold, fold_function, function_range
 
@@ -116,7 +116,9 @@ def remove_first_match(q: Value, test: Operator) -> Value:
 
 def replace_at(q: Value, i: int, x: Value) -> Value:
     """Compute ``[q EXCEPT ![i] = x]``, where ``q`` may be any function."""
-    return merge_functions(make_canonical_function({i: x}), q) if is_element(i, domain(q)) else q
+    if not is_element(i, domain(q)):
+        return q
+    return merge_functions(make_canonical_function({i: expect_value(x)}), q)
 
 
 def interleave(a: Value, b: Value) -> Value:
@@ -207,7 +209,7 @@ SEQUENCES_EXT: dict[str, Operator] = {
     "Reverse": reverse,
     "Remove": lambda q, x: tuple(y for y in expect_sequence(q) if not equal(x, y)),
     "ReplaceAll": lambda q, old, new: tuple(
-        new if equal(x, old) else x for x in expect_sequence(q)
+        expect_value(new) if equal(x, old) else x for x in expect_sequence(q)
     ),
     "SelectInSeq": first_matching_index,
     "SelectLastInSeq": last_matching_index,
