@@ -28,6 +28,8 @@ from .lost_evaluation_errors import (
     PossiblyUndefinedOperand,
     count_conditions_guarding_operand,
     evaluates_all_operands,
+    find_operand_occurrences,
+    is_operand_replaced_by_namesake,
     operands_always_evaluated_by_tlc,
     untranslated_part_may_be_undefined,
 )
@@ -203,8 +205,9 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     def translate_lazy_operand(self, e: s.Expr, scope: Scope) -> Thing:
         """Translate a part of a strict expression that TLC too evaluates only if it is needed."""
         earlier, made = len(self.risky), self.translate(e, scope)
+        context = made.text if isinstance(made, TypedCode) else ""
         self.risky[earlier:] = [
-            PossiblyUndefinedOperand(x.text, LONGEST) for x in self.risky[earlier:]
+            PossiblyUndefinedOperand(x.text, LONGEST, context) for x in self.risky[earlier:]
         ]
         return made
 
@@ -365,7 +368,8 @@ class BaseTranslator(ValueCodeBuilder, ABC):
 
     def record_operands_absent_from_text(self, e: s.Expr, earlier: int, text: str) -> None:
         """Declare it unless a text has all risky operands from ``earlier`` on."""
-        if any(x.text not in text for x in self.possibly_undefined_operands(earlier)):
+        operands = self.possibly_undefined_operands(earlier)
+        if not all(find_operand_occurrences(x.text, text) for x in operands):
             self.assume_operands_defined(e, earlier)
 
     def record_untranslated_partial_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
@@ -392,11 +396,12 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         )
         counts = [count_conditions_guarding_operand(x.text, made.text) for x in operands]
         kept = [
-            PossiblyUndefinedOperand(x.text, n)
+            PossiblyUndefinedOperand(x.text, n, x.context if strict else made.text)
             for x, n in zip(operands, counts, strict=True)
             if n is not None and (n <= x.guards or not strict)
         ]
-        if made is TRUE or made is FALSE or len(kept) < len(operands):
+        is_replaced = strict and is_operand_replaced_by_namesake(operands, made.text)
+        if made is TRUE or made is FALSE or len(kept) < len(operands) or is_replaced:
             self.assume_operands_defined(e, earlier)
             return
         self.risky[earlier:] = kept

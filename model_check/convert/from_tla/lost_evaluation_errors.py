@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple, Protocol
 
@@ -23,6 +23,8 @@ __all__ = [
     "PossiblyUndefinedOperand",
     "count_conditions_guarding_operand",
     "evaluates_all_operands",
+    "find_operand_occurrences",
+    "is_operand_replaced_by_namesake",
     "operands_always_evaluated_by_tlc",
     "untranslated_part_may_be_undefined",
 ]
@@ -51,10 +53,12 @@ class NameResolver(Protocol):
 
 
 class PossiblyUndefinedOperand(NamedTuple):
-    """Text that may be undefined, and the number of guards before it in the enclosing text."""
+    """Text that may be undefined, and the number of guards before it in the enclosing text.
+    ``context`` is the text of the lazy expression around it, if any."""
 
     text: str
     guards: int = 0
+    context: str = ""
 
 
 def evaluates_all_operands(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
@@ -110,6 +114,30 @@ def untranslated_part_may_be_undefined(
     )
 
 
+def find_operand_occurrences(operand: str, text: str) -> list[int]:
+    """List the byte offsets at which an operand occurs, other than as part of a longer name.
+
+    >>> find_operand_occurrences("6 // x", "6 // xs + 6 // x")
+    [10]
+    """
+    pattern = re.escape(operand.encode()) + rb"(?!\w)" * bool(re.match(r"\w", operand[-1:]))
+    return [x.start() for x in re.finditer(pattern, text.encode())]
+
+
+def is_operand_replaced_by_namesake(
+    operands: Sequence[PossiblyUndefinedOperand], text: str
+) -> bool:
+    """Whether an operand of a strict operator may occur only as another one with the same text,
+    which has other guards or other bound names."""
+    return any(
+        x.context
+        and any(y.text == x.text and y.context != x.context for y in operands)
+        and count_conditions_guarding_operand(x.text, text) != 0
+        and count_conditions_guarding_operand(x.context, text) != 0
+        for x in operands
+    )
+
+
 def count_conditions_guarding_operand(operand: str, text: str) -> int | None:
     """Count the tests and loops that can keep Python from evaluating the least guarded occurrence
     of an operand. Return None if it does not occur.
@@ -120,7 +148,7 @@ def count_conditions_guarding_operand(operand: str, text: str) -> int | None:
     ... ]
     [0, 1, 1, None]
     """
-    places = [x.start() for x in re.finditer(re.escape(operand.encode()), text.encode())]
+    places = find_operand_occurrences(operand, text)
     size, spans = len(operand.encode()), _find_conditionally_evaluated_spans(text) if places else []
     return min((sum(a <= i and i + size <= b for a, b in spans) for i in places), default=None)
 

@@ -77,3 +77,29 @@ def test_a_recursive_operator_that_is_an_argument_gets_its_own_arguments(tmp_pat
 Call(G(_, _), f, n) == G(f, n)
 F(f, n) == IF n = 0 THEN f[1] ELSE IF n = 1 THEN F(f, 0) ELSE Call(F, [i \in 1..1 |-> 5], n - 2)"""
     assert "Inv is left out" in imported(tmp_path, r"F([i \in 1..1 |-> 0], x) = 0", more=more)
+
+
+EARLY, LATE = (rf"IF x {sign} 1 THEN 6 \div y ELSE 0" for sign in "<>")
+DIVISORS = r"\E d \in {1, y} : \E dd \in {2, 3} : "
+OVERWRITE = r"x' = x /\ y' = [y EXCEPT ![A] = 6 \div x, ![A] = {}]"
+MAP, RECORD = r"x = 1 /\ y = [n \in Node |-> 0]", r"x = 1 /\ y = [a |-> 0]"
+OPERANDS = {
+    "a longer name": (True, DIVISORS + r"<<6 \div d, 6 \div dd>>[2] > 0"),
+    "other guards": (True, f"[a |-> {LATE}, b |-> {EARLY}].b < 9"),
+    "other guards, and both are evaluated": (False, f"({LATE}) + ({EARLY}) < 9"),
+    "an overwritten entry": (
+        True, "x > 0", MAP, OVERWRITE.format(r"IF x > 1 THEN 6 \div x ELSE 0")),
+    "an entry that is read under a guard": (
+        True, "x > 0", MAP, OVERWRITE.format("IF x > 1 THEN @ ELSE 0")),
+    "an entry that is always read": (False, "x > 0", MAP, OVERWRITE.format("@ + 1")),
+    "an overwritten field": (
+        True, "x > 0", RECORD,
+        OVERWRITE.replace("[A]", ".a").format(r"IF x > 1 THEN 6 \div x ELSE 0")),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", OPERANDS)
+def test_a_dropped_operand_is_declared_although_its_text_remains(name, tmp_path):
+    is_dropped, claim, *parts = OPERANDS[name]
+    text = imported(tmp_path, claim, *(parts or [r"x = 0 /\ y = 1"]))
+    assert ("each use of the operands at" in text) == is_dropped
