@@ -372,6 +372,17 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         if not all(find_operand_occurrences(x.text, text) for x in operands):
             self.assume_operands_defined(e, earlier)
 
+    def drop_test(self, test: TypedCode, arm: Thing) -> Thing:
+        """A guarded copy of the test's operand in the arm must not pass for that operand, so add
+        one that no text has."""
+        if isinstance(arm, TypedCode) and any(
+            find_operand_occurrences(x.text, test.text)
+            and count_conditions_guarding_operand(x.text, arm.text)
+            for x in self.possibly_undefined_operands()
+        ):
+            self.risky.append(PossiblyUndefinedOperand("\3test"))
+        return arm
+
     def record_untranslated_partial_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
         """Declare it if an operand that may be undefined was not translated since ``start``."""
 

@@ -16,6 +16,7 @@ from .typed_code import (
     IF,
     OR,
     TRUE,
+    Thing,
     TypedCode,
     add_integer_offset,
     make_comparison,
@@ -73,6 +74,10 @@ class TranslationContext(ABC):
         self.risks = 0
         self.is_ill_typed = False  # the current expression has an operand that TLC may reject
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
+
+    @abstractmethod
+    def drop_test(self, test: TypedCode, arm: Thing) -> Thing:
+        """Return an arm as the value of a conditional, which then does not evaluate its test."""
 
     @abstractmethod
     def record_constant_dependence(self, *codes: TypedCode) -> None:

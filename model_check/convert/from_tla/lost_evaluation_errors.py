@@ -117,10 +117,12 @@ def untranslated_part_may_be_undefined(
 def find_operand_occurrences(operand: str, text: str) -> list[int]:
     """List the byte offsets at which an operand occurs, other than as part of a longer name.
 
-    >>> find_operand_occurrences("6 // x", "6 // xs + 6 // x")
+    >>> find_operand_occurrences("6 // x", "6 // xs + 6 // x + 16 // x")
     [10]
     """
-    pattern = re.escape(operand.encode()) + rb"(?!\w)" * bool(re.match(r"\w", operand[-1:]))
+    start = rb"(?<![\w.])" * bool(re.match(r"\w", operand))
+    end = rb"(?!\w)" * bool(re.match(r"\w", operand[-1:]))
+    pattern = start + re.escape(operand.encode()) + end
     return [x.start() for x in re.finditer(pattern, text.encode())]
 
 

@@ -85,6 +85,12 @@ OVERWRITE = r"x' = x /\ y' = [y EXCEPT ![A] = 6 \div x, ![A] = {}]"
 MAP, RECORD = r"x = 1 /\ y = [n \in Node |-> 0]", r"x = 1 /\ y = [a |-> 0]"
 OPERANDS = {
     "a longer name": (True, DIVISORS + r"<<6 \div d, 6 \div dd>>[2] > 0"),
+    "a longer name in front": (True, DIVISORS + r"<<6 \div d, 16 \div d>>[2] > 0"),
+    "the test of equal arms": (True, rf"(IF 6 \div y > 0 THEN ({LATE}) ELSE ({LATE})) < 9"),
+    "the guard of equal cases": (
+        True, rf"(CASE 6 \div y > 0 -> ({LATE}) [] OTHER -> ({LATE})) < 9"),
+    "equal arms that evaluate the test's operand": (
+        False, r"(IF 6 \div y > 0 THEN 6 \div y ELSE 6 \div y) < 9"),
     "other guards": (True, f"[a |-> {LATE}, b |-> {EARLY}].b < 9"),
     "other guards, and both are evaluated": (False, f"({LATE}) + ({EARLY}) < 9"),
     "an overwritten entry": (
