@@ -323,6 +323,9 @@ class _SharingAnalysis:
                 found = bound[e.name]
             case n.Var() | n.Field() | n.NextField() | n.Constant():
                 found = heap.objects_held_by(self.heap_key_of_local_or_field(e))
+            case n.SeqItem() if (name := _iterated_sequence_name(e.of)) in bound:
+                found = bound[name] | self.objects_in_expression(e.of, heap, bound)
+                self.objects_in_expression(e.index, heap, bound)  # for the helpers that it calls
             case n.LetIn() if e.name.startswith(DEEP_COPY):  # shared among themselves as before
                 found = frozenset(
                     x for x in self.objects_in_expression(e.value, heap, bound) if x[0] == TWICE
@@ -361,7 +364,10 @@ class _SharingAnalysis:
     def objects_in_fold(
         self, e: n.Fold, heap: _AbstractHeap, bound: Mapping[str, Objects]
     ) -> Objects:
+        indexed: dict[str, Objects] = {}
         for g in e.generators:
+            indexed = {k: x for k, x in _objects_of_indexed_sequences(g).items() if k not in bound}
+            bound = {**bound, **indexed}
             elements = self.objects_in_expression(g.domain, heap, bound) | _fresh_objects(
                 id(g), g.sort
             )
@@ -369,12 +375,25 @@ class _SharingAnalysis:
             if g.where is not None:
                 self.objects_in_expression(g.where, heap, bound)  # for the helpers that it calls
         found = self.objects_in_expression(e.body, heap, bound)
+        found = found.difference(*indexed.values())  # each round has other new objects of these
         if e.default is not None:
             found |= self.objects_in_expression(e.default, heap, bound)
         if e.op is n.FoldOp.LOOP:  # without a round, its value is the initial one
             found |= bound[e.generators[0].name]
         is_filter = isinstance(e.body, n.Var) and [e.body.name] == [g.name for g in e.generators]
         return found if is_filter else found | _mark_as_held_twice(found)
+
+
+def _iterated_sequence_name(sequence: n.Expr) -> str:
+    return f"sequence {id(sequence)}"
+
+
+def _objects_of_indexed_sequences(g: n.Generator) -> dict[str, Objects]:
+    """Return the new objects of each sequence over whose indices a generator goes, as for
+    ``enumerate``. Python evaluates it once, and the IR at each use of an element."""
+    parts = subexpressions(g.domain) if isinstance(g.domain, n.Range) else ()
+    sequences = (x.of for x in parts if isinstance(x, n.Size))
+    return {_iterated_sequence_name(x): _fresh_objects(id(x), x.sort) for x in sequences}
 
 
 def _describe_holder(holder: Holder) -> str:

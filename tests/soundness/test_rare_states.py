@@ -370,3 +370,56 @@ def test_a_list_that_is_read_from_a_union_is_no_copy(run: Run, element: str, err
     code, said = run(text, "check", "--engine", "interpret")
     assert code == 65
     assert f"error[{error}]" in said
+
+
+def hidden(statements: str) -> str:
+    """A protocol that claims that these statements leave ``size`` at 1."""
+    return f"""
+from itertools import combinations
+def lists() -> list[list[int]]:
+    return [[0], [1], [2]]
+class Hidden(Spec):
+    seen: set[int]
+    last: int
+    def init(self) -> None:
+        super().init()
+        self.seen, self.last = set(), 1
+    @action
+    def change(self) -> None:
+        require(not self.seen)
+        {statements}
+        self.last = size
+    @invariant
+    def one(self) -> bool:
+        return self.last == 1
+{listed("Hidden", nodes=1)}"""
+
+
+@pytest.mark.parametrize(("rows", "code"), [
+    ("[(x, x) for _, x in enumerate([[0]])]", 65),
+    ("[[x for _ in range(2)] for x, _ in zip(lists(), range(2))]", 65),
+    ("[[x for x in reversed(lists()) for _ in range(2)]]", 65),
+    ("[[a for a, _ in combinations(lists(), 2)]]", 65),
+    ("[[x for x in reversed(lists())]]", 0),
+    ("[[x for _ in range(2) for x in reversed(lists())]]", 0),
+    ("list(zip(lists(), lists()))", 0),
+])  # fmt: skip
+def test_an_iterator_over_new_lists_gives_no_copies(run: Run, rows: str, code: int) -> None:
+    text = hidden(f"rows = {rows}; rows[0][0].append(1); size = len(rows[0][1])")
+    found, said = run(text, "check", "--engine", "interpret")
+    assert (found, "error[BP227]" in said) == (code, code != 0)
+
+
+@pytest.mark.parametrize(("statements", "error"), [
+    ("s = self.seen; s.update(x for x in (1, 2) if s <= {0})", "BP301"),
+    ("s = {0}; s.update(x for x in (1, 2) if s == {0})", "BP301"),
+    ("s = {1, 2}; s.difference_update(x for x in (1, 2) if len(s | {0}) == 3)", "BP301"),
+    ("s: set[int] = set(); t = s; s.update(x for x in (1, 2) if t <= {0})", "BP227"),
+    ("s: set[int] = set(); s.update(x + 1 for x in s | {0})", None),
+])  # fmt: skip
+def test_a_generator_reads_a_changing_set_as_an_operand(
+    run: Run, statements: str, error: str | None
+) -> None:
+    code, said = run(hidden(f"{statements}; size = len(s)"), "check", "--engine", "interpret")
+    assert code == (65 if error else 0)
+    assert error is None or f"error[{error}]" in said

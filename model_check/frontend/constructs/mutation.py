@@ -51,6 +51,7 @@ from ..python_sorts import (
     UnorderedListSort,
     is_mutable,
     mutable_part_sorts,
+    reinterpret_as_sort,
 )
 from ..scope import Scope
 from ..strict_evaluation import make_type_test_evaluate_operand
@@ -127,11 +128,13 @@ class _MutationBuilder:
         if not isinstance(node, ast.GeneratorExp) and id(called) not in ITERATORS:
             return []
         root, parts = split_place_into_root_and_path(d, self.of)[0], list(subexpressions(items))
-        if count_reads_of_root(d, root, items):
+        sets = _sets_read_during_iteration(items) if isinstance(node, ast.GeneratorExp) else []
+        if count_reads_of_root(d, root, items) or root in sets:
             advice = "write a `for` loop, or `list(...)` around it if it must not see the change"
             raise m.unsupported_error(node, "an iterator that reads what it changes", advice)
         bound = {g.name for x in parts if isinstance(x, n.Fold) for g in x.generators}
         bound |= {x.name for x in parts if isinstance(x, n.LetIn)}
+        parts += (x for x in sets if x.sort == self.of.sort)
         free = {x.name: x for x in parts if isinstance(x, n.Var) and x.name not in bound}
         return [
             self.evaluate_into_local(x, "read")[0]
@@ -164,6 +167,19 @@ class _MutationBuilder:
             return i
         from_end = n.Add(n.Size(self.of, span=at), i, span=at)
         return n.If(n.Lt(i, make_int_literal(0, at), span=at), from_end, i, ir.INT, span=at)
+
+
+def _sets_read_during_iteration(items: n.Expr) -> list[n.Expr]:
+    """Return the variables and fields that a generator may read as a ``set`` after its first
+    iterable. As the operand of an operator, a ``set`` has the sort of a frozenset."""
+    if not isinstance(items, n.Fold) or items.op is not n.FoldOp.SET:
+        return []
+    first = {id(x) for x in subexpressions(items.generators[0].domain)}
+    return [
+        reinterpret_as_sort(x, MutableSetSort(x.sort.of))
+        for x in subexpressions(items)
+        if isinstance(x, n.Var | n.Field) and isinstance(x.sort, ir.SetSort) and id(x) not in first
+    ]
 
 
 def _translate_list_mutation(
