@@ -12,7 +12,7 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses
-from ...tla.evaluate.values import ModelValue, Value, sort_values
+from ...tla.evaluate.values import ModelValue, Value, show, sort_values
 from ...tla.model import Formula, unfold_application
 from ...tla.names import (
     BuiltInOperator,
@@ -167,6 +167,8 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     ) -> bool:
         """Whether constant sets are equal in this model, which the translation then relies on."""
         if [x.value for x in ours] != [x.value for x in theirs]:
+            return False
+        if [show(x.value) for x in ours] != [show(x.value) for x in theirs]:  # 0 == False in Python
             return False
         for a, b in zip(ours, theirs, strict=True):
             if a.text != b.text:

@@ -50,8 +50,9 @@ class FieldWriter:
                     > 1
                 ):
                     raise self.limit_map_depth_and_retry(name, depth)
-            for ours, theirs in zip(shape, before, strict=False):
-                self.t.assume_equal_constant_sets(ours, theirs)
+            for depth, (ours, theirs) in enumerate(zip(shape, before, strict=False)):
+                if not self.t.assume_equal_constant_sets(ours, theirs):
+                    raise self.limit_map_depth_and_retry(name, depth)
             self.fields.keys[name] = shape
         earlier = len(self.t.risky)
         if (made := self.generate_incremental_updates(name, (), 0, value)) is not None:

@@ -14,6 +14,7 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
+from ...tla.evaluate.static_arguments import may_mention
 from ...tla.evaluate.values import Value, make_canonical_function
 from ...tla.names import Constant, DefinedOperator, Substitution
 
@@ -149,10 +150,16 @@ def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
     Return the operator that adds ``e``, and ``S``."""
     match definition.body:
         case s.If(
-            s.Apply("=", (s.Apply(name, ()) as over, s.SetLiteral(()))),
+            s.Apply("=", (s.Apply(name, (), ()) as over, s.SetLiteral(()))),
             s.Number(0),
-            s.Let((s.Definition(x, (), s.Choose(bound, s.Apply("TRUE"))),), s.Apply("+", (a, b))),
-        ) if bound.domain == over and any(p.name == name for p in definition.parameters):
+            s.Let(
+                (s.Definition(x, (), s.Choose(bound, s.Apply("TRUE"))),), s.Apply("+", (a, b), ())
+            ),
+        ) if (
+            bound.domain == over
+            and not bound.tuple
+            and any(p.name == name for p in definition.parameters)
+        ):
             rest = s.Apply("\\", (over, s.SetLiteral((s.Apply(x),))))
             args = tuple(rest if p.name == name else s.Apply(p.name) for p in definition.parameters)
             calls = (
@@ -160,7 +167,7 @@ def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
                 s.FunctionApplication(s.Apply(definition.name), args),
             )
             for term, call in ((a, b), (b, a)):
-                if call in calls and not count_uses(term, name) + count_uses(term, definition.name):
+                if call in calls and not any(may_mention(term, n) for n in (name, definition.name)):
                     return s.Lambda((x, "so far"), s.Apply("+", (term, s.Apply("so far")))), over
         case _:
             pass

@@ -595,7 +595,9 @@ def make_record_set_membership_test(
             translate_membership(t, of, scope, t.access_field(f, name))
             for name, of in fields.items()
         )
-        return make_junction("and", [domain, *entries])
+        with suppress(UnreachableCode):  # by the type of its keys, the function lacks a field
+            return make_junction("and", [domain, *entries])
+        return FALSE
 
     retry_translation_if_bag(t, x)
     note_incomparable_membership(t, x.type, "seq")

@@ -289,7 +289,6 @@ class ValueCodeBuilder(TranslationContext):
         )
 
     # --------------------------------------------------------------------------- narrowing
-
     def cast_to_family(self, thing: Thing, *kinds: str, is_tested: bool = False) -> TypedCode:
         """Cast a value to one of these type families, by default a Boolean or a set. The cast
         cannot fail if the family ``is_tested`` before."""
@@ -443,11 +442,12 @@ class ValueCodeBuilder(TranslationContext):
 
     def make_domain(self, f: Thing) -> TypedCode:
         if isinstance(f, SymbolicFunction):
-            if f.domains[1:]:
-                with self.nested_scope():
-                    key, loops = self.product_loops(f.domains, "k")
+            if not f.domains[1:]:
+                return f.domains[0]
+            with self.nested_scope(), suppress(UnreachableCode):  # a factor is always empty
+                key, loops = self.product_loops(f.domains, "k")
                 return TypedCode(f"frozenset({key.text} {loops})", make_type("set", key.type))
-            return f.domains[0]
+            return self.make_set([])
         if only_alternative(f.type).kind == "bag":
             if f.how[:1] != ("field",):
                 raise self.types.retry_without_bags()

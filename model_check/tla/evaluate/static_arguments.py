@@ -29,7 +29,7 @@ from .levels import (
     count_uses,
 )
 
-__all__ = ["MOST_NESTED", "StaticArgumentSpecialiser", "changing_argument_error"]
+__all__ = ["MOST_NESTED", "StaticArgumentSpecialiser", "changing_argument_error", "may_mention"]
 
 Given = tuple[s.Expr, Scope]
 

@@ -8,8 +8,10 @@ from unittest.mock import patch
 import pytest
 
 from ballotproof.model_check.convert.from_tla import module
+from ballotproof.model_check.convert.from_tla.idioms import recognise_sum
 from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.parse import parse_definitions
 
 from .test_native import put
 
@@ -57,6 +59,15 @@ CASES = {
         r"x = 0 /\ y = SetToBag({<<1>>})"),
     "a folded constant is a whole sort": (
         'sizes={"Node": 2}', r"x >= 0 /\ (CHOOSE t \in {<<1, {A, B}>>} : TRUE)[2] = Node"),
+    "functions on a product with an empty factor": (
+        'Violated("Inv", steps=2)', r"x > 1 => \A f \in [{1, 2} \X {} -> BOOLEAN] : DOMAIN f # {}"),
+    "a field that no key can be": (
+        'Violated("Inv", steps=2)', r'x > 1 => [k \in {"p"} |-> x] \in [none : Nat]',
+        r'x = 0 /\ y = "none"', r"x < 3 /\ x' = x + 1 /\ y' = 1"),
+    "a domain of numbers and one of Booleans": (
+        "no values of different kinds are compared",
+        r"x < 9 /\ (x > 5 => y \in [BOOLEAN -> Nat])",
+        r"x = 0 /\ y = [b \in Bit |-> 0]", COUNT, "Bit == {0, 1}"),
     "an optional number in an enumeration": (
         "Inv is left out", r"x \notin Nat",
         KEYS + r" /\ \E k \in 0..0 : x = IF k = 0 THEN Nil ELSE 1", PICK),
@@ -77,6 +88,21 @@ def test_a_recursive_operator_that_is_an_argument_gets_its_own_arguments(tmp_pat
 Call(G(_, _), f, n) == G(f, n)
 F(f, n) == IF n = 0 THEN f[1] ELSE IF n = 1 THEN F(f, 0) ELSE Call(F, [i \in 1..1 |-> 5], n - 2)"""
     assert "Inv is left out" in imported(tmp_path, r"F([i \in 1..1 |-> 0], x) = 0", more=more)
+
+
+@pytest.mark.parametrize(
+    ("bound", "term", "is_sum"),
+    [
+        ("p", "e", True),
+        ("<<p, q>>", "1", False),
+        ("p", "(LET I == INSTANCE Other WITH c <- S IN I!c)", False),
+    ],
+)
+def test_a_recursion_is_a_sum_only_if_its_terms_depend_on_the_element_alone(bound, term, is_sum):
+    chosen = rf"LET e == CHOOSE {bound} \in S : TRUE"
+    text = rf"F(S) == IF S = {{}} THEN 0 ELSE {chosen} IN {term} + F(S \ {{e}})"
+    (definition,) = parse_definitions(text, "<test>")
+    assert (recognise_sum(definition) is not None) == is_sum
 
 
 EARLY, LATE = (rf"IF x {sign} 1 THEN 6 \div y ELSE 0" for sign in "<>")
