@@ -135,3 +135,17 @@ def test_a_dropped_operand_is_declared_although_its_text_remains(name, tmp_path)
     is_dropped, claim, *parts = OPERANDS[name]
     text = imported(tmp_path, claim, *(parts or [r"x = 0 /\ y = 1"]))
     assert ("each use of the operands at" in text) == is_dropped
+
+
+def test_a_recursion_with_a_plus_of_its_own_is_no_sum(tmp_path):
+    library = "LOCAL INSTANCE Naturals  Inc(a) == a + 1  Twice(a) == 2 * a  Mix(G(_), a, b) == G(a) + b"
+    (tmp_path / "Lib.tla").write_text(f"---- MODULE Lib ----\n{library}\n====")
+    text = r"""EXTENDS Lib  VARIABLES x
+a + b == Mix(Twice, a, b)
+RECURSIVE F(_)
+F(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN F(S \ {e}) + e
+Init == x = 0
+Next == x # 3 /\ x' = Inc(x)
+Inv == F({x}) # 3"""
+    model = load(put(tmp_path, text, "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"))
+    assert 'Violated("Inv", steps=3)' in run_on_large_stack(lambda: module.import_as_text(model))
