@@ -138,7 +138,8 @@ def test_a_dropped_operand_is_declared_although_its_text_remains(name, tmp_path)
 
 
 def test_a_recursion_with_a_plus_of_its_own_is_no_sum(tmp_path):
-    library = "LOCAL INSTANCE Naturals  Inc(a) == a + 1  Twice(a) == 2 * a  Mix(G(_), a, b) == G(a) + b"
+    library = """LOCAL INSTANCE Naturals
+Inc(a) == a + 1  Twice(a) == 2 * a  Mix(G(_), a, b) == G(a) + b"""
     (tmp_path / "Lib.tla").write_text(f"---- MODULE Lib ----\n{library}\n====")
     text = r"""EXTENDS Lib  VARIABLES x
 a + b == Mix(Twice, a, b)
