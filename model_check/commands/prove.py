@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -22,7 +22,7 @@ from ..backends.fol.solver import cvc5_version, z3_version
 from ..explore.resources import count_processors
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import FoundProof, slug_of
-from ..induction.bounded_json import ProofErrorJson, encode_itf_trace, proof_error_to_json
+from ..induction.bounded_json import encode_itf_trace, proof_error_to_json
 from ..induction.cores import NOT_INDUCTIVE
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_by_file_suffix
@@ -31,9 +31,9 @@ from ..induction.proof_obligations import RefinementPremise
 from ..induction.prover import RESOURCES, ObligationResult, ProofStatus, ProverSettings
 from ..infer import InferenceResult
 from ..prove import ProofResult, prove
-from .certify import CertificateJson, Certifier, prepend_inherited_proofs
+from .certify import Certifier, prepend_inherited_proofs
 from .common import echo_json, echo_lines, print_count_of_skipped_slow, print_warnings
-from .lemma_inference import InferenceJson, InferenceRunner, StartingProofFinder, format_inference
+from .lemma_inference import InferenceRunner, StartingProofFinder, format_inference
 from .options import ProveOptions
 from .proof_runs import (
     ProofAttempt,
@@ -42,6 +42,7 @@ from .proof_runs import (
     select_proofs_skipping_slow,
     warn_of_unchecked_parts,
 )
+from .prove_json import ObligationJson, ProofJson, ProveRunJson
 
 __all__ = ["format_headline", "format_proof_report", "run_proofs", "run_prove"]
 
@@ -604,68 +605,6 @@ WORDS = {
 
 
 # ----------------------------------------------------------------------------------------- JSON
-class ObligationJson(msgspec.Struct, frozen=True, kw_only=True):
-    """One proof obligation. ``work`` is in Z3's resource units; ``seconds`` is processor time."""
-
-    name: str
-    status: ProofStatus
-    strategy: str
-    lemmas: list[str]
-    work: int
-    seconds: float
-    reason: str
-    confirmed: bool | None
-    stable: tuple[int, int] | None
-
-
-class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
-    """One proof. ``fired`` gives an instance in which each action was taken; ``covers`` is the
-    scope of the proof, and ``left_out`` are the properties outside it. ``not_needed`` are the
-    lemmas that ``--minimise`` drops, and ``needed`` says what fails without each of the others. The
-    invariants in ``broken`` are false after ``broken_trace``, an ITF document. ``cross_checked``
-    counts the states on which the formulas were compared with plain Python."""
-
-    module: str
-    proof: str
-    protocol: str
-    goals: list[str]
-    exit_code: int
-    proved: bool
-    conditions: list[ObligationJson]
-    fired: dict[str, str]
-    false_assumptions: dict[str, str]
-    broken: list[str]
-    broken_trace: msgspec.Raw | None
-    fragment: str | None
-    unused: list[str]
-    covers: str
-    left_out: dict[str, str]
-    not_needed: list[str] | None
-    needed: dict[str, str] | None
-    cross_checked: int
-    seconds: float
-    certificate: CertificateJson | None = None
-    """Null without ``--certify``."""
-    inference: InferenceJson | None = None
-    """Null unless lemmas were to be inferred."""
-    import_states: int = 0
-    """The states on which the import of a TLA+ module was compared with the module."""
-    import_configurations: int = 0
-    """The assignments of the module's constants to which those states belong."""
-    import_not_cross_checked: tuple[str, ...] = ()
-    """The lines of the module with a part that none of these states has executed."""
-
-
-class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
-    """The whole answer of ``ballotproof prove --json``. ``errors`` are of proofs that could not be
-    tried."""
-
-    exit_code: int
-    proofs: list[ProofJson]
-    errors: list[ProofErrorJson]
-    versions: Mapping[str, str]
-
-
 def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
     """Convert the result of a proof for ``--json``."""
     broken = p.witnesses.broken
