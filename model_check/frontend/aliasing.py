@@ -14,18 +14,24 @@ import ast
 from collections.abc import Iterator
 from itertools import pairwise
 
+from ..ir import sorts as ir
 from .error_recovery import nested_blocks
 from .python_sorts import MutableSetSort
 from .scope import Scope
 
 __all__ = [
     "are_aliases_of_binding_tracked",
+    "find_bindings",
     "find_live_alias",
     "is_certainly_set",
     "is_mutable_set",
     "may_be_untracked_mutable_set",
+    "note_local_bound_to_frozenset",
     "note_locals_bound_to_sets",
 ]
+
+FROZEN = "is frozen"
+"""``x.is frozen`` is in ``Scope.narrowed`` where ``x`` has a frozenset, if elsewhere it may not."""
 
 
 def _operands_deciding_set_type(node: ast.expr) -> list[ast.expr]:
@@ -48,7 +54,8 @@ def is_mutable_set(node: ast.expr, scope: Scope) -> bool:
     if isinstance(node, ast.Name):
         local = scope.locals.get(node.id)
         is_declared = local is not None and type(local.expr.sort) is MutableSetSort
-        return node.id in scope.names.sets and not is_declared
+        is_frozen = f"{node.id}.{FROZEN}" in scope.narrowed
+        return node.id in scope.names.sets and not (is_declared or is_frozen)
     is_display = isinstance(node, ast.Set | ast.SetComp)
     return is_display or any(is_mutable_set(x, scope) for x in _operands_deciding_set_type(node))
 
@@ -57,16 +64,28 @@ def is_certainly_set(function: ast.AST, node: ast.expr) -> bool:
     """Return whether an expression of a function is a ``set``, not a frozenset, on every path."""
     pending, seen = [node], set[str]()
     for x in pending:  # the list grows during iteration
+        if isinstance(x, ast.Name) and _is_loop_variable(function, x):
+            return False
         if isinstance(x, ast.Set | ast.SetComp) or (isinstance(x, ast.Name) and x.id in seen):
             continue
         sources = _operands_deciding_set_type(x)
         if isinstance(x, ast.Name):
             seen.add(x.id)
-            sources = [value for name, value in _find_bindings(function) if name == x.id]
+            sources = [value for name, value in find_bindings(function) if name == x.id]
         if not sources:
             return False
         pending += sources
     return True
+
+
+def _is_loop_variable(function: ast.AST, name: ast.Name) -> bool:
+    """Return whether a loop or comprehension around a name binds it."""
+    for node in ast.walk(function):
+        loops = [node] if isinstance(node, ast.For) else getattr(node, "generators", [])
+        targets = (x for loop in loops for x in ast.walk(loop.target) if isinstance(x, ast.Name))
+        if any(x.id == name.id for x in targets) and name in ast.walk(node):
+            return True
+    return False
 
 
 def may_be_untracked_mutable_set(node: ast.expr, scope: Scope) -> bool:
@@ -86,12 +105,22 @@ def may_be_untracked_mutable_set(node: ast.expr, scope: Scope) -> bool:
 
 def are_aliases_of_binding_tracked(function: ast.AST, name: str, value: ast.expr) -> bool:
     """Return whether :func:`find_live_alias` knows each second name that this binding creates."""
-    return not _possibly_aliased_names(value) or (name, value) in _find_bindings(function)
+    return not _possibly_aliased_names(value) or (name, value) in find_bindings(function)
+
+
+def note_local_bound_to_frozenset(name: str, sort: ir.Sort, scope: Scope) -> None:
+    """Record that a local has just been assigned something other than a ``set``. Like a narrowed
+    sort, that is forgotten at the next assignment and where other paths join."""
+    if name in scope.names.sets:
+        scope.narrowed[f"{name}.{FROZEN}"] = sort
 
 
 def note_locals_bound_to_sets(block: ast.stmt, scope: Scope) -> None:
     """Record every local that a statement may bind to a set, in any iteration of a loop."""
-    bindings = list(_find_bindings(block))
+    bindings = list(find_bindings(block))
+    scope = scope.fork()
+    for name, _ in bindings:
+        scope.forget_narrowing(name)
     while new := {x for x, value in bindings if is_mutable_set(value, scope)} - scope.names.sets:
         scope.names.sets |= new
 
@@ -109,7 +138,7 @@ def find_live_alias(function: ast.AST, update: ast.AugAssign, scope: Scope) -> s
     region: ast.stmt = loops[0] if loops else update  # the outermost loop
     copies = [
         {name, *_possibly_aliased_names(value)}
-        for name, value in _find_bindings(function)
+        for name, value in find_bindings(function)
         if _start_position(value) < _end_position(region)
     ]
     group = {update.target.id}
@@ -149,7 +178,7 @@ def _exits_loop_after(loop: ast.stmt, update: ast.stmt, *, is_innermost: bool) -
     return any(a is update and isinstance(b, jumps) for x in blocks for a, b in pairwise(x))
 
 
-def _find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
+def find_bindings(root: ast.AST) -> Iterator[tuple[str, ast.expr]]:
     """Yield each local that an assignment or capture pattern binds, and the expression that has
     its value, as a whole or as a part."""
     for node in ast.walk(root):

@@ -40,6 +40,7 @@ from .scope import LocalBinding, Scope
 __all__ = [
     "ELEMENT",
     "PINNED",
+    "aliasing_marks",
     "count_reads_of_root",
     "lower_in_place_change",
     "make_alias_to_place",
@@ -85,6 +86,16 @@ def split_place_into_root_and_path(d: ProtocolContext, e: n.Expr) -> tuple[n.Exp
 
 def _is_assignable_local(m: MethodContext, root: n.Expr, scope: Scope) -> bool:
     return isinstance(root, n.Var) and root.name in m.assignable_locals(scope)
+
+
+def aliasing_marks(d: ProtocolContext, block: tuple[n.Stmt, ...]) -> list[object]:
+    """Return what the spans of a block say about its objects. Equality of nodes ignores that, so
+    one block may stand for an equal one only if these are equal too."""
+    marks: list[object] = []
+    for s in statements_in(block):
+        change = d.changes.get(id(s.span))
+        marks += change and (change.path, change.replaces, change.stored), s.span in d.wrong_kind
+    return marks + [id(e.span) in d.references and id(e.span) for e in subexpressions(block)]
 
 
 # ------------------------------------------------------------------------------------ changes

@@ -72,11 +72,13 @@ class _AbstractHeap:
     def copy(self) -> _AbstractHeap:
         return _AbstractHeap(dict(self.held), dict(self.stale), self.moved, dict(self.stores))
 
-    def objects_held_by(self, holder: Holder) -> Objects:
-        """Return the objects of a holder. One that was never assigned may have any."""
-        return (
-            self.held[holder] if holder in self.held else _combine_object_sets(self.held.values())
-        )
+    def objects_held_by(self, holder: Holder, sort: ir.Sort) -> Objects:
+        """Return the objects of a holder. One that was never assigned is a parameter that comes
+        from outside or that a callee chooses: it may have any, and its own must never change."""
+        if holder in self.held:
+            return self.held[holder]
+        self.held.setdefault((None, f"the parameter {holder[1]}"), _fresh_objects(holder, sort))
+        return _combine_object_sets(self.held.values())
 
     def record_last_store_location(self, holder: Holder, objects: Objects, at: Span) -> None:
         for sort in sorted({sort for _, sort in objects}, key=str) if holder[0] is None else ():
@@ -183,7 +185,9 @@ class _SharingAnalysis:
                         ):
                             self.invalidate_references(holder, (), heap)
                 case n.Choose():
-                    self.record_assignment((self.frame, s.name), values[0], s.sort, id(s), heap)
+                    holder = self.frame, s.name  # in a callee, it is still the caller's argument
+                    given = heap.held.get(holder, frozenset())
+                    self.record_assignment(holder, values[0] | given, s.sort, id(s), heap)
                 case n.Branch():
                     other = self.analyse_block(s.orelse, heap.copy())
                     heap = self.analyse_block(s.then, heap)
@@ -269,7 +273,7 @@ class _SharingAnalysis:
                     other[0],
                     self.boundary,
                 )
-                if not any(name in self.d.constants for _, name in fields):
+                if all(name in self.d.fields for _, name in fields):
                     error.advised(_advise_on_alias(holder, next(iter(fields), other), change))
                 if frame is None or (limit is not None and frame[: len(limit)] != limit):
                     self.d.errors.add(error)
@@ -322,7 +326,7 @@ class _SharingAnalysis:
             case n.Var() if e.name in bound:
                 found = bound[e.name]
             case n.Var() | n.Field() | n.NextField() | n.Constant():
-                found = heap.objects_held_by(self.heap_key_of_local_or_field(e))
+                found = heap.objects_held_by(self.heap_key_of_local_or_field(e), e.sort)
             case n.SeqItem() if (name := _iterated_sequence_name(e.of)) in bound:
                 found = bound[name] | self.objects_in_expression(e.of, heap, bound)
                 self.objects_in_expression(e.index, heap, bound)  # for the helpers that it calls
@@ -385,7 +389,8 @@ class _SharingAnalysis:
 
 
 def _iterated_sequence_name(sequence: n.Expr) -> str:
-    return f"sequence {id(sequence)}"
+    """Name a sequence by its place in the source, which all copies of its node have in common."""
+    return f"sequence {sequence.span!r} {sequence.sort}"
 
 
 def _objects_of_indexed_sequences(g: n.Generator) -> dict[str, Objects]:
@@ -393,7 +398,8 @@ def _objects_of_indexed_sequences(g: n.Generator) -> dict[str, Objects]:
     ``enumerate``. Python evaluates it once, and the IR at each use of an element."""
     parts = subexpressions(g.domain) if isinstance(g.domain, n.Range) else ()
     sequences = (x.of for x in parts if isinstance(x, n.Size))
-    return {_iterated_sequence_name(x): _fresh_objects(id(x), x.sort) for x in sequences}
+    sorts = {_iterated_sequence_name(x): x.sort for x in sequences}
+    return {name: _fresh_objects(name, sort) for name, sort in sorts.items()}
 
 
 def _describe_holder(holder: Holder) -> str:

@@ -138,18 +138,29 @@ METHODS = {
     "counted": "def counted(self, v: T) -> T:\n    self.out += 1\n    return v",
     "keep": "def keep(self, v: T) -> None:\n    self.b = v",
     "renew": "def renew(self) -> None:\n    PLACE = NEW",
+    "both": "def both(self, v: T) -> tuple[T, T]:\n    return v, v",
+    "wrapped": "def wrapped(self, v: T) -> list[T]:\n    return [v, NEW]",
+    "put": "def put(self, vs: list[T], v: T) -> None:\n    vs.insert(0, v)",
+    "take": "def take(self, vs: list[T]) -> T:\n    return vs.pop()",
+    "swap": "def swap(self, vs: list[T], v: T) -> int:\n    vs.reverse()\n    CHANGE\n    return 1",
+    "sneak": "def sneak(self, w: T) -> int:\n    v = w\n    CHANGE\n    return SIZE(v)",
     "change": "def change(self, v: T) -> None:\n    CHANGE",
     "change_and_size": "def change_and_size(self, v: T) -> int:\n    CHANGE\n    return SIZE(v)",
 }
 FIELDS = {
     "a": ("T", "NEW"), "b": ("T", "NEW"), "rows": ("list[T]", "[NEW, NEW]"),
     "table": ("dict[int, T]", "{0: NEW}"), "box": ("Box", "Box(NEW)"),
+    "maybe": ("T | None", "NEW"), "queue": ("deque[T]", "deque([NEW, NEW])"),
+    "pair": ("tuple[T, T]", "(NEW, NEW)"), "frozen": ("Frozen", "Frozen(NEW)"),
+    "total": ("dict[Key, T]", "{i: NEW for i in Key}"),
+    "fixed_keys": ("Map[Key, T]", "Map({i: NEW for i in Key})"),
 }  # fmt: skip
 GLOBALS = {
     "Cell": "@dataclass\nclass Cell:\n    n: int\n    log: list[int]\n"
     "    def bump(self) -> None:\n        self.n += 7",
     "Key": "class Key(Enum):\n    A = 1\n    B = 2",
     "Box": "@dataclass\nclass Box:\n    item: T",
+    "Frozen": "@dataclass(frozen=True)\nclass Frozen:\n    item: T",
     "untyped": "def untyped(v):\n    return v",
     "SHARED": "SHARED = NEW",
 }
@@ -158,6 +169,7 @@ from collections import Counter, deque
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from enum import Enum
+from itertools import combinations
 from ballotproof.spec.lang import Const, Map, Model, Protocol, Set, action, fill, require
 {top}
 class P(Protocol):

@@ -11,7 +11,13 @@ from ....spec.lang.values import Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
-from ..aliasing import are_aliases_of_binding_tracked, find_live_alias, is_mutable_set
+from ..aliasing import (
+    are_aliases_of_binding_tracked,
+    find_bindings,
+    find_live_alias,
+    is_mutable_set,
+    note_local_bound_to_frozenset,
+)
 from ..builders import fresh_variable, make_assertion, make_int_literal, tuple_items
 from ..coercion import NOTHING, has_unknown_element_sort, join_sorts, strip_optional, try_coerce
 from ..context import InPlaceChange, MethodContext, Missing, getattr_static
@@ -74,7 +80,9 @@ def translate_annotated_assignment(
     if not isinstance(node.target, ast.Name):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, node.target)
     name = node.target.id
-    declare_local(m, name, m.evaluate_annotation(node.annotation), scope, node.target)
+    declare_local(
+        m, name, _sort_of_annotated_local(m, name, node.annotation, scope), scope, node.target
+    )
     scope.maybe_unassigned.add(name)  # it has a type but no value yet
     return []
 
@@ -300,7 +308,7 @@ def translate_local_assignment(
     if inferred is not None and mutable_part_sorts(inferred):
         m.declared.annotations.note_python_sort_used(inferred)
     if annotation is not None:
-        declared = m.evaluate_annotation(annotation)
+        declared = _sort_of_annotated_local(m, name, annotation, scope)
         if expect is not None and declared != expect:
             raise m.type_change_error(target, name, expect, declared)
         expect = declared
@@ -325,7 +333,8 @@ def translate_local_assignment(
         return statements
     if not m.is_mutable_field(value, scope):
         m.require_immutable(e, value)
-    if is_mutable_set(value, scope) and not is_mutable(strip_optional(e.sort)):
+    is_set = is_mutable_set(value, scope)
+    if is_set and not is_mutable(strip_optional(e.sort)):
         if not are_aliases_of_binding_tracked(m.node, name, value):
             advice = f"write `{name} = ...` as a statement of its own"
             raise m.unsupported_error(value, "this second name for a set", advice)
@@ -343,7 +352,24 @@ def translate_local_assignment(
     var = declare_local(m, name, result.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
     _narrow_after_assignment(name, result, var.sort, scope)
+    if not is_set:
+        note_local_bound_to_frozenset(name, var.sort, scope)
     return [n.Let(var.name, result, span=m.span(target))]
+
+
+def _sort_of_annotated_local(
+    m: MethodContext, name: str, annotation: ast.expr, scope: Scope
+) -> ir.Sort:
+    """Return the sort of an annotated local. Python ignores the annotation, so a ``set`` that is
+    also assigned ``frozenset(...)`` is treated as an undeclared one (:mod:`..aliasing`)."""
+    sort = m.evaluate_annotation(annotation)
+    if isinstance(sort, MutableSetSort) and not _has_mutating_call(m, name):
+        calls = (x for local, x in find_bindings(m.node) if local == name)
+        if any(
+            isinstance(x, ast.Call) and m.resolve_object(x.func, scope) is frozenset for x in calls
+        ):
+            return ir.SetSort(sort.of)
+    return sort
 
 
 def _has_mutating_call(m: MethodContext, name: str) -> bool:
