@@ -43,7 +43,7 @@ from .error_recovery import (
     nested_blocks,
     nodes_outside_nested_blocks,
 )
-from .field_flow import check_frozensets_used_as_mutable
+from .field_flow import check_frozensets_used_as_mutable, restore_omitted_reads
 from .local_type_inference import infer_from_insertions
 from .places import snapshot_invalidated_references
 from .python_sorts import (
@@ -311,6 +311,7 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                     before = dict(scope.locals) if m.declared.references else {}
                     translated = _translate_statement(m, node, scope)
                     check_frozensets_used_as_mutable(m.declared, tuple(translated))
+                    result += restore_omitted_reads(m, node, translated, scope)
                     if before and not nested_blocks(node):
                         result += snapshot_invalidated_references(
                             m, node, translated, before, scope

@@ -7,20 +7,24 @@ execute as the IR does: of a field that has no value yet, and of a field that wa
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Iterator
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import Span, SpecError
 from ..ir import nodes as n
 from ..ir.walk import direct_expressions, statements_in, subexpressions
-from .context import ProtocolContext
+from .context import MethodContext, ProtocolContext
+from .error_recovery import nodes_outside_nested_blocks
 from .python_sorts import is_mutable
+from .scope import Scope
 
 __all__ = [
     "check_frozensets_used_as_mutable",
     "check_reads_of_wrong_collection_kind",
     "definitely_assigned_fields",
+    "restore_omitted_reads",
 ]
 
 Unreadable = frozenset[tuple[str, SpecError | None]]
@@ -35,6 +39,25 @@ def definitely_assigned_fields(d: ProtocolContext, init: n.Action) -> set[str]:
         init.body, frozenset((name, None) for name in d.fields)
     )
     return set(d.fields) - {name for name, error in left if error is None}
+
+
+def restore_omitted_reads(
+    m: MethodContext, node: ast.stmt, translated: list[n.Stmt], scope: Scope
+) -> Iterator[n.Stmt]:
+    """Yield a read of each field that a statement of ``init`` names and its translation does not
+    need, as in ``self.count is None``. Python raises an error if the field has no value yet."""
+    d = m.declared
+    if d.open[:1] != [d.names.get(d.protocol.init)] or m.outermost_caller.result is not None:
+        return
+    kept = {e.span for e in subexpressions(translated) if isinstance(e, n.Field)}
+    for x in nodes_outside_nested_blocks(node):
+        match x:
+            case ast.Attribute(of, name, ast.Load()) if name in d.fields and m.is_self(of, scope):
+                if (at := m.span(x)) not in kept and name in m.reads:
+                    field = n.Field(name, d.fields[name], span=at)
+                    yield n.Let(scope.names.fresh("read"), n.Eq(field, field, span=at), span=at)
+            case _:
+                pass
 
 
 def check_reads_of_wrong_collection_kind(d: ProtocolContext, action: n.Action) -> None:
@@ -98,13 +121,17 @@ class _FieldFlowAnalysis:
     def report_invalid_reads(self, s: n.Stmt, unreadable: Unreadable) -> None:
         if self.d.errors:  # the statement may be a placeholder for one with an error
             return
-        for name, e in self.field_reads(s) if unreadable else ():
+        for name, at in self.field_reads(s) if unreadable else ():
             for error in (error for field, error in unreadable if field == name):
-                self.d.errors.add(error or Diagnostic.READ_BEFORE_INIT.error(e.span, name=name))
+                self.d.errors.add(error or Diagnostic.READ_BEFORE_INIT.error(at, name=name))
 
-    def field_reads(self, s: n.Stmt) -> Iterator[tuple[str, n.Expr]]:
-        for e in (e for root in direct_expressions(s) for e in subexpressions(root)):
+    def field_reads(self, s: n.Stmt) -> Iterator[tuple[str, Span]]:
+        parts = [e for root in direct_expressions(s) for e in subexpressions(root)]
+        for e in parts:
             if isinstance(e, n.Field):
-                yield e.name, e
+                yield e.name, e.span
             elif isinstance(e, n.Call):
-                yield from ((name, e) for name in self.d.functions[e.function].reads)
+                yield from ((name, e.span) for name in self.d.functions[e.function].reads)
+        if isinstance(s, n.Assign) and id(s.span) in self.d.changes:
+            if not any(isinstance(e, n.Field) and e.name == s.field for e in parts):
+                yield s.field, s.span  # `clear()` needs the object, though not its value

@@ -17,8 +17,11 @@ from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_
 from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.early_choice import EarlyChoose
 from ..ir.sorts import is_subsort
+from ..ir.walk import may_raise_error
 from ..ir.wellformed import always_returns
+from .builders import make_bool_literal
 from .coercion import NOTHING, strip_optional
 from .constants import translate_python_constant
 from .context import Callee, HelperHasEffectsError, MethodContext, ProtocolContext, getattr_static
@@ -76,10 +79,12 @@ def translate_value_returning_call(
     note_argument_sorts_for_inference(m, callee, node, scope, receiver)
     function = _get_or_translate_function(m.declared, callee, after, m.span(node))
     if function.result is None and _only_returns_none(target):
-        none: n.Expr = n.Literal(None, NOTHING, span=m.span(node))
+        none = n.Literal(None, NOTHING, span=m.span(node))
+        test: n.Expr = make_bool_literal(True, none.span)
         for argument in reversed(_translate_arguments(m, callee, function, node, scope, receiver)):
-            none = force_evaluation(argument, none)
-        return none
+            test = force_evaluation(argument, test)
+        # The branches of a conditional can be converted to any optional sort.
+        return n.If(test, none, none, NOTHING, span=none.span) if may_raise_error(test) else none
     if function.result is None:
         raise m.make_error(Diagnostic.NO_VALUE, node, name=target.__name__)
     m.reads.update(dict.fromkeys(function.reads))
@@ -226,14 +231,16 @@ def _get_or_translate_function(
     state (before or after the step) and for each depth of the recursions that it is part of."""
     method = callee.function
     key, depth = _unique_function_name(d, method, after), getattr(method, "__depth__", None)
-    if not callee.is_method and (callee.receiver or getattr_static(d.protocol, key) is method):
+    if not callee.is_method and (callee.receiver or _is_protocol_member(d, method)):
         key += f".of.{callee.receiver}"
     if callee in d.effectful:
         raise Diagnostic.HELPER_WRITES_AND_RETURNS.error(at, name=method.__name__)
     if method in d.refused:
         raise d.refused[method]
     around = Counter(
-        _unique_function_name(d, x) for x in d.recursing if x in _transitive_callees(d, method)
+        _unique_function_name(d, x)
+        for x in d.recursing
+        if not _is_protocol_member(d, x) or x in _transitive_callees(d, method)
     )
     key += "".join(f".{name}.{count}" for name, count in sorted(around.items()))
     if key in d.open:
@@ -258,15 +265,19 @@ def _get_or_translate_function(
     return d.functions[key]
 
 
+def _is_protocol_member(d: ProtocolContext, function: Function) -> bool:
+    return any(x is function for cls in d.protocol.__mro__ for x in vars(cls).values())
+
+
 def _transitive_callees(d: ProtocolContext, method: Function) -> set[Function]:
-    """Return all methods that a method may call, directly or transitively."""
+    """Return the protocol's methods and properties that a method may call, also indirectly."""
     reached: set[Function] = set()
     names: set[str] = set()
     codes = [method.__code__]
     for code in codes:  # the list grows during iteration
         codes += [x for x in code.co_consts if inspect.iscode(x)]
         found = [vars(cls).get(x) for x in set(code.co_names) - names for cls in d.protocol.__mro__]
-        functions = list(filter(inspect.isfunction, found))
+        functions = list(filter(inspect.isfunction, (getattr(x, "fget", x) for x in found)))
         codes += [x.__code__ for x in functions]
         reached.update(functions)
         names.update(code.co_names)
@@ -306,7 +317,11 @@ def _translate_function(d: ProtocolContext, key: str, callee: Callee, after: boo
         translate_block(probe, m.node.body, scope)  # notes the sorts of the returned values
         m.errors = probe.errors or m.errors  # they are why no sort was inferred
     _raise_signature_errors(m)
-    statements = translate_block(m, [*_hoisted_parameter_choices(m, given), *m.node.body], scope)
+    early = tuple(
+        EarlyChoose(x.name, x.sort, x.domain, span=x.span) if isinstance(x, n.Choose) else x
+        for x in _translate_hoisted_choices(m, given, scope)
+    )
+    statements = early + translate_block(m, m.node.body, scope)
     if m.result is not None and not m.skipped_statements and not always_returns(statements):
         m.errors.add(Diagnostic.MISSING_RETURN.error(span_of(method), name=m.name))
     if is_action:
@@ -372,7 +387,8 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     given = translate_parameters(m, scope, draws=True)
     m.choices = []
     scope.names.used.update(x.name for x in tie_choices(d.protocol, method))
-    statements = translate_block(m, [*_hoisted_parameter_choices(m, given), *m.node.body], scope)
+    statements = _translate_hoisted_choices(m, given, scope)
+    statements += translate_block(m, m.node.body, scope)
     d.open.pop()
     _check_parameter_domains(m, given, scope)
     m.errors.merge_into(d.errors)
@@ -380,11 +396,16 @@ def translate_action(d: ProtocolContext, name: str, method: Function) -> n.Actio
     return n.Action(name, (*given, *m.choices), statements, doc=doc, span=span_of(method))
 
 
-def _hoisted_parameter_choices(m: MethodContext, given: list[n.Parameter]) -> Iterator[ast.stmt]:
-    """Yield a draw for each parameter that is used before the statement that gives its domain."""
-    for p in given:
-        if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name)):
-            yield ast.copy_location(HoistedParameterChoice(p.name, source.domain), source.domain)
+def _translate_hoisted_choices(
+    m: MethodContext, given: list[n.Parameter], scope: Scope
+) -> tuple[n.Stmt, ...]:
+    """Draw each parameter that is used before the statement that gives its domain."""
+    draws: list[ast.stmt] = [
+        ast.copy_location(HoistedParameterChoice(p.name, source.domain), source.domain)
+        for p in given
+        if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name))
+    ]
+    return translate_block(m, draws, scope)
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:

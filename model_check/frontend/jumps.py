@@ -24,6 +24,8 @@ from .builders import (
     widen_to_sort,
     wrap_in_option,
 )
+from .context import ProtocolContext
+from .places import aliasing_marks
 from .scope import Scope
 
 __all__ = [
@@ -101,7 +103,9 @@ def lower_loop_with_exit_flags(
     return (n.Let(returned.name, first, span=at), *statements, after), running
 
 
-def lower_search_loop_to_any(loop: n.Loop, kept: set[str], scope: Scope) -> n.Stmt | None:
+def lower_search_loop_to_any(
+    d: ProtocolContext, loop: n.Loop, kept: set[str], scope: Scope
+) -> n.Stmt | None:
     """Lower a loop that does nothing until it leaves, always by the same statements, to
     ``if any(...)``. Return None for any other loop. ``kept`` are the locals from before it."""
     at, exits = loop.span, list[Block]()
@@ -139,6 +143,8 @@ def lower_search_loop_to_any(loop: n.Loop, kept: set[str], scope: Scope) -> n.St
 
     test = reaches_exit(loop.body, {})
     if test is None or not exits or any(x != exits[0] for x in exits):
+        return None
+    if any(aliasing_marks(d, x) != aliasing_marks(d, exits[0]) for x in exits[1:]):
         return None
     each = n.Generator(loop.name, loop.sort, loop.domain, None, span=at)
     leave = exits[0][:-1] if isinstance(exits[0][-1], Break) else exits[0]

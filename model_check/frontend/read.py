@@ -173,6 +173,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
     actions += make_network_fault_actions(d, actions)
     if d.model.restarts:
         init, crash = make_restart_action(d, init, actions)
+        check_reads_of_wrong_collection_kind(d, crash)
         actions.append(crash)
         steps.append(tuple(s for s in crash.body if isinstance(s, n.EffectCall)))  # on_restart
     if not d.errors:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from functools import partial
 
 from ...spec.lang.errors import InternalError
 from ..ir import nodes as n
@@ -96,15 +97,7 @@ def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
         walk.bound_names(a.body), walk.variable_names(a.body)
     )
     expander = helpers.make_inliner(a.body, used)
-    return replace(
-        a,
-        body=tuple(
-            walk.map_statement_expressions(
-                lambda e: expander.inline_expression(e, NO_SUBSTITUTION), s
-            )
-            for s in a.body
-        ),
-    )
+    return replace(a, body=tuple(map(expander.inline_statement, a.body)))
 
 
 def _inline_in_property(p: n.Property, helpers: _HelperTable) -> n.Property:
@@ -133,7 +126,7 @@ def _inline_in_refinement(r: n.Refinement, helpers: _HelperTable) -> n.Refinemen
         r,
         abstract=inline(r.abstract, sparing=helpers.sparing),
         bindings=tuple(
-            replace(b, value=expander.inline_expression(b.value, NO_SUBSTITUTION))
+            replace(b, value=expander.inline_keeping_sort(b.value, NO_SUBSTITUTION))
             for b in r.bindings
         ),
         mapping=tuple(
@@ -188,12 +181,7 @@ class _Inliner:
                     self.helpers.spared.append(e.function)
                 return replace(e, args=args)
             case n.IsRecord() | n.Cast():
-                return replace(
-                    e,
-                    of=self.widen_to_declared_sort(
-                        self.inline_expression(e.of, meaning), e.of.sort
-                    ),
-                )
+                return replace(e, of=self.inline_keeping_sort(e.of, meaning))
             case n.Fold():
                 return self.inline_fold(e, meaning)
             case n.MapComprehension():
@@ -208,12 +196,14 @@ class _Inliner:
             case _:
                 return walk.map_children(lambda x: self.inline_expression(x, meaning), e)
 
-    def widen_to_declared_sort(self, e: n.Expr, sort: Sort) -> n.Expr:
-        """Widen a record to its declared union: a helper may always return the same class of it."""
-        if e.sort == sort:
-            return e
-        name = self.names.fresh("record")
-        return n.LetIn(name, e, n.Var(name, sort, span=e.span), sort, span=e.span)
+    def inline_keeping_sort(self, e: n.Expr, meaning: Substitution) -> n.Expr:
+        """Inline where the sort must stay as declared, as in a local that may get other values. A
+        helper may return a subsort, such as one class of a union."""
+        value = self.inline_expression(e, meaning)
+        if value.sort == e.sort:
+            return value
+        name, at = self.names.fresh("record"), value.span
+        return n.LetIn(name, value, n.Var(name, e.sort, span=at), e.sort, span=at)
 
     def freshen_names(
         self, meaning: Substitution, names: tuple[str, ...]
@@ -254,6 +244,21 @@ class _Inliner:
         return result
 
     # -------------------------------------------------------------------------- statements
+    def inline_statement(self, s: n.Stmt) -> n.Stmt:
+        """Inline the calls in a statement of an action."""
+        inline_here = partial(self.inline_expression, meaning=NO_SUBSTITUTION)
+        match s:
+            case n.Let():
+                return replace(s, value=self.inline_keeping_sort(s.value, NO_SUBSTITUTION))
+            case n.Branch():
+                then, orelse = (tuple(map(self.inline_statement, x)) for x in (s.then, s.orelse))
+                return replace(s, test=inline_here(s.test), then=then, orelse=orelse)
+            case n.Loop():
+                domain = inline_here(s.domain)
+                return replace(s, domain=domain, body=tuple(map(self.inline_statement, s.body)))
+            case _:
+                return walk.map_statement_expressions(inline_here, s)
+
     def block_to_expression(self, body: Block, meaning: Substitution, result: Sort) -> n.Expr:
         """Convert a block to the expression that it returns, of sort ``result`` or a subsort."""
         for i, s in enumerate(body):
@@ -274,7 +279,7 @@ class _Inliner:
     def let_to_expression(
         self, s: n.Let, rest: Block, meaning: Substitution, result: Sort
     ) -> n.Expr:
-        value = self.inline_expression(s.value, meaning)
+        value = self.inline_keeping_sort(s.value, meaning)
         name = self.names.fresh(s.name)
         var = n.Var(name, value.sort, span=s.span)
         body = self.block_to_expression(rest, {**meaning, s.name: var}, result)

@@ -8,6 +8,7 @@ from typing import assert_never
 
 from ..ir import nodes as n
 from ..ir import walk
+from ..ir.early_choice import EarlyChoose
 from ..ir.sorts import Sort
 from ..ir.wellformed import always_returns
 from .fresh_names import FreshNames
@@ -30,7 +31,8 @@ def inline_effects(spec: n.Spec) -> n.Spec:
 
     A parameter of the helper is renamed to its argument if that is a variable, and otherwise
     becomes a local; locals get fresh names. A Choose for a drawn parameter that has no value yet
-    remains a choice; any other becomes a guard that the value is in the domain.
+    remains a choice; any other becomes a guard that the value is in the domain, unless it is an
+    EarlyChoose.
     """
     functions = {f.name: f for f in spec.functions}
     return replace(
@@ -92,7 +94,7 @@ class _EffectInliner:
                 name = renaming.get(s.name, s.name)
                 return (replace(s, name=name, value=walk.rename_variables(s.value, renaming)),)
             case n.Choose():
-                return (self.inline_choose(s, renaming),)
+                return self.inline_choose(s, renaming)
             case n.Branch():
                 test = walk.rename_variables(s.test, renaming)
                 then, orelse = (
@@ -114,13 +116,15 @@ class _EffectInliner:
             case _:
                 assert_never(s)
 
-    def inline_choose(self, s: n.Choose, renaming: Renaming) -> n.Stmt:
+    def inline_choose(self, s: n.Choose, renaming: Renaming) -> Block:
         name = renaming.get(s.name, s.name)
         domain = walk.rename_variables(s.domain, renaming)
         if name in self.undecided:
-            return n.Choose(name, self.undecided.pop(name), domain, span=s.span)
+            return (n.Choose(name, self.undecided.pop(name), domain, span=s.span),)
+        if isinstance(s, EarlyChoose):
+            return ()
         var = n.Var(name, s.sort, span=s.span)
-        return n.Require(n.In(var, domain, span=s.span), span=s.span)
+        return (n.Require(n.In(var, domain, span=s.span), span=s.span),)
 
     def inline_call(self, s: n.EffectCall, renaming: Renaming) -> Block:
         function = self.functions[s.function]

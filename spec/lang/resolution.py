@@ -28,7 +28,7 @@ def resolve_name(method: Callable[..., Any], name: str) -> Any:
     The result is ``Missing`` for a local, for an undefined name, and for a private name such as
     ``__limit``, which Python would mangle.
     """
-    if name in local_names(method_ast(method)) or (name[:2] == "__" and name[-2:] != "__"):
+    if name in local_names(method_ast(method)) or _is_private(name):
         return Missing
     if name in method.__code__.co_freevars:
         return closure_of(method).get(name, Missing)
@@ -45,9 +45,13 @@ def resolve_expression(method: Callable[..., Any], node: ast.expr) -> Any:
         case ast.Attribute(value=of, attr=name) if inspect.ismodule(
             module := resolve_expression(method, of)
         ):
-            return getattr(module, name, Missing)
+            return Missing if _is_private(name) else getattr(module, name, Missing)
         case _:
             return Missing
+
+
+def _is_private(name: str) -> bool:
+    return name[:2] == "__" and name[-2:] != "__"
 
 
 def closure_of(method: Callable[..., Any]) -> dict[str, Any]:

@@ -387,6 +387,9 @@ def _translate_collection_constructor(
         case "Map", [ast.Dict() as written], _:
             raise m.make_error(Diagnostic.DICT_DISPLAY, written)
         case ("Set", [], ir.SetSort() as sort) | ("Bag", [], ir.BagSort() as sort):
+            if isinstance(sort, MutableSetSort):
+                error = m.make_error(Diagnostic.EXPECTED, node, expected=sort, found="a Set")
+                m.declared.frozen_as_mutable[span] = error.advised("write `set()`")
             return n.SetOf((), sort, span=span)
         case "Set", [values], ir.SetSort():
             return m.coerce(translate_as_set(m, values, scope, expect), expect, node)

@@ -163,7 +163,7 @@ def _translate_for_without_else(
     refuse_changed_containers(m, node, loop, containers)
     changed = (x for x in statements_in(loop.body) if id(x.span) in m.declared.changes)
     fixed = kept | {x.name for x in changed if isinstance(x, n.Let)}
-    search = lower_search_loop_to_any(loop, fixed, scope) if exits else None
+    search = lower_search_loop_to_any(m.declared, loop, fixed, scope) if exits else None
     if pairs and not ignores_order_within_pair(search):
         assert isinstance(node.iter, ast.Call)
         raise unordered_combinations_error(m, node.iter)

@@ -10,6 +10,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.walk import may_raise_error
 from ..aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..coercion import join_sorts, narrow_to_sort, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
@@ -51,7 +52,7 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             m.aliases[name] = m.referenced_field_name(subject) or ""
         result.append(n.Let(name, subject, span=m.span(node.subject)))
         subject = n.Var(name, subject.sort, span=m.span(node.subject))
-    branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...]]] = []
+    branches: list[tuple[n.Expr | None, tuple[n.Stmt, ...] | None]] = []
     open_: list[tuple[tuple[n.Stmt, ...], Scope]] = []
     rest = scope.fork()
     left = _enumerate_alternatives(subject.sort)
@@ -75,13 +76,15 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             rest.maybe_unassigned.update(name for _, name, _ in captured if name in rest.locals)
         elif left is not None:
             left = [x for x in left if x not in _covered_alternatives(m, chosen, left)]
-        body: tuple[n.Stmt, ...] = ()
+        body: tuple[n.Stmt, ...] | None = None  # if the guard is never true
         if facts is not None:
             inner.narrowed.update(facts)
             body = (*lets, *translate_block(m, case.body, inner))
             open_.append((body, inner))
         whole = case.guard is None and (not tests or left == [])
         test = tests[0] if len(tests) == 1 else n.And(tuple(tests), span=m.span(chosen))
+        if whole and _has_fallible_value_pattern(m, chosen, rest):
+            branches.append((test, None))
         branches.append((None if whole else test, body))
         if whole:
             break
@@ -100,10 +103,18 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
     chain: tuple[n.Stmt, ...] = ()
     for condition, body in reversed(branches):
         if condition is None:
-            chain = body
+            chain = body or ()
+        elif body is None:  # the test decides nothing, but it may raise an error
+            chain = (n.Let(scope.names.fresh("test"), condition, span=condition.span), *chain)
         else:
             chain = (n.Branch(condition, body, chain, span=condition.span),)
     return [*result, *chain]
+
+
+def _has_fallible_value_pattern(m: MethodContext, pattern: ast.pattern, scope: Scope) -> bool:
+    """Return whether a pattern compares with a value that may raise, such as a property."""
+    values = (x.value for x in ast.walk(pattern) if isinstance(x, ast.MatchValue))
+    return any(may_raise_error(translate_expression(m, x, scope)) for x in values)
 
 
 def _check_subject_aliasing(
