@@ -6,12 +6,14 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
+from itertools import takewhile
 
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses
+from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses, has_forward_reference
 from ...tla.evaluate.values import ModelValue, Value, show, sort_values
 from ...tla.model import Formula, unfold_application
 from ...tla.names import (
@@ -22,19 +24,21 @@ from ...tla.names import (
     Scope,
     Substitution,
 )
+from .evaluation_guards import find_parts_that_may_raise
 from .idioms import is_recursive
 from .library_definitions import find_library_operator_definition
 from .lost_evaluation_errors import (
+    Laziness,
     PossiblyUndefinedOperand,
-    count_conditions_guarding_operand,
-    evaluates_all_operands,
-    find_operand_occurrences,
-    is_operand_replaced_by_namesake,
+    evaluates_operands,
+    have_same_meaning,
+    laziness_of,
+    locate_operands,
     operands_always_evaluated_by_tlc,
     untranslated_part_may_be_undefined,
 )
 from .restrictions import Restrictions, format_location
-from .typed_code import FALSE, TIMES, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
+from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .types import (
     BOOL,
     NEVER,
@@ -72,18 +76,13 @@ class FieldTypes:
     types: dict[str, Type] = field(default_factory=dict)
     keys: dict[str, list[tuple[TypedCode, ...]]] = field(default_factory=dict)
 
-    def representation_key(self, name: str, t: BaseTranslator) -> str:
-        """Return a text that is equal for fields with the same representation; empty if unknown."""
-        overs = [x for xs in self.keys.get(name, ()) for x in xs]
-        if name not in self.types or any(x.how != ("all",) for x in overs):
+    def representation_key(self, name: str, t: BaseTranslator) -> object:
+        """Return a value that is equal for fields with the same representation; the empty string
+        if unknown. An annotation does not say what None stands for, or where a sequence starts."""
+        overs = [[x.text for x in xs] for xs in self.keys.get(name, ())]
+        if name not in self.types or any(x.how != ("all",) for xs in self.keys[name] for x in xs):
             return ""
-        return str(
-            (
-                [x.text for x in overs],
-                t.types.to_annotation(self.types[name]),
-                self.is_stored_as_set_field(name, t.types),
-            )
-        )
+        return overs, t.types.join(self.types[name]), self.is_stored_as_set_field(name, t.types)
 
     def is_stored_as_set_field(self, name: str, types: TypeInference) -> bool:
         """Whether a variable becomes a ``Set``: it holds records that are added and removed
@@ -97,16 +96,20 @@ class FieldTypes:
 @dataclass(slots=True)
 class PendingRecursiveHelper:
     """A recursive helper under construction. ``fixed`` holds the operator and function arguments
-    that it is specialised for, and ``types`` the types of its other parameters."""
+    that it is specialised for, and ``types`` the types of its other parameters. ``state`` and
+    ``nexts`` say what its variables denote."""
 
     fixed: dict[str, Meaning]
     types: dict[str, Type]
+    number: int  # unique, because the placeholders stay in the keys of other helpers
+    state: str
+    nexts: Assignments | None
     result: Type = NEVER
 
     @property
     def name_and_argument_placeholders(self) -> tuple[str, str]:
         """Placeholders for the helper's name and additional parameters, until they are known."""
-        return f"\1{id(self)}\1", f"\2{id(self)}\2"
+        return f"\1{self.number}\1", f"\2{self.number}\2"
 
 
 class BaseTranslator(ValueCodeBuilder, ABC):
@@ -139,8 +142,12 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         self.risky: list[PossiblyUndefinedOperand] = []
         self.operand_risks = 0  # the part of ``risks`` that the current rule's operands have added
         self.evaluated: set[str] = set()  # the ``pending`` marks of functions that were built whole
+        # The operands that each function has no text for yet, by its id.
+        self.function_operands: dict[int, tuple[Thing, s.Expr, list[PossiblyUndefinedOperand]]] = {}
+        self.partial_arguments: set[Meaning | None] = set()  # names for text that may be undefined
+        self.skipped_disjuncts: set[int] = set()  # by id: those after one that is always true
         self.clock = 0
-        self.translated: dict[int, int] = {}  # the clock when each node was last translated, by id
+        self.translated: dict[int, list[tuple[int, Formula]]] = {}  # when and where, by node id
         self.first_elements: dict[Sort, Thing] = {}
         self.work = 0
         self.notes: set[str] = set()
@@ -151,7 +158,7 @@ class BaseTranslator(ValueCodeBuilder, ABC):
             self.narrowing.record_fixed_constants_in_text(code.text)
 
     def record_possibly_failing_cast(self, cast: TypedCode) -> None:
-        self.risky.append(PossiblyUndefinedOperand(cast.text, LONGEST))
+        self.risky.append(PossiblyUndefinedOperand(cast.text, laziness=Laziness.LAZY))
 
     def make_set(self, things: Sequence[Thing], *, is_fixed: bool = False) -> TypedCode:
         """A constant's value is a whole sort only as long as that sort keeps its size."""
@@ -166,6 +173,8 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
     ) -> bool:
         """Whether constant sets are equal in this model, which the translation then relies on."""
+        if any(x.value is None for x in ours):
+            return False
         if [x.value for x in ours] != [x.value for x in theirs]:
             return False
         if [show(x.value) for x in ours] != [show(x.value) for x in theirs]:  # 0 == False in Python
@@ -207,11 +216,11 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     def translate_lazy_operand(self, e: s.Expr, scope: Scope) -> Thing:
         """Translate a part of a strict expression that TLC too evaluates only if it is needed."""
         earlier, made = len(self.risky), self.translate(e, scope)
-        context = made.text if isinstance(made, TypedCode) else ""
-        self.risky[earlier:] = [
-            PossiblyUndefinedOperand(x.text, LONGEST, context) for x in self.risky[earlier:]
-        ]
+        self.make_operands_lazy(earlier)
         return made
+
+    def make_operands_lazy(self, earlier: int) -> None:
+        self.risky[earlier:] = [x._replace(laziness=Laziness.LAZY) for x in self.risky[earlier:]]
 
     def bind_in_child_scope(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
         names = {name: LocalBinding(name) for name in things}
@@ -311,12 +320,15 @@ class BaseTranslator(ValueCodeBuilder, ABC):
             self.work += 1
             if self.work > MOST_PARTS:
                 raise cannot_import_error("an expression that is very long when it is written out")
-            self.translated[id(e)] = start = self.clock = self.clock + 1
+            start = self.clock = self.clock + 1
+            self.translated.setdefault(id(e), []).append((start, (e, scope)))
             risks, earlier = self.risks, len(self.risky)
             sibling_risks, self.operand_risks = self.operand_risks, 0
             is_outer_ill_typed, self.is_ill_typed = self.is_ill_typed, False
             try:
                 made = self.translate_node(e, scope)
+                if self.partial_arguments and isinstance(e, s.Apply) and not e.path:
+                    self.risks += scope.find(e.name) in self.partial_arguments
             except UnreachableCode as unreachable:
                 self.is_ill_typed |= not unreachable.is_explained
                 unreachable.is_explained = True
@@ -331,8 +343,12 @@ class BaseTranslator(ValueCodeBuilder, ABC):
                 self.is_ill_typed = self.record_ill_typed_operand(e) or is_outer_ill_typed
                 is_partial = self.risks - risks > self.operand_risks
                 self.operand_risks = sibling_risks + self.risks - risks
+            if isinstance(e, s.Apply) and e.name == "\\/":
+                skipped = (x for x in e.args if not self.is_translated_since(start, (x, scope)))
+                self.skipped_disjuncts.update(map(id, skipped))
             self.record_untranslated_partial_operands(e, scope, start)
             if isinstance(made, SymbolicFunction):
+                self.record_operands_of_function(e, made, earlier)
                 return made
             if self.risks > risks and e.at is not s.NOWHERE:
                 self.record_unevaluated_partial_operands(
@@ -344,7 +360,9 @@ class BaseTranslator(ValueCodeBuilder, ABC):
                 raise cannot_import_error("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
-            if made.value is None and made.type != BOOL and not self.levels.level_of(e, scope):
+            # Rules compare labels by their values without recording a dependence on constants.
+            may_have_value = made.type != BOOL and all(x.kind != "label" for x in made.type)
+            if made.value is None and may_have_value and not self.levels.level_of(e, scope):
                 value = self.constant_value(e, scope)
                 return replace(made, value=value) if isinstance(value, int | frozenset) else made
             return made
@@ -368,32 +386,31 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     def possibly_undefined_operands(self, earlier: int = 0) -> list[PossiblyUndefinedOperand]:
         return [x for x in self.risky[earlier:] if x.text not in self.evaluated]
 
-    def record_operands_absent_from_text(self, e: s.Expr, earlier: int, text: str) -> None:
-        """Declare it unless a text has all risky operands from ``earlier`` on."""
-        operands = self.possibly_undefined_operands(earlier)
-        if not all(find_operand_occurrences(x.text, text) for x in operands):
+    def record_operands_absent_from_text(
+        self, e: s.Expr, earlier: int, text: str, laziness: Laziness = Laziness.STATEMENT
+    ) -> None:
+        """Declare it unless the lines of a text evaluate all risky operands from ``earlier`` on."""
+        if not evaluates_operands(text, self.possibly_undefined_operands(earlier), laziness):
             self.assume_operands_defined(e, earlier)
 
-    def drop_test(self, test: TypedCode, arm: Thing) -> Thing:
-        """A guarded copy of the test's operand in the arm must not pass for that operand, so add
-        one that no text has."""
-        if isinstance(arm, TypedCode) and any(
-            find_operand_occurrences(x.text, test.text)
-            and count_conditions_guarding_operand(x.text, arm.text)
-            for x in self.possibly_undefined_operands()
-        ):
-            self.risky.append(PossiblyUndefinedOperand("\3test"))
-        return arm
+    def record_overwritten_operands(self, old: TypedCode, new: TypedCode, e: s.Expr) -> None:
+        """Declare it if the value ``new`` of ``e`` may not evaluate the risky operands of the
+        ``old`` value that it overwrites."""
+        operands = locate_operands((x.text for x in self.risky), old.text)
+        if not evaluates_operands(new.text, operands, Laziness.STRICT):
+            self.assume_operands_defined(e, len(self.risky))
+
+    def is_translated_since(self, start: int, formula: Formula) -> bool:
+        uses = reversed(self.translated.get(id(formula[0]), ()))
+        recent = takewhile(lambda use: use[0] > start, uses)
+        return any(have_same_meaning(*formula, other) for _, (_, other) in recent)
 
     def record_untranslated_partial_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
         """Declare it if an operand that may be undefined was not translated since ``start``."""
-
-        def is_translated(x: s.Expr) -> bool:
-            return self.translated.get(id(x), 0) > start
-
+        is_translated = partial(self.is_translated_since, start)
         if e.at is not s.NOWHERE and any(
-            untranslated_part_may_be_undefined(self, x, scope, is_translated)
-            for x in operands_always_evaluated_by_tlc(self, e, scope)
+            untranslated_part_may_be_undefined(self, *operand, is_translated)
+            for operand in operands_always_evaluated_by_tlc(self, e, scope)
         ):
             self.assume_operands_defined(e, len(self.risky))
 
@@ -403,50 +420,74 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
         when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
         a risk of its own."""
-        operands, strict = (
+        operands, is_constant = (
             self.possibly_undefined_operands(earlier),
-            evaluates_all_operands(self, e, scope),
+            made is TRUE or made is FALSE,
         )
-        counts = [count_conditions_guarding_operand(x.text, made.text) for x in operands]
-        kept = [
-            PossiblyUndefinedOperand(x.text, n, x.context if strict else made.text)
-            for x, n in zip(operands, counts, strict=True)
-            if n is not None and (n <= x.guards or not strict)
-        ]
-        is_replaced = strict and is_operand_replaced_by_namesake(operands, made.text)
-        if made is TRUE or made is FALSE or len(kept) < len(operands) or is_replaced:
+        if is_constant or not evaluates_operands(made.text, operands, laziness_of(self, e, scope)):
             self.assume_operands_defined(e, earlier)
             return
-        self.risky[earlier:] = kept
-        if isinstance(e, MAY_BE_UNDEFINED) and (not kept or (is_partial and made.level >= TIMES)):
-            self.risky.append(PossiblyUndefinedOperand(made.text))
+        parts = [x.text for x in operands]
+        if isinstance(e, MAY_BE_UNDEFINED) and (is_partial or not operands):
+            parts += find_parts_that_may_raise(made.text)
+        self.risky[earlier:] = locate_operands(parts, made.text)
+
+    def record_operands_of_function(self, e: s.Expr, f: SymbolicFunction, earlier: int) -> None:
+        """Remember the risky operands from ``earlier`` on until ``f`` is converted to text. TLC
+        evaluates a new value of EXCEPT whichever entry is read."""
+        self.risky[earlier:] = [
+            x._replace(laziness=Laziness.ENTRY) if x.laziness is Laziness.LAZY else x
+            for x in self.risky[earlier:]
+        ]
+        if e.at is not s.NOWHERE and (self.risky[earlier:] or id(f) in self.function_operands):
+            self.function_operands[id(f)] = f, e, self.risky[earlier:]
+
+    def trial_may_be_undefined(self, translate: Callable[[], object]) -> bool:
+        """Whether a translation, which is discarded, has a part that may be undefined."""
+        risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
+        with self.nested_scope(), self.isolating_undefined_operands(), suppress(UnreachableCode):
+            try:
+                translate()
+            except TlaError:
+                self.risks += 1
+        self.work, (self.helpers, self.members) = work, known
+        return self.risks > risks
+
+    def may_be_undefined(self, e: s.Expr, scope: Scope) -> bool:
+        """Translate an expression that no text needs. That also declares its ill-typed parts."""
+        before = self.risks, self.operand_risks
+        found = self.trial_may_be_undefined(lambda: self.translate(e, scope))
+        self.risks, self.operand_risks = before
+        return found
 
     def mark_possibly_undefined_entries(self, f: SymbolicFunction) -> SymbolicFunction:
         """TLC evaluates all entries of a function. If one may be undefined, add an operand that no
         text has, so that every use of the function is declared unless it builds all of it."""
-        risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
-        with self.nested_scope(), self.isolating_undefined_operands(), suppress(UnreachableCode):
-            try:
-                f.entry(self.product_loops(f.domains, "k")[0])
-            except TlaError:
-                self.risks += 1
-        self.work, (self.helpers, self.members) = work, known
-        if self.risks == risks:
+        if not self.trial_may_be_undefined(lambda: f.entry(self.product_loops(f.domains, "k")[0])):
             return f
+
+        def translate_entry(key: TypedCode) -> Thing:
+            earlier, made = len(self.risky), f.entry(key)
+            self.make_operands_lazy(earlier)
+            return made
+
         self.clock += 1
         self.risky.append(PossiblyUndefinedOperand(mark := f"\3{self.clock}"))
-        return replace(f, pending=(mark,))
+        return replace(f, entry=translate_entry, pending=(mark,))
 
     def to_code(self, thing: Thing) -> TypedCode:
         earlier, made = len(self.risky), super().to_code(thing)
         if isinstance(thing, SymbolicFunction):
             self.evaluated.update(thing.pending)
             self.risky[earlier:] = [
-                PossiblyUndefinedOperand(
-                    x.text, count_conditions_guarding_operand(x.text, made.text) or 0
-                )
-                for x in self.risky[earlier:]
+                found
+                for part in dict.fromkeys(x.text for x in self.possibly_undefined_operands(earlier))
+                for found in locate_operands([part], made.text) or [PossiblyUndefinedOperand(part)]
             ]
+            if (known := self.function_operands.get(id(thing))) is not None:
+                operands = [x for x in known[2] if x.text not in self.evaluated]
+                if not evaluates_operands(made.text, operands, Laziness.STRICT):
+                    self.assume_operands_defined(known[1], len(self.risky))
         return made
 
     @abstractmethod
@@ -587,6 +628,8 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     def bind_let_definitions(self, e: s.Let, scope: Scope, named: list[tuple[str, str]]) -> Scope:
         """Return the scope of a LET's body. A definition that is always defined becomes a local
         variable; the others are inlined."""
+        if has_forward_reference(e) or any(not x.arity for x in e.recursive):
+            return self.levels.let_scope(e.definitions, scope)
         for definition in e.definitions:
             inner, body, risks = scope.child_scope({}), definition.body, self.risks
             inner.names[definition.name] = DefinedOperator(definition, inner)
@@ -594,6 +637,7 @@ class BaseTranslator(ValueCodeBuilder, ABC):
                 with suppress(UnreachableCode, TlaError), self.isolating_undefined_operands():
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
+                    plain = plain and made is not TRUE  # TLC may evaluate its later disjuncts
                     plain = plain and definition.at not in self.types.lessons.inlined
                     if self.levels.level_of(e, scope) & ENABLES:  # it has another next state
                         plain = plain and not self.levels.level_of(body, scope) & (NOW | NEXT)

@@ -16,7 +16,6 @@ from .typed_code import (
     IF,
     OR,
     TRUE,
-    Thing,
     TypedCode,
     add_integer_offset,
     make_comparison,
@@ -54,6 +53,7 @@ class HelperMethod:
     comment: str = ""
     risky: bool = False
     depth: int = 0
+    is_ill_typed: bool = False  # it is from a library, so each use declares that
 
 
 class TranslationContext(ABC):
@@ -74,10 +74,6 @@ class TranslationContext(ABC):
         self.risks = 0
         self.is_ill_typed = False  # the current expression has an operand that TLC may reject
         self.spelling = False  # a string is used as a sequence, unless it turns out to be None
-
-    @abstractmethod
-    def drop_test(self, test: TypedCode, arm: Thing) -> Thing:
-        """Return an arm as the value of a conditional, which then does not evaluate its test."""
 
     @abstractmethod
     def record_constant_dependence(self, *codes: TypedCode) -> None:
@@ -207,7 +203,8 @@ class TranslationContext(ABC):
             for make in makers:
                 try:
                     part = self.flag_if_not_boolean(make())
-                except UnreachableCode:  # unreachable, so the earlier parts decide
+                except UnreachableCode as unreachable:  # so the earlier parts decide
+                    self.is_ill_typed |= not unreachable.is_explained
                     return
                 yield part
                 self.facts = {**self.facts, **(part.yes if word == "and" else part.no)}
@@ -324,6 +321,8 @@ class TranslationContext(ABC):
             items = [TypedCode(f"{whole}[{i}]", part) for i, part in enumerate(form.of)]
         match form.kind, to.kind:
             case _, "bag":
+                if code.type != EMPTY:
+                    raise self.types.retry_without_bags()
                 return "Bag()"
             case _, "fun" if items is not None:
                 pairs = [
@@ -380,4 +379,5 @@ class TranslationContext(ABC):
 
 def unused_name(name: str, taken: set[str]) -> str:
     base = name + "_" * name[-1].isdigit()
-    return next(x for x in (name, *(f"{base}{i + 2}" for i in range(len(taken)))) if x not in taken)
+    others = (safe_identifier(f"{base}{i + 2}") for i in range(len(taken)))
+    return next(x for x in (name, *others) if x not in taken)

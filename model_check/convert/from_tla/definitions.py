@@ -72,18 +72,19 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             raise cannot_import_error(
                 "recursion with ENABLED and an argument that reads a variable"
             )
+        if terms := recognise_sum(definition):
+            if made := translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1]):
+                return made
         with t.isolating_undefined_operands():
-            if (terms := recognise_sum(definition)) is None:
-                made = t.try_fold_to_literal(e, scope)
-            else:
-                made = translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1])
-            return made or translate_recursive_helper_call(t, defined, e, scope)
+            folded = None if terms else t.try_fold_to_literal(e, scope)
+            return folded or translate_recursive_helper_call(t, defined, e, scope)
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
         return t.translate(*body)
     with suppress(UnreachableCode):
         with t.isolating_undefined_operands():  # TLC evaluates an argument only where it is used
             risks, things = t.risks, [t.translate(a, scope) for a in e.args]
-        lazy = t.types.lessons.careful and t.risks > risks
+        is_risky = t.risks > risks
+        lazy = t.types.lessons.careful and is_risky
         if not lazy and not any(
             isinstance(x, SymbolicFunction) or has_unknown_part_or_bag(x.type) for x in things
         ):
@@ -101,6 +102,7 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
         ):
             names = [p.name for p in definition.parameters]
             body = body[0], t.bind_in_child_scope(body[1], dict(zip(names, things, strict=True)))
+            t.partial_arguments.update(body[1].names.values() if is_risky else ())
     return t.translate(*body)
 
 
@@ -132,7 +134,8 @@ def try_build_helper_method(
     if made.loose or made.yes or re.fullmatch(r"(min|max)\(\w+, \w+\)", made.text):
         return None
     parameters = {x.text: x.type for x in given.values()}
-    return HelperMethod(name, parameters, made.type, lines, definition.comment, t.risks > risks)
+    helper = HelperMethod(name, parameters, made.type, lines, definition.comment, t.risks > risks)
+    return replace(helper, is_ill_typed=t.is_ill_typed)
 
 
 def translate_top_level_helper_call(
@@ -149,6 +152,7 @@ def translate_top_level_helper_call(
         t.helpers[key] = replace(made, name=t.reserve_member_name(name))
     helper = t.helpers[key]
     t.risks += helper.risky
+    t.is_ill_typed |= helper.is_ill_typed
     owner = "after" if t.state == "after" else "self"
     return TypedCode(f"{owner}.{helper.name}({', '.join(x.text for x in args)})", helper.result)
 
@@ -202,7 +206,13 @@ def translate_recursive_helper_call(
 ) -> TypedCode:
     definition, outer = defined.definition, t.recursions.get(defined)
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
+    level = t.levels.definition_level(defined)
     t.risks += 1
+    if outer and (
+        (level & (NOW | NEXT) and t.state != outer.state)
+        or (level & NEXT and t.nexts is not outer.nexts)
+    ):
+        raise cannot_import_error("a recursive call in another state")
     if outer and all(
         given[n] == s.Apply(n) and scope.find(n) is meaning for n, meaning in outer.fixed.items()
     ):
@@ -228,11 +238,12 @@ def translate_recursive_helper_call(
     if any(p.arity and p.name not in fixed for p in definition.parameters):
         raise cannot_import_error("recursion with ever new operators")
     args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
-    frame, before = (
-        PendingRecursiveHelper(fixed, {n: x.type for n, x in args.items()}),
-        t.recursions,
-    )
-    closed = not (may_read_bound_names(t, defined) or fixed) and t.state in ("self", "after")
+    t.clock += 1
+    types, before = {n: x.type for n, x in args.items()}, t.recursions
+    frame = PendingRecursiveHelper(fixed, types, t.clock, t.state, t.nexts)
+    # The values that an action has assigned may have its parameters in them.
+    reads_assignments = t.state not in ("self", "after") or level & NEXT
+    closed = not (may_read_bound_names(t, defined) or fixed or reads_assignments)
     around = {} if closed else t.used
     t.recursions = {**before, defined: frame}
     try:
@@ -283,6 +294,15 @@ def translate_fold_as_sum(
     t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
 ) -> TypedCode | None:
     """Translate ``FoldSet(op, base, over)`` to ``sum``. Return None if it is not a sum."""
+    earlier = len(t.risky)
+    if (made := try_translate_sum(t, op, base, over, scope)) is None:
+        del t.risky[earlier:]
+    return made
+
+
+def try_translate_sum(
+    t: BaseTranslator, op: s.Expr, base: s.Expr, over: s.Expr, scope: Scope
+) -> TypedCode | None:
     first, loops = t.translate_to_code(base, scope), ComprehensionBuilder(t)
     if first.type != INT:
         return None
@@ -300,7 +320,7 @@ def translate_fold_as_sum(
     return (
         total
         if first.text == "0"
-        else t.to_code(t.translate_operator_applied_to(s.Apply("+"), scope, first, total))
+        else t.to_code(t.translate_operator_applied_to(s.Apply("+"), Scope(), first, total))
     )
 
 

@@ -21,10 +21,7 @@ from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .context import unused_name
 from .identifiers import attribute_name
-from .lost_evaluation_errors import (
-    count_conditions_guarding_operand,
-    untranslated_part_may_be_undefined,
-)
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .restrictions import format_location
 from .typed_code import SymbolicFunction, Thing, TypedCode, make_not
 from .types import (
@@ -221,16 +218,6 @@ class ExpressionTranslator(BaseTranslator):
                 self.make_membership(key, self.make_domain(f)), lambda: made, lambda: f
             )
         return made
-
-    def record_overwritten_operands(self, old: TypedCode, entry: TypedCode, e: s.Expr) -> None:
-        """TLC evaluates a new value of EXCEPT even if the later value ``e`` overwrites it. Declare
-        it if the resulting ``entry`` may not evaluate a risky operand of the ``old`` one."""
-        for x in self.possibly_undefined_operands():
-            if count_conditions_guarding_operand(x.text, old.text) is not None and all(
-                count_conditions_guarding_operand(part, entry.text) != 0
-                for part in (x.text, x.context or old.text)
-            ):
-                self.assume_operands_defined(e, len(self.risky))
 
     def declare_sort_for_named_set(
         self, e: s.Apply, scope: Scope, value: frozenset[Value]

@@ -21,6 +21,7 @@ __all__ = [
 ]
 
 TAKEN = {*keyword.kwlist, *dir(builtins), *lang.__all__, "self", "after", "init", "Enum", "replace"}
+TAKEN |= {"MODELS"}
 WIDTH = 96
 
 

@@ -1,47 +1,61 @@
 """Find the evaluation errors that a translation rule loses, without knowing the rule.
 
 TLC evaluates every operand of a *strict* operator. So each operand that may be undefined must be
-translated, its text must be in the result, and the result must not put it behind another guard.
-The translator checks this after every rule, and declares each exception as a restriction. What is
-lazy, and what cannot fail, are allow-lists.
+translated, and the result must evaluate its text under no guard that the operand did not have. A
+*lazy* operator may add guards, but then each operand needs an occurrence of its own. The translator
+checks this after every rule, and declares each exception as a restriction. What is lazy, and what
+cannot fail, are allow-lists.
 """
 
 from __future__ import annotations
 
-import ast
-import re
-from collections.abc import Callable, Iterator, Sequence
-from functools import lru_cache
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from enum import Enum, auto
 from typing import NamedTuple, Protocol
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import LevelAnalysis, children
 from ...tla.model import Formula
-from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
+from ...tla.names import (
+    BuiltInOperator,
+    DefinedOperator,
+    LocalBinding,
+    Meaning,
+    Scope,
+    Substitution,
+    Variable,
+)
+from .evaluation_guards import Guards, find_guards_of_occurrences
+from .idioms import operator_applications_in
 
 __all__ = [
+    "Laziness",
     "PossiblyUndefinedOperand",
-    "count_conditions_guarding_operand",
-    "evaluates_all_operands",
-    "find_operand_occurrences",
-    "is_operand_replaced_by_namesake",
+    "evaluates_operands",
+    "have_same_meaning",
+    "laziness_of",
+    "locate_operands",
     "operands_always_evaluated_by_tlc",
     "untranslated_part_may_be_undefined",
 ]
 
-LAZY_NODES = (
-    *(s.Case, s.If, s.Let, s.Subexpression, s.SubscriptedAction),
-    *(s.Choose, s.Quantified, s.SetFilter, s.SetMap),
-)
-LAZY_OPERATORS = {"/\\", "\\/", "=>", "ENABLED", "SelectSeq", "FoldLeft", "FoldSet"}
+CONDITIONAL_NODES = (s.Case, s.If, s.SubscriptedAction)
+CONDITIONAL_OPERATORS = {"/\\", "\\/", "=>"}
+LAZY_NODES = (s.Let, s.Subexpression, s.Choose, s.Quantified, s.SetFilter, s.SetMap)
+LAZY_OPERATORS = {"ENABLED", "SelectSeq", "FoldLeft", "FoldSet"}
 DECLARED_OPERATORS = {"Assert", "Print", "PrintT"}
 """Their rules declare the operands that they drop."""
 TOTAL_OPERATORS = {
-    *("TRUE", "FALSE", "BOOLEAN", "STRING", "Nat", "Int", "Seq", "SUBSET", "UNION", "DOMAIN"),
-    *("\\cup", "\\cap", "\\", "\\X", "..", "+", "-", "-.", "*", "Cardinality", "Len", "'"),
+    *("TRUE", "FALSE", "BOOLEAN", "STRING", "Nat", "Int", "Seq", "SUBSET", "UNION"),
+    *("\\cup", "\\cap", "\\", "\\X"),
+}
+"""These have a value for all operands, because TLC does not yet enumerate the set."""
+TYPED_OPERATORS = {
+    *("DOMAIN", "..", "+", "-", "-.", "*", "Cardinality", "Len", "'"),
     *("=", "#", "<", "<=", ">", ">=", "\\in", "\\notin", "\\subseteq", "~", "/\\", "\\/", "=>"),
 }
-"""These have a value for all operands of the right types."""
+"""These have a value for all operands of the right types, which only their translation shows."""
+UNTRANSLATED_BINDING = LocalBinding("untranslated")
 
 
 class NameResolver(Protocol):
@@ -51,40 +65,106 @@ class NameResolver(Protocol):
 
     def expand_call(self, e: s.Apply, scope: Scope) -> Formula | None: ...
 
+    def may_be_undefined(self, e: s.Expr, scope: Scope) -> bool: ...
+
+
+class Laziness(Enum):
+    """The guards that a text may add to those of an operand."""
+
+    STRICT = auto()  # none
+    CONDITIONAL = auto()  # tests, but no loops
+    ENTRY = auto()  # those that select one entry while a whole function is built
+    STATEMENT = auto()  # none, but tests for the new value of an entry
+    LAZY = auto()  # any
+
 
 class PossiblyUndefinedOperand(NamedTuple):
-    """Text that may be undefined, and the number of guards before it in the enclosing text.
-    ``context`` is the text of the lazy expression around it, if any."""
+    """Text that may be undefined, and its guards in the enclosing text. An operand has a
+    ``laziness`` of its own until it has been located in a text."""
 
     text: str
-    guards: int = 0
-    context: str = ""
+    guards: Guards = frozenset()
+    laziness: Laziness = Laziness.STRICT
 
 
-def evaluates_all_operands(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
-    """Whether TLC evaluates all operands. A definition is checked where its body is translated."""
+def laziness_of(t: NameResolver, e: s.Expr, scope: Scope) -> Laziness:
+    """Return how TLC evaluates the operands. A definition is checked where its body is
+    translated."""
     if not isinstance(e, s.Apply):
-        return not isinstance(e, LAZY_NODES)
-    meaning = t.levels.resolve_name(e, scope)[0]
-    return isinstance(meaning, BuiltInOperator | None) and e.name not in LAZY_OPERATORS
+        is_conditional, is_lazy = isinstance(e, CONDITIONAL_NODES), isinstance(e, LAZY_NODES)
+    elif isinstance(t.levels.resolve_name(e, scope)[0], BuiltInOperator | None):
+        is_conditional, is_lazy = e.name in CONDITIONAL_OPERATORS, e.name in LAZY_OPERATORS
+    else:
+        return Laziness.LAZY
+    return Laziness.LAZY if is_lazy else Laziness.CONDITIONAL if is_conditional else Laziness.STRICT
 
 
-def operands_always_evaluated_by_tlc(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[s.Expr]:
+def permits_guards(laziness: Laziness, added: Guards) -> bool:
+    loops = [x for x in added if x.kind == "for"]
+    if laziness is Laziness.ENTRY:
+        keys = {name for x in loops for name in x.binds}
+        return all(x in loops or (x.kind == "if" and x.reads & keys) for x in added)
+    return laziness is Laziness.LAZY or (laziness is Laziness.CONDITIONAL and not loops)
+
+
+def evaluates_operands(
+    text: str, operands: Sequence[PossiblyUndefinedOperand], laziness: Laziness
+) -> bool:
+    """Whether the expressions in the lines of a text evaluate each operand whenever TLC does."""
+
+    def may_be_own_occurrence(x: PossiblyUndefinedOperand, guards: Guards) -> bool:
+        allowed = [laziness, x.laziness]
+        if allowed == [Laziness.STATEMENT, Laziness.ENTRY]:
+            allowed.append(Laziness.CONDITIONAL)
+        return x.guards <= guards and any(permits_guards(y, guards - x.guards) for y in allowed)
+
+    for part in {x.text for x in operands}:
+        found = find_guards_of_occurrences(part, text)
+        unclaimed, guarded = list(found), []
+        for x in (x for x in operands if x.text == part):
+            if not any(guards <= x.guards for guards in found):
+                guarded.append(x)
+            elif x.guards in unclaimed:
+                unclaimed.remove(x.guards)
+        for x in sorted(guarded, key=lambda x: -len(x.guards)):
+            if not (own := [guards for guards in unclaimed if may_be_own_occurrence(x, guards)]):
+                return False
+            unclaimed.remove(own[0])
+    return True
+
+
+def locate_operands(parts: Iterable[str], text: str) -> list[PossiblyUndefinedOperand]:
+    """Return one operand for each occurrence of these parts in a text."""
+    return [
+        PossiblyUndefinedOperand(part, guards)
+        for part in dict.fromkeys(parts)
+        for guards in find_guards_of_occurrences(part, text)
+    ]
+
+
+# ---------------------------------------------------------------------- untranslated operands
+def operands_always_evaluated_by_tlc(t: NameResolver, e: s.Expr, scope: Scope) -> Iterator[Formula]:
     """Yield the operands that TLC always evaluates, and that a rule may take apart or skip."""
-    is_operator = isinstance(e, s.Apply) and e.name not in DECLARED_OPERATORS
-    if (is_operator and evaluates_all_operands(t, e, scope)) or isinstance(
-        e, s.Quantified | s.SetFilter | s.SetMap | s.FunctionLiteral | s.FunctionSet | s.RecordSet
-    ):
-        yield from (x for x, is_bound in children(e) if not is_bound)
+    if isinstance(e, s.Apply):
+        if e.name not in DECLARED_OPERATORS and laziness_of(t, e, scope) is Laziness.STRICT:
+            yield from ((x, scope) for x in e.args)
+    elif not isinstance(e, (*CONDITIONAL_NODES, s.FunctionApplication)):  # it may be a call
+        yield from ((x, scope) for x, is_bound in children(e) if not is_bound)
+    if isinstance(e, s.Quantified) and isinstance(e.body, s.Quantified):  # they may become one
+        yield from operands_always_evaluated_by_tlc(t, e.body, scope_inside_binder(e.bounds, scope))
+
+
+def scope_inside_binder(bounds: Sequence[s.QuantifierBound], scope: Scope) -> Scope:
+    return scope.child_scope({n: UNTRANSLATED_BINDING for b in bounds for n in b.names})
 
 
 def untranslated_part_may_be_undefined(
-    t: NameResolver, e: s.Expr, scope: Scope, is_translated: Callable[[s.Expr], bool]
+    t: NameResolver, e: s.Expr, scope: Scope, is_translated: Callable[[Formula], bool]
 ) -> bool:
     """Whether a part of an expression that was not translated may be undefined."""
     inside = scope
     match e:
-        case _ if is_translated(e):
+        case _ if is_translated((e, scope)):
             return False
         case s.Number() | s.String() | s.Lambda() | s.Choose(s.QuantifierBound(_, None)):
             return False
@@ -94,14 +174,19 @@ def untranslated_part_may_be_undefined(
             )
         case s.Apply():
             meaning = t.levels.resolve_name(e, scope)[0]
-            if e.name not in TOTAL_OPERATORS or not isinstance(meaning, BuiltInOperator | None):
-                if found := t.expand_call(e, scope):
-                    return untranslated_part_may_be_undefined(t, *found, is_translated)
-                if isinstance(meaning, DefinedOperator | BuiltInOperator | None):
-                    return True
-        case s.Quantified() | s.SetFilter() | s.SetMap() | s.FunctionLiteral():
-            bounds = (e.bound,) if isinstance(e, s.SetFilter) else e.bounds
-            inside = scope.child_scope({n: LocalBinding(n) for b in bounds for n in b.names})
+            if found := t.expand_call(e, scope):
+                return untranslated_part_may_be_undefined(t, *found, is_translated)
+            if isinstance(meaning, DefinedOperator | Variable):
+                return isinstance(meaning, DefinedOperator) or t.may_be_undefined(e, scope)
+            if isinstance(meaning, BuiltInOperator | None) and e.name not in TOTAL_OPERATORS:
+                return e.name not in TYPED_OPERATORS or translation_may_fail(t, e, scope)
+        case s.If(test) if translation_may_fail(t, s.Apply("~", (test,)), scope):
+            return True
+        case s.Quantified() | s.SetFilter() | s.SetMap() | s.FunctionLiteral() | s.Choose():
+            bounds = (e.bound,) if isinstance(e, s.SetFilter | s.Choose) else e.bounds
+            inside = scope_inside_binder(bounds, scope)
+            if not is_translated((e.body, inside)):
+                return isinstance(e, s.Choose) or translation_may_fail(t, e, scope)
         case s.SetLiteral() | s.TupleLiteral() | s.RecordLiteral() | s.If():
             pass
         case s.FunctionSet() | s.RecordSet():
@@ -114,65 +199,45 @@ def untranslated_part_may_be_undefined(
     )
 
 
-def find_operand_occurrences(operand: str, text: str) -> list[int]:
-    """List the byte offsets at which an operand occurs, other than as part of a longer name.
-
-    >>> find_operand_occurrences("6 // x", "6 // xs + 6 // x + 16 // x")
-    [10]
-    """
-    start = rb"(?<![\w.])" * bool(re.match(r"\w", operand))
-    end = rb"(?!\w)" * bool(re.match(r"\w", operand[-1:]))
-    pattern = start + re.escape(operand.encode()) + end
-    return [x.start() for x in re.finditer(pattern, text.encode())]
+def translation_may_fail(t: NameResolver, e: s.Expr, scope: Scope) -> bool:
+    """An expression with a name whose binder is not translated has no known type."""
+    is_typed = all(x is not UNTRANSLATED_BINDING for x in local_meanings_in(e, scope))
+    return not is_typed or t.may_be_undefined(e, scope)
 
 
-def is_operand_replaced_by_namesake(
-    operands: Sequence[PossiblyUndefinedOperand], text: str
-) -> bool:
-    """Whether an operand of a strict operator may occur only as another one with the same text,
-    which has other guards or other bound names."""
-    return any(
-        x.context
-        and any(y.text == x.text and y.context != x.context for y in operands)
-        and count_conditions_guarding_operand(x.text, text) != 0
-        and count_conditions_guarding_operand(x.context, text) != 0
-        for x in operands
-    )
-
-
-def count_conditions_guarding_operand(operand: str, text: str) -> int | None:
-    """Count the tests and loops that can keep Python from evaluating the least guarded occurrence
-    of an operand. Return None if it does not occur.
-
-    >>> [
-    ...     count_conditions_guarding_operand("q[0]", x)
-    ...     for x in ("q[0] or p", "p or q[0]", "1 <= x <= q[0]", "p")
-    ... ]
-    [0, 1, 1, None]
-    """
-    places = find_operand_occurrences(operand, text)
-    size, spans = len(operand.encode()), _find_conditionally_evaluated_spans(text) if places else []
-    return min((sum(a <= i and i + size <= b for a, b in spans) for i in places), default=None)
-
-
-@lru_cache(maxsize=16)
-def _find_conditionally_evaluated_spans(text: str) -> list[tuple[int, int]]:
-    """List the byte ranges of the parts that are evaluated conditionally."""
-    # The placeholders of a recursive helper are its name and its additional arguments.
-    plain = re.sub("\2\\d+\2", lambda x: " " * len(x[0]), text).replace("\1", "_")
-    nodes = list(ast.walk(ast.parse(plain, mode="eval")))
-    never_empty = [
-        x.args[0] for x in nodes if isinstance(x, ast.Call) and ast.unparse(x.func) == "the"
-    ]
-    guarded: list[ast.expr] = []
-    for node in nodes:
-        match node:
-            case ast.BoolOp(values=[_, *later]) | ast.Compare(comparators=[_, *later]):
-                guarded += later
-            case ast.IfExp():
-                guarded += [node.body, node.orelse]
-            case ast.GeneratorExp(item, loops) if node not in never_empty:
-                guarded += [item, *(x.iter for x in loops[1:]), *(y for x in loops for y in x.ifs)]
-            case _:
+def local_meanings_in(e: s.Expr, scope: Scope) -> list[Meaning | None]:
+    """List what the names in an expression denote, and those in its arguments and local
+    definitions, in an order that does not depend on the identity of the scopes."""
+    formulas, found = [(e, scope)], list[Meaning | None]()
+    for part, around in formulas:  # grows while it is read
+        for use in operator_applications_in(part):
+            formulas += [(x, around) for _, args in use.path for x in args]
+            meaning = around.find(use.path[0][0] if use.path else use.name)
+            if meaning in found:
                 pass
-    return [(x.col_offset, x.end_col_offset or 0) for x in guarded]
+            elif isinstance(meaning, Substitution):
+                formulas.append((meaning.expression, meaning.scope))
+            elif isinstance(meaning, DefinedOperator) and meaning.scope.module is None:
+                body = meaning.definition.body
+                parts = (
+                    dict(body.substitutions).values() if isinstance(body, s.Instance) else [body]
+                )
+                formulas += [(x, meaning.scope) for x in parts]
+            found.append(meaning)
+    return found
+
+
+def have_same_meaning(e: s.Expr, one: Scope, other: Scope) -> bool:
+    """Whether two scopes come from the same use of an expression. A definition that is expanded
+    twice gets two scopes."""
+
+    def origins(scope: Scope) -> list[object]:
+        return [
+            id(x.expression) if isinstance(x, Substitution) and x.expression.at is not s.NOWHERE
+            else id(x.definition) if isinstance(x, DefinedOperator) and x.scope.module is None
+            else type(x) if isinstance(x, LocalBinding | Substitution)
+            else x
+            for x in local_meanings_in(e, scope)
+        ]  # fmt: skip
+
+    return one is other or origins(one) == origins(other)

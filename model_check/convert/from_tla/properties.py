@@ -25,6 +25,7 @@ from ...tla.model import Formula, NamedFormula
 from ...tla.names import Scope
 from ...tla.temporal import TemporalDecomposer
 from .actions import ActionMethodInProgress, ActionTranslator
+from .lost_evaluation_errors import Laziness
 from .protocol import ProtocolWriter
 from .sets import ComprehensionBuilder
 from .statements import reachability_condition
@@ -368,8 +369,9 @@ class PropertyTranslator:
         with self.t.nested_scope():
             if around.loops or around.fixed or around.premises:
                 earlier = len(self.t.risky)
-                lines = [f"return {self.wrap_in_enclosing_quantifiers(e, scope, around).text}"]
-                self.t.record_operands_absent_from_text(e, earlier, lines[0])
+                text = self.wrap_in_enclosing_quantifiers(e, scope, around).text
+                self.t.record_operands_absent_from_text(e, earlier, text, Laziness.LAZY)
+                lines = [f"return {text}"]
             else:
                 lines, _ = self.t.translate_to_method_body(*self.t.expand_aliases(e, scope))
         if lines == ["return True"]:

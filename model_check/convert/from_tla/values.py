@@ -259,7 +259,7 @@ class ValueCodeBuilder(TranslationContext):
         if not arms:
             raise UnreachableCode
         if len(arms) == 1:
-            return self.drop_test(test, arms[0])
+            return arms[0]
         a, b = arms
         if (
             isinstance(a, SymbolicFunction)
@@ -275,7 +275,7 @@ class ValueCodeBuilder(TranslationContext):
             )
         type_, (a, b) = self.to_common_type(self.to_storable(a), self.to_storable(b))
         if a == replace(b, type=a.type):  # equal texts may differ in narrowed operands and facts
-            return self.drop_test(test, replace(a, type=type_))
+            return replace(a, type=type_)
         if test.how[:1] == ("compared",) and test.how[2][0] in "<>":
             _, left, sign, right = test.how
             if {left.text, right.text} == {a.text, b.text}:

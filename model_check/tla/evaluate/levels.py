@@ -304,7 +304,8 @@ class LevelAnalysis:
         for name, args in e.path:
             scope = self.instance_scope(scope.find(name), name, args, caller, e)
         found = scope.find(e.name)
-        if found is None and e.path:
+        # No scope lists the infix operators of Naturals; the semantic analysis has checked those.
+        if found is None and e.path and e.name.isidentifier():
             raise TlaError(
                 f"{e.path[-1][0]} has no {e.name}",
                 "see what the module of the instance defines; LOCAL definitions are not visible",
