@@ -6,6 +6,7 @@ import builtins
 import keyword
 import re
 import textwrap
+import unicodedata
 
 from ....spec import lang
 
@@ -28,7 +29,7 @@ WIDTH = 96
 def safe_identifier(name: str) -> str:
     """Make a valid identifier that clashes with nothing in Python or the specification language."""
     plain = re.sub(r"\W", "_", name)
-    if plain[:1].isdigit():
+    if plain[:1].isdigit() or plain.startswith("__"):  # a class treats such names specially
         plain = f"x{plain}"
     is_temporary = re.fullmatch(r"(key|new_\w+)_\d+", plain)  # of a simultaneous update
     return f"{plain}_" if plain in TAKEN or is_temporary else plain
@@ -45,7 +46,7 @@ def attribute_name(name: str) -> str:
     stem = plain.rstrip("_")
     if keyword.iskeyword(stem) or stem in ("init", "self") or plain[:1].isdigit():
         plain += "_"
-    return f"x{plain}" if re.fullmatch(r"x*\d\w*_", plain) else plain
+    return f"x{plain}" if re.fullmatch(r"x*(\d\w*_|__\w*)", plain) else plain
 
 
 def to_class_name(text: str, before: str = "Message") -> str:
@@ -59,10 +60,13 @@ def to_class_name(text: str, before: str = "Message") -> str:
 
 def enum_member_name(text: str) -> str:
     """Convert ``waiting for vote`` to ``WAITING_FOR_VOTE``."""
-    made = re.sub(r"\W+", "_", re.sub(r"(?<=[a-z])(?=[A-Z])", "_", text)).strip("_").upper()
+    words = re.sub(r"(?<=[a-z])(?=[A-Z])", "_", text).upper()
+    letters = unicodedata.normalize("NFKC", words)  # as Python does with identifiers
+    made = "".join(c if f"_{c}".isidentifier() else " " for c in letters)
+    made = re.sub(r" +", "_", made).strip("_")
     if not made:
         made = "EMPTY"
-    return f"X{made}" if made[0].isdigit() else made
+    return f"X{made}" if not made.isidentifier() else made
 
 
 def comment_paragraphs(comment: str) -> list[str]:

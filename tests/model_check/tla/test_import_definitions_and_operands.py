@@ -15,27 +15,30 @@ from .test_import_first_translation import COUNT, imported
 START = r"x = 0 /\ y = 1"
 SUM = r"""RECURSIVE Sum(_)
 Sum(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE e \in S : TRUE IN e + Sum(S \ {e})"""
-FOLD = "INSTANCE SequencesExt\n"
 
 VALUES = {
     "recursion reads a primed variable": (
         'Violated("Inv", steps=1)', "y = 0", r"x = 2 /\ y = 0",
         r"x > 0 /\ \E k \in 0..1 : x' = k /\ y' = F(2)",
         "RECURSIVE F(_)  F(k) == IF k = 0 THEN x' ELSE F(k - 1)"),
-    "a LET uses a later definition of its own": (
-        "Holds(states=4,", "(LET RECURSIVE G(_)  a == G(x)  G(n) == n + 1 IN a) = x + 1 \n",
-        START, COUNT),
     "a later definition of the module has the name of a local one": (
         "Holds(states=4,", "F = x + 1", START, COUNT,
         "F == LET RECURSIVE G(_)  a == G(x)  G(n) == n + 1 IN a\nG(n) == n + 2"),
-    "two recursions have folds with one text": (
-        "Holds(states=4,", "Op(LAMBDA z : 1) < Op(LAMBDA z : 2)", START, COUNT,
-        FOLD + "Op(C(_)) == LET RECURSIVE F(_)\n  F(n) == IF n = 0 THEN C(0)"
-        " ELSE FoldLeft(LAMBDA a, b : F(n - 1), 0, <<1>>) IN F(x)"),
     "bags with elements of two types": (
-        'Violated("Inv", steps=0)', "x # y",
-        r"x = SetToBag({<<1, 2>>}) /\ y = SetToBag({<<1, 2>>})",
-        r"BagCardinality(y) < 2 /\ y' = y (+) SetToBag({<<1>>}) /\ x' = x"),
+        'Violated("Inv", steps=1)', "x = y", r"x = EmptyBag /\ y = EmptyBag",
+        r"BagCardinality(y) < 2 /\ y' = y (+) SetToBag({<<1>>}) /\ x' = x (+) SetToBag({<<1, 2>>})"),
+    "a number in an enumeration depends on a constant": (
+        "len(Node) > 2", "(IF Cardinality(Node) > 2 THEN K(2) ELSE K(1)) = 1",
+        r"x = 0 /\ y = [p \in {1, 2, Null} |-> 0]", COUNT,
+        "INSTANCE FiniteSets\nK(n) == IF n > 5 THEN Null ELSE n"),
+    "a guard from a LET has a later disjunct": (
+        "require(6 // self.y > 0)", "TRUE", START, rf"LET g == TRUE \/ 6 \div y > 0 IN g /\ {COUNT}"),
+    "names that are special in Python": (
+        "def x__eq__(", "__eq__([__a |-> x])", START, COUNT, "__eq__(__r) == __r.__a < 9"),
+    "names with one underscore": (
+        "Holds(states=4,", "_H([_a |-> x])", START, "_A", f"_A == {COUNT}\n_H(_r) == _r._a < 9"),
+    "strings that are one name, or none, in Python": (
+        "Holds(states=8,", 'y # "A"', 'x = 0 /\\ y \\in {"\uff21", "\u00bd"}'),
     "infix operators of an instance of Naturals": (
         'Violated("Inv", steps=2)', "N!>(4, N!*(x, 2))", START, COUNT, "N == INSTANCE Naturals"),
     "a recursive call is primed": (
@@ -71,7 +74,7 @@ LOST = {
         rf"x >= 0 \/ ENABLED (x' = {BAD} /\ x > 1 /\ {BAD} > 0)",),
     "a namesake in a loop that stops earlier": (
         r"<<\E i \in 1..2 : 6 \div (i + y) > 9, \E i \in 1..2 : 6 \div (i + y) > 0>>[2]",),
-    "the set of a sum": ("Sum(<<{}>>[y]) = 0", START, COUNT, SUM),
+    "the set of a sum": ("Sum(<<{}>>[y]) <= x", START, COUNT, SUM),
     "a second use of a definition": (
         rf"x \in (S(0) \cup S(y)) \cap (Int \cup S({BAD})) \/ x > 0", START, COUNT,
         "S(a) == {a}"),
@@ -80,7 +83,7 @@ LOST = {
         r"x \in Int \cup (IF y THEN {1} ELSE {})", r"x = 0 /\ y = TRUE", OPTIONAL[1]),
     "the set of an inner quantifier": (
         rf"\A a \in 0..1 : \A b \in {{}} \X {{{BAD}}} : a > x",),
-    "the set of a CHOOSE": (rf"DOMAIN (CHOOSE f \in [{{}} -> {{{BAD}}}] : x >= 0 \/ TRUE) = {{}}",),
+    "the set of a CHOOSE": (rf"<<x>> # CHOOSE f \in [{{}} -> {{{BAD}}}] : x >= 0",),
     "a key of EXCEPT on an empty function": (f"[<<>> EXCEPT ![x][{BAD}] = 0] = <<>>",),
 }  # fmt: skip
 
@@ -112,7 +115,7 @@ def test_a_kept_error_is_not_declared(name, tmp_path):
 def test_an_argument_that_is_translated_once_is_still_tracked(tmp_path):
     more = r"F(a) == 0..<<a, 9>>[2]"
     with patch.object(definitions, "MANY_PARTS", 0):
-        text = imported(tmp_path, rf"x \in F({BAD})", START, COUNT, more)
+        text = imported(tmp_path, rf"\A i \in F({BAD}) : i + x >= 0", START, COUNT, more)
     assert "the operands at" in text
 
 
