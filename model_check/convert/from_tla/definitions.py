@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from ...tla import syntax as s
@@ -78,10 +78,15 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
         with t.isolating_undefined_operands():
             folded = None if terms else t.try_fold_to_literal(e, scope)
             return folded or translate_recursive_helper_call(t, defined, e, scope)
+    # TLC evaluates an argument only where it is used, unless it implements the operator in Java.
+    is_strict = definition.at.file.startswith("<") and not e.at.file.startswith("<")
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
+        for p, a in zip(definition.parameters, e.args, strict=True):
+            if is_strict and not p.arity:
+                t.translate(a, scope)
         return t.translate(*body)
     with suppress(UnreachableCode):
-        with t.isolating_undefined_operands():  # TLC evaluates an argument only where it is used
+        with nullcontext() if is_strict else t.isolating_undefined_operands():
             risks, things = t.risks, [t.translate(a, scope) for a in e.args]
         is_risky = t.risks > risks
         lazy = t.types.lessons.careful and is_risky
@@ -191,6 +196,7 @@ def lambda_lift(
         name = t.reserve_member_name(helper.name)
         t.helpers[key] = replace(helper, name=name, parameters=parameters, lines=text.split("\n"))
     name = t.helpers[key].name
+    t.risks += helper.risky
     for other in t.helpers.values() if helper.depth else ():
         other.lines = [x.replace(marks[0], name).replace(marks[1], "") for x in other.lines]
     return TypedCode(

@@ -32,6 +32,7 @@ class Guard(NamedTuple):
     text: str
     reads: frozenset[str]
     binds: frozenset[str] = frozenset()
+    may_stop_early: bool = False
     is_never_empty: bool = False  # the loop runs at least once, or raises an error
 
 
@@ -142,7 +143,7 @@ def _guard_parts_of_comprehension(
     def guard() -> Guard:
         binds, clauses = _names(targets, ast.Store), ";".join(map(ast.unparse, targets + before))
         reads = _free_names(*before) - binds
-        return Guard("for", text + clauses, reads, binds, caller in ("the", "Map"))
+        return Guard("for", text + clauses, reads, binds, bool(text), caller in ("the", "Map"))
 
     for loop in node.generators:
         if targets:

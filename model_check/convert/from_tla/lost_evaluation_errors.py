@@ -103,7 +103,9 @@ def permits_guards(laziness: Laziness, added: Guards) -> bool:
     loops = [x for x in added if x.kind == "for"]
     if laziness is Laziness.ENTRY:
         keys = {name for x in loops for name in x.binds}
-        return all(x in loops or (x.kind == "if" and x.reads & keys) for x in added)
+        return all(
+            not x.may_stop_early if x in loops else x.kind == "if" and x.reads & keys for x in added
+        )
     return laziness is Laziness.LAZY or (laziness is Laziness.CONDITIONAL and not loops)
 
 

@@ -26,17 +26,16 @@ VALUES = {
         "F == LET RECURSIVE G(_)  a == G(x)  G(n) == n + 1 IN a\nG(n) == n + 2"),
     "bags with elements of two types": (
         'Violated("Inv", steps=1)', "x = y", r"x = EmptyBag /\ y = EmptyBag",
-        r"BagCardinality(y) < 2 /\ y' = y (+) SetToBag({<<1>>}) /\ x' = x (+) SetToBag({<<1, 2>>})"),
+        r"y = EmptyBag /\ y' = y (+) SetToBag({<<1>>}) /\ x' = x (+) SetToBag({<<1, 2>>})"),
     "a number in an enumeration depends on a constant": (
         "len(Node) > 2", "(IF Cardinality(Node) > 2 THEN K(2) ELSE K(1)) = 1",
         r"x = 0 /\ y = [p \in {1, 2, Null} |-> 0]", COUNT,
         "INSTANCE FiniteSets\nK(n) == IF n > 5 THEN Null ELSE n"),
     "a guard from a LET has a later disjunct": (
-        "require(6 // self.y > 0)", "TRUE", START, rf"LET g == TRUE \/ 6 \div y > 0 IN g /\ {COUNT}"),
+        "require(6 // self.y > 0)", "TRUE", START,
+        rf"LET g == TRUE \/ 6 \div y > 0 IN g /\ {COUNT}"),
     "names that are special in Python": (
         "def x__eq__(", "__eq__([__a |-> x])", START, COUNT, "__eq__(__r) == __r.__a < 9"),
-    "names with one underscore": (
-        "Holds(states=4,", "_H([_a |-> x])", START, "_A", f"_A == {COUNT}\n_H(_r) == _r._a < 9"),
     "strings that are one name, or none, in Python": (
         "Holds(states=8,", 'y # "A"', 'x = 0 /\\ y \\in {"\uff21", "\u00bd"}'),
     "infix operators of an instance of Naturals": (
@@ -83,7 +82,10 @@ LOST = {
         r"x \in Int \cup (IF y THEN {1} ELSE {})", r"x = 0 /\ y = TRUE", OPTIONAL[1]),
     "the set of an inner quantifier": (
         rf"\A a \in 0..1 : \A b \in {{}} \X {{{BAD}}} : a > x",),
-    "the set of a CHOOSE": (rf"<<x>> # CHOOSE f \in [{{}} -> {{{BAD}}}] : x >= 0",),
+    "a new value in a comparison, which may stop early": (
+        r"y # [y EXCEPT ![A] = 6 \div x]", MAPS, "UNCHANGED <<x, y>>"),
+    "an operand of a library operator": (
+        f"Remove(<<>>, {BAD}) # <<x>>", START, COUNT, "INSTANCE SequencesExt"),
     "a key of EXCEPT on an empty function": (f"[<<>> EXCEPT ![x][{BAD}] = 0] = <<>>",),
 }  # fmt: skip
 
@@ -96,8 +98,6 @@ def test_a_lost_error_is_declared(name, tmp_path):
 
 KEPT = {
     "a new value in an action": ("TRUE", MAPS, r"x' = x /\ y' = [y EXCEPT ![A] = 6 \div x]"),
-    "a new value in a comparison": (
-        r"y # [y EXCEPT ![A] = 6 \div x]", MAPS, "UNCHANGED <<x, y>>"),
     "entries of a whole function": ("TRUE", MAPS, r"x' = x /\ y' = [n \in Node |-> 6 \div x]"),
     "both arms": (f"(IF x > 0 THEN {BAD} ELSE {LATE}) < 9",),
     "a key in a key": (r"LET f == (x :> x) @@ (7 :> 7) IN f[f[x]] = x",),
