@@ -11,7 +11,7 @@ from collections.abc import Callable
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, NeverSort, is_ordered, is_subsort
-from .python_sorts import DictSort, ListSort, NamedTupleSort, is_mutable
+from .python_sorts import CounterSort, DictSort, ListSort, NamedTupleSort, is_mutable
 
 __all__ = [
     "COLLECTIONS",
@@ -149,19 +149,17 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             and type(strip_optional(e.sort)) is not type(sort)
         ):
             return None  # a list is not a tuple, nor a set a frozenset
+        case _ if {type(sort), type(e.sort)} == {DictSort, CounterSort}:
+            return None  # a dict is not a Counter
         case n.SetOf(items=(), sort=DictSort(is_map=False)) if isinstance(sort, DictSort):
-            return (
-                None
-                if sort.is_map or type(sort) is not type(e.sort)
-                else n.SetOf((), sort, span=e.span)
-            )
+            return None if sort.is_map else n.SetOf((), sort, span=e.span)
         case n.Seq() | n.Tuple() if isinstance(sort, ir.SeqSort):
             return _coerce_items(e.items, sort.of, lambda xs: n.Seq(xs, sort, span=e.span))
         case n.Tuple() if isinstance(sort, ir.TupleSort) and len(sort.items) == len(e.items):
             parts = [try_coerce(x, s) for x, s in zip(e.items, sort.items, strict=True)]
             whole = tuple(p for p in parts if p is not None)
             return n.Tuple(whole, sort, span=e.span) if len(whole) == len(parts) else None
-        case n.SetOf() if isinstance(sort, ir.SetSort | ir.BagSort):
+        case n.SetOf() if isinstance(sort, ir.SetSort) and isinstance(e.sort, ir.SetSort):
             return _coerce_items(e.items, sort.of, lambda xs: n.SetOf(xs, sort, span=e.span))
         case n.Fold(op=n.FoldOp.SET | n.FoldOp.SEQ) if isinstance(sort, ir.SetSort | ir.SeqSort):
             body = try_coerce(e.body, sort.of)

@@ -230,6 +230,9 @@ class SubsetOf(Sort, Generic[T]):
     def __hash__(self) -> int:
         return hash(self.members)
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        return (type(self).subset, (self.index, self.members))
+
     def __repr__(self) -> str:
         return "{" + ", ".join(map(repr, self)) + "}"
 

@@ -17,7 +17,7 @@ COUNTS = {
     "right raises": (55, 8),
     "left optional": (56, 8),
     "right optional": (52, 10),
-    "ternary": (64, 9),
+    "ternary": (63, 10),
 }
 """How many of each family's sample are refused, and how many accepted. The rest always raise."""
 

@@ -179,6 +179,7 @@ def translate_isinstance(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     if split := split_isinstance_by_class(m, node, scope):
+        _check_class_alternatives(m, node, node.args[1], scope)
         return translate_expression(m, split, scope)
     span = m.span(node)
     value, cls = m.expect_arguments(node, 2, "isinstance")
@@ -196,6 +197,26 @@ def translate_isinstance(
     if inner is e:
         return test
     return n.And((n.Not(n.IsNone(e, span=span), span=span), test), span=span)
+
+
+def _check_class_alternatives(
+    m: MethodContext, call: ast.Call, node: ast.expr, scope: Scope, *, in_union: bool = False
+) -> None:
+    """Check that each alternative in ``isinstance`` is a class. Python evaluates them all, also
+    those whose test is skipped because an earlier one always succeeds."""
+    match node:
+        case ast.Tuple(parts) if not in_union:
+            for part in parts:
+                _check_class_alternatives(m, call, part, scope)
+        case ast.BinOp(left, ast.BitOr(), right):
+            for part in (left, right):
+                _check_class_alternatives(m, call, part, scope, in_union=True)
+        case _ if m.resolve_class(node, scope) is None:
+            m.check_global_name_defined(node, scope)
+            example = f"isinstance({ast.unparse(call.args[0])}, Promise)"
+            raise m.make_error(Diagnostic.ISINSTANCE, node, name="isinstance()", example=example)
+        case _:
+            pass
 
 
 @register_builtin("frozenset")

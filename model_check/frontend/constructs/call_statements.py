@@ -218,6 +218,12 @@ def _translate_receive(
         here = _make_choose_statement(m, node.id, local, domain, scope, node, span)
         message = translate_expression(m, node, scope)
     else:
-        message = translate_expression(m, node, scope, m.declared.messages[network])
-        here = n.Require(networks.make_receivable_test(m, network, message, call, span), span=span)
+        sort = m.declared.messages[network]
+        message = translate_expression(m, node, scope, sort)
+        given = translate_expression(m, node, scope)
+        fits, message = cast_with_type_test(given, sort) or (None, message)
+        test = networks.make_receivable_test(m, network, message, call, span)
+        if fits is not None:  # None is never in flight
+            test = n.And((make_type_test_evaluate_operand(given, fits), test), span=span)
+        here = n.Require(test, span=span)
     return [here, *networks.make_message_removal_statements(m, network, message, call)]

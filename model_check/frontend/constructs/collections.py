@@ -20,6 +20,7 @@ from ..builders import (
     tuple_items,
 )
 from ..coercion import (
+    cast_with_type_test,
     element_sort_of,
     has_unknown_element_sort,
     is_ordered_domain,
@@ -53,6 +54,7 @@ from ..python_sorts import (
     reinterpret_as_sort,
 )
 from ..scope import LocalBinding, Scope
+from ..strict_evaluation import force_evaluation
 from .names import make_set_of_whole_sort
 from .networks import make_deliverable_messages_expr, resolve_network_field
 
@@ -168,10 +170,8 @@ def translate_subscript(
             return n.Slice(of, *translate_slice_bounds(m, of, node, scope), of.sort, span=span)
         case sort, ast.Slice():
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=sort)
-        case CounterSort() as sort, key if not has_unknown_element_sort(sort):
-            k = translate_map_key(m, key, sort, scope)
-            found, zero = make_dict_lookup(m, of, k, scope, span), make_int_literal(0, span)
-            return n.If(make_has_key_test(m, of, k, scope, span), found, zero, ir.INT, span=span)
+        case CounterSort() as sort, _ if not has_unknown_element_sort(sort):
+            return _translate_counter_lookup(m, of, sort, node, scope)
         case ((ir.MapSort() | DictSort() as sort), key) if not has_unknown_element_sort(sort):
             return make_dict_lookup(m, of, translate_map_key(m, key, sort, scope), scope, span)
         case ir.SeqSort(of=sort), index if sort != NEVER:
@@ -187,6 +187,20 @@ def translate_subscript(
             raise m.make_error(Diagnostic.TUPLE_INDEX, part, type=of.sort, index=text, last=last)
         case _:
             raise m.make_error(Diagnostic.NOT_INDEXABLE, node, type=m.show_type(of))
+
+
+def _translate_counter_lookup(
+    m: MethodContext, counter: n.Expr, sort: CounterSort, node: ast.Subscript, scope: Scope
+) -> n.Expr:
+    """Translate ``counter[key]``, which is 0 for a missing key, and so for None."""
+    at, key = m.span(node), translate_map_key(m, node.slice, sort, scope)
+    given = translate_expression(m, node.slice, scope)
+    fits, key = cast_with_type_test(given, sort.key) or (None, key)
+    test = make_has_key_test(m, counter, key, scope, at)
+    if fits is not None:
+        test = force_evaluation(given, force_evaluation(counter, n.And((fits, test), span=at)))
+    found = make_dict_lookup(m, counter, key, scope, at)
+    return n.If(test, found, make_int_literal(0, at), ir.INT, span=at)
 
 
 def translate_map_key(
@@ -463,6 +477,7 @@ def translate_generators(
     m: MethodContext, written: list[ast.comprehension], scope: Scope
 ) -> tuple[tuple[n.Generator, ...], Scope]:
     """Translate the generators of a comprehension, and return them with the scope of its body."""
+    _refuse_reads_of_rebound_targets(m, written)
     result = []
     for i, g in enumerate(written):
         if g.is_async:
@@ -478,6 +493,18 @@ def translate_generators(
             condition = n.And(tuple(where), span=m.span(g.ifs[0]))
         result.append(n.Generator(name, element, domain, condition, span=m.span(g.target)))
     return tuple(result), scope
+
+
+def _refuse_reads_of_rebound_targets(m: MethodContext, written: list[ast.comprehension]) -> None:
+    """Refuse to read a variable between two ``for`` clauses that both bind it. They share one
+    variable in Python, so later iterations of a clause between them see the inner one's value."""
+    targets = [set(_target_names(g.target)) for g in written]
+    for i in range(1, len(written) - 1):
+        rebound = set[str]().union(*targets[:i]) & set[str]().union(*targets[i + 1 :]) - targets[i]
+        for x in (x for part in (*written[i].ifs, written[i + 1].iter) for x in ast.walk(part)):
+            if isinstance(x, ast.Name) and x.id in rebound:
+                what = f"reading `{x.id}`, which an earlier and a later `for` both assign,"
+                raise m.unsupported_error(x, what, "give the later variable another name")
 
 
 def translate_filters(

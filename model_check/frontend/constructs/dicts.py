@@ -180,11 +180,10 @@ def translate_dict_fromkeys(
     keys, at = translate_iteration_source(m, keys_node, scope), m.span(node)
     value = translate_immutable_value(m, value_node, scope, wanted and wanted.value)
     m.refuse_repeated_mutable_object(value, value_node, "`{k: ... for k in ...}`")
-    if isinstance(wanted, ir.MapSort) and keys.domain == n.WholeSort(
-        wanted.key, ir.SetSort(wanted.key)
-    ):
-        return n.ConstantMap(value, wanted, span=at)
     x = fresh_variable(scope, "key", keys.sort, at)
+    is_every_key = isinstance(keys.domain, n.WholeSort) and keys.element(x) is x
+    if isinstance(wanted, ir.MapSort) and is_every_key and keys.sort == wanted.key:
+        return n.ConstantMap(value, wanted, span=at)
     sort, each = (
         _infer_dict_sort(m, node, keys.element(x), value),
         (make_generator(x, keys.domain),),

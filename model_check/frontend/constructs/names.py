@@ -17,7 +17,7 @@ from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..coercion import join_sorts, unwrap_optional
+from ..coercion import join_sorts, strip_optional, unwrap_optional
 from ..constants import (
     can_be_ir_literal,
     make_literal,
@@ -192,12 +192,22 @@ def make_record_field_access(m: MethodContext, of: n.Expr, name: str, node: ast.
         raise m.make_error(
             Diagnostic.UNION_FIELD, node, type=of.sort, name=name, expression=text, record=having[0]
         )
-    if not all(
-        mutable_part_sorts(r.field(name) or sort) <= mutable_part_sorts(sort) for r in records
-    ):
+    at, sorts = m.span(node), [r.field(name) or sort for r in records]
+    is_uniform = all(ir.is_subsort(strip_optional(x), strip_optional(sort)) for x in sorts)
+    mutable = mutable_part_sorts(sort) if is_uniform else frozenset()
+    if not all(mutable_part_sorts(x) <= mutable for x in sorts):
         what = f"reading `{name}`, a mutable object of different types in {of.sort},"
         raise m.unsupported_error(node, what, "test the class first with `isinstance` or `match`")
-    return n.Attr(of, name, sort, span=m.span(node))
+    if is_uniform:
+        return n.Attr(of, name, sort, span=at)
+    # The representations differ, so the field of each class is converted separately.
+    *others, result = (
+        m.coerce(n.Attr(n.Cast(of, r, span=at), name, x, span=at), sort, node)
+        for r, x in zip(records, sorts, strict=True)
+    )
+    for record, value in zip(records, others, strict=False):
+        result = n.If(n.IsRecord(of, record, span=at), value, result, sort, span=at)
+    return result
 
 
 def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scope) -> n.Expr:

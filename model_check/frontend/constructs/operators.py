@@ -295,7 +295,7 @@ def make_equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) ->
     sort = join_sorts(a.sort, b.sort)
     for x, y in ((a, b), (b, a)):  # a tuple literal compared with a sequence
         if sort is None and isinstance(x.sort, ir.SeqSort) and isinstance(y, n.Tuple):
-            sort = x.sort if try_coerce(y, x.sort) is not None else None
+            sort = _common_sequence_sort(x, y) or x.sort
     left = try_coerce(a, sort) if sort is not None else None
     right = try_coerce(b, sort) if sort is not None else None
     if left is None or right is None or m.mutable_field_kind(a) != m.mutable_field_kind(b):
