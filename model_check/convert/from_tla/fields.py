@@ -88,6 +88,7 @@ class FieldWriter:
             and not shape
         ):
             t.types.widen_stored_type(self.fields.types, name, value.type)
+            t.join_bag_types(value.type, self.fields.types[name])
             return list(bags.bag_update_statements(t, name, value))
         match value.how:
             case ("field", text) if text == f"self.{name}" + (
@@ -143,7 +144,7 @@ class FieldWriter:
         if more or not t.assume_equal_constant_sets(value.domains, [over]):
             return None
         with t.nested_scope():
-            key, loop = t.product_loops(value.domains, "other")
+            key, loop = t.product_loops([over], "other")
             text = self.storable_value_text(name, value.entry(key))
         t.evaluated.update(value.pending)
         return (

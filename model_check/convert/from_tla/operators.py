@@ -9,7 +9,7 @@ from functools import partial
 
 from ...tla import syntax as s
 from ...tla.names import Scope, Substitution
-from . import actions, bags, choose, definitions, sets
+from . import actions, bags, choose, definitions, membership, sets
 from .base_translator import BaseTranslator
 from .library_definitions import find_library_operator_definition
 from .typed_code import (
@@ -110,11 +110,13 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case "UNCHANGED", (a,):
             return translate_unchanged(t, a, scope)
         case "\\in" | "\\notin", (a, b):
-            inside = sets.translate_membership(t, b, scope, t.translate(a, scope))
+            inside = membership.translate_membership(t, b, scope, t.translate(a, scope))
             return inside if e.name == "\\in" else make_not(inside)
         case "\\subseteq", (a, b):
-            return sets.translate_subset_test(t, t.translate_set_or_condition(a, scope), b, scope)
-        case "\\cap" | "\\", (a, b) if sets.is_symbolic_set(t, b, scope):
+            return membership.translate_subset_test(
+                t, t.translate_set_or_condition(a, scope), b, scope
+            )
+        case "\\cap" | "\\", (a, b) if membership.is_symbolic_set(t, b, scope):
             test = s.Apply("\\in" if e.name == "\\cap" else "\\notin", (s.Apply("an item"), b))
             return sets.translate_quantifier_or_set_builder(
                 t, s.SetFilter(s.QuantifierBound(("an item",), a), test), scope

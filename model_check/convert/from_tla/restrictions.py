@@ -7,7 +7,7 @@ configured value instead, the result is valid for that value only.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -16,6 +16,8 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children
+from ...tla.evaluate.order_dependence import model_values_in
+from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
@@ -54,6 +56,7 @@ class Restrictions:
         self.not_empty: list[Formula] = []
         self.has_dependent_choice = False  # a set that must not be empty is not a constant
         self.replaced: set[str] = set()  # constants that follow a definition
+        self.expanded: set[str] = set()  # constants whose definition a rule took apart
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
     def record_assumption(self, condition: str) -> None:
@@ -73,14 +76,22 @@ class Restrictions:
 
     def aliased_constant(self, e: s.Expr, scope: Scope) -> str | None:
         """Return the root module's constant for which an expression is just another name."""
+        return next(self.aliased_constants(e, scope), None)
+
+    def aliased_constants(self, e: s.Expr, scope: Scope) -> Iterator[str]:
+        """Yield the root module's constants on the way from a name to what it stands for."""
         while isinstance(e, s.Apply) and not e.args:
             meaning, inside = self.levels.resolve_name(e, scope)
             if name := self.names.get(id(inside.find(e.name))):
-                return name
+                yield name
             if (inner := definition_body_and_scope(meaning)) is None:
                 break
             e, scope = inner
-        return None
+
+    def record_expanded_constants(self, e: s.Expr, scope: Scope) -> None:
+        """Record that a rule used the form of the expression that a name stands for. A constant
+        that the configuration replaces by it is then not general, even if it became a sort."""
+        self.expanded.update(self.aliased_constants(e, scope))
 
     def constants_in(self, e: s.Expr, scope: Scope) -> Iterator[str]:
         """Yield the root module's constants on which an expression may depend."""
@@ -125,11 +136,13 @@ class Restrictions:
         claims = (*model.invariants, *model.properties, *model.action_constraints)
         formulas = [*model.initial, *filter(None, [model.next])]
         formulas += [(claim.formula, claim.scope) for claim in claims]
+        formulas += [(x, f.scope) for f in model.fairness for x in (f.action, f.subscript)]
         used = {name for formula in formulas for name in self.constants_in(*formula)}
         replaced = self.replaced = set[str]()
         for given in model.configuration.constants:
             declared = given.module is None and given.name in self.root.constants
-            if declared and given.replaces and given.name in used - general:
+            is_general = given.name in general - self.expanded
+            if declared and given.replaces and given.name in used and not is_general:
                 replaced.add(given.name)
             if given.name in replaced or not (
                 declared or self.is_unbounded_choose_model_value(given.name)
@@ -137,18 +150,22 @@ class Restrictions:
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
                     text = self.bounded.get(given.name) or " ".join(given.text.split())
                     conditions.append(f"{given.name} is {text}")
-        distinct, sets = [], dict[str, frozenset[Value]]()
-        for name, constant in self.root.constants.items():
-            if name in self.fixed and not constant.arity:
-                value = self.machine.evaluate_constant(s.Apply(name), self.root.scope)
-                if isinstance(value, frozenset) and value:
-                    sizes[name], sets[name] = len(value), value
-                elif isinstance(value, ModelValue) and value.name == name:
-                    distinct.append(name)
-                elif name not in replaced:
-                    conditions.append(f"{name} is {describe_value(value)}")
-        for name, members in sets.items():  # sizes alone do not say how sets overlap
-            if name not in replaced and any(members & sets[x] for x in sets if x != name):
+        distinct = []
+        values = {
+            name: self.machine.evaluate_constant(s.Apply(name), self.root.scope)
+            for name, constant in self.root.constants.items()
+            if name in self.fixed and not constant.arity
+        }
+        sets = {name: x for name, x in values.items() if isinstance(x, frozenset) and x}
+        for name, value in values.items():
+            if name in sets:
+                sizes[name] = len(value)
+            elif isinstance(value, ModelValue) and value.name == name:
+                distinct += [name] * (not any(value in members for members in sets.values()))
+            elif name not in replaced:
+                conditions.append(f"{name} is {describe_value(value)}")
+        for name, members in sets.items():
+            if name not in replaced and not is_determined_by_size(name, values):
                 conditions.append(f"{name} is {describe_value(members)}")
         if distinct:
             verb = "differ" if distinct[1:] else "differs"
@@ -160,14 +177,44 @@ class Restrictions:
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
 
     def is_unbounded_choose_model_value(self, name: str) -> bool:
-        """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value."""
+        """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value that no
+        other name has."""
         old = self.root.scope.find(name)
         if not isinstance(old, DefinedOperator) or not isinstance(
             body := old.definition.body, s.Choose
         ):
             return False
+        if body.bound.domain is not None or not only_excludes_values(body.body):
+            return False
         known = self.machine.x.try_evaluate_constant(s.Apply(name), self.root.scope)
-        return body.bound.domain is None and bool(known and isinstance(known[0], ModelValue))
+        if not known or not isinstance(known[0], ModelValue):
+            return False
+        word = rf"\b{re.escape(known[0].name)}\b"
+        others = (x for x in self.machine.model.configuration.constants if x.name != name)
+        return not any(re.search(word, x.text) for x in others)
+
+
+def only_excludes_values(e: s.Expr) -> bool:
+    """Whether a condition only says that values differ, or are not in sets."""
+    match e:
+        case s.Apply("\\notin" | "#") | s.Apply("~", (s.Apply("\\in" | "="),)):
+            return True
+        case s.Apply("/\\", parts):
+            return all(map(only_excludes_values, parts))
+        case _:
+            return False
+
+
+def is_determined_by_size(name: str, values: Mapping[str, Value]) -> bool:
+    """Whether a set has only model values, none of which is a part of another of the ``values``."""
+    members = values[name]
+    others = {
+        x
+        for other, value in values.items()
+        if other != name and not isinstance(value, LazySet)
+        for x in model_values_in(value)
+    }
+    return all(isinstance(x, ModelValue) and x not in others for x in members)
 
 
 def definition_body_and_scope(meaning: Meaning | None) -> Formula | None:

@@ -1,17 +1,18 @@
-"""Translate iteration over sets, and set membership, into typed Python text."""
+"""Translate iteration over sets into typed Python text."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import suppress
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ...tla import syntax as s
-from ...tla.evaluate.sets import Integers, Subsets
+from ...tla.evaluate.sets import Subsets
 from ...tla.evaluate.values import sort_values
-from ...tla.names import BuiltInOperator, Scope
+from ...tla.names import Scope
 from .base_translator import BaseTranslator
+from .membership import is_symbolic_set
 from .typed_code import (
     FALSE,
     OR,
@@ -20,31 +21,19 @@ from .typed_code import (
     Thing,
     TypedCode,
     add_integer_offset,
-    int_literal,
-    make_comparison,
     make_junction,
     make_not,
 )
 from .types import (
     BOOL,
-    INT,
-    UnionMember,
     UnreachableCode,
     cannot_import_error,
-    has_record_alternative,
     has_unknown_part_or_bag,
     make_type,
     only_alternative,
-    type_family,
 )
 
-__all__ = [
-    "ComprehensionBuilder",
-    "is_symbolic_set",
-    "translate_membership",
-    "translate_quantifier_or_set_builder",
-    "translate_subset_test",
-]
+__all__ = ["ComprehensionBuilder", "translate_quantifier_or_set_builder"]
 
 MOST_CHOICES = 8
 """Up to this many elements, subsets become a sort, and a function is chosen entry by entry."""
@@ -103,7 +92,8 @@ class ComprehensionBuilder:
                 try:
                     last = self.add_loops_over_set(name, b.domain, scope)
                 except UnreachableCode:
-                    self.record_domains_of_dropped_binder(bounds[i + 1 :], scope, earlier)
+                    later = [x.domain for x in bounds[i + 1 :] if x.domain]
+                    self.record_domains_of_dropped_binder(later, scope, earlier)
                     raise
                 if b.tuple:
                     things |= zip(
@@ -115,15 +105,27 @@ class ComprehensionBuilder:
         return self.t.bind_in_child_scope(scope, things), last
 
     def record_domains_of_dropped_binder(
-        self, bounds: Sequence[s.QuantifierBound], scope: Scope, earlier: int
+        self, domains: Iterable[s.Expr], scope: Scope, earlier: int
     ) -> None:
         """A binder is dropped if one of its sets is always empty, but TLC evaluates the others too.
-        Translate the remaining ``bounds`` for their types, and declare what may be undefined."""
+        Translate the remaining ``domains`` for their types, and declare what may be undefined."""
         t = self.t
-        for domain in (b.domain for b in bounds if b.domain):
+        for domain in domains:
             with t.nested_scope(), suppress(UnreachableCode):
                 ComprehensionBuilder(t).add_loops_over_set("x", domain, scope)
             t.record_operands_absent_from_text(domain, earlier, "")
+
+    @contextmanager
+    def checking_skipped_factors(
+        self, factors: Sequence[s.Expr], scope: Scope
+    ) -> Iterator[Iterator[s.Expr]]:
+        """Iterate over the factors of a product. If one is always empty, check the later ones."""
+        earlier, remaining = len(self.t.risky), iter(factors)
+        try:
+            yield remaining
+        except UnreachableCode:
+            self.record_domains_of_dropped_binder(remaining, scope, earlier)
+            raise
 
     def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
         """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
@@ -136,30 +138,10 @@ class ComprehensionBuilder:
     def add_loops_over_set(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         """Add loops over a set and return its element. A symbolic set is iterated by component."""
         t = self.t
-        inner, around = t.expand_aliases(e, scope)
-        match inner:
-            case s.Apply("\\X", parts):
-                return t.make_tuple([self.add_loops_over_set(name, part, around) for part in parts])
-            case s.RecordSet(fields):
-                return t.make_record(
-                    {n: self.add_loops_over_record_field(n, of, around) for n, of in fields}
-                )
-            case s.FunctionSet():
-                return self.add_loops_over_function_set(name, inner, around)
-            case s.Apply(_, (_, *_)) if (
-                inner.name.isidentifier()
-                and (found := t.expand_call(inner, around))
-                and is_symbolic_set(t, *found)
-            ):
-                return self.add_loops_over_set(name, *found)
-            case s.Apply("SUBSET", (of,)):
-                return self.add_loop_over_subsets(name, t.translate_set_or_condition(of, around))
-            case s.SetFilter(over, test) if isinstance(over.domain, s.FunctionSet):
-                inside, item = self.add_loops_for_bounds([over], around)
-                self.add_condition(t.translate_set_or_condition(test, inside))
-                return item
-            case _:
-                pass
+        element = self.add_loops_over_components(name, *t.expand_aliases(e, scope))
+        if element is not None:
+            t.narrowing.record_expanded_constants(e, scope)
+            return element
         items = t.translate_set_or_condition(e, scope)
         return (
             t.to_code(items.how[1])
@@ -168,6 +150,39 @@ class ComprehensionBuilder:
             and has_unknown_part_or_bag(items.type)
             else self.add_loop(name, items)
         )
+
+    def add_loops_over_components(self, name: str, e: s.Expr, scope: Scope) -> Thing | None:
+        """Add loops over a symbolic set and return its element; None for any other set."""
+        t = self.t
+        match e:
+            case s.Apply("\\X", parts):
+                with self.checking_skipped_factors(parts, scope) as factors:
+                    return t.make_tuple([self.add_loops_over_set(name, x, scope) for x in factors])
+            case s.RecordSet(fields):
+                with self.checking_skipped_factors([of for _, of in fields], scope) as factors:
+                    named = zip((n for n, _ in fields), factors, strict=True)
+                    return t.make_record(
+                        {n: self.add_loops_over_record_field(n, of, scope) for n, of in named}
+                    )
+            case s.FunctionSet():
+                return self.add_loops_over_function_set(name, e, scope)
+            case s.Apply(_, (_, *_)) if (
+                e.name.isidentifier()
+                and (found := t.expand_call(e, scope))
+                and is_symbolic_set(t, *found)
+            ):
+                return self.add_loops_over_set(name, *found)
+            case s.Apply("SUBSET", (of,)):
+                risks, items = t.risks, t.translate_set_or_condition(of, scope)
+                if t.risks > risks and items.how[:1] == ("set",):  # evaluate all of its elements
+                    items = replace(items, how=())
+                return self.add_loop_over_subsets(name, items)
+            case s.SetFilter(over, test) if isinstance(over.domain, s.FunctionSet):
+                inside, item = self.add_loops_for_bounds([over], scope)
+                self.add_condition(t.translate_set_or_condition(test, inside))
+                return item
+            case _:
+                return None
 
     def add_loops_over_record_field(self, name: str, e: s.Expr, scope: Scope) -> Thing:
         if isinstance(e, s.SetLiteral) and len(e.items) == 1:
@@ -179,11 +194,13 @@ class ComprehensionBuilder:
         overs = t.translate_domain_factors(e.domain, scope)
         inner, around = t.expand_aliases(e.range, scope)
         if isinstance(inner, s.SetLiteral) and len(inner.items) == 1:
+            t.narrowing.record_expanded_constants(e.range, scope)
             value = t.translate(inner.items[0], around)
             return SymbolicFunction(overs, lambda _: value)
         shape = SymbolicFunction(overs, lambda key: key)
         over, places = t.make_domain(shape), t.domain_as_range(shape)
         if not t.element_type(over):
+            self.record_domains_of_dropped_binder([e.range], scope, len(t.risky))
             return t.make_tuple([])
         if (form := only_alternative(t.element_type(over))).kind == "sort" and type(
             form.of.members[0]
@@ -293,319 +310,3 @@ def translate_quantifier(loops: ComprehensionBuilder, e: s.Quantified, scope: Sc
         )
     t.narrowing.depends_on_order |= t.risks > risks and loops.may_iterate_unlike_tlc()
     return TypedCode(f"{'all' if every else 'any'}({made.text} {loops})", BOOL)
-
-
-# -------------------------------------------------------------------------------- membership
-def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -> TypedCode:
-    r"""Translate ``x \in e``, omitting the tests that the type of ``x`` already implies."""
-    inner, around = t.expand_aliases(e, scope)
-    match inner:
-        case s.Apply("\\cup", parts):
-            if is_optional(t, x):
-                return make_optional_in_union_test(t, parts, around, t.to_code(x))
-            return t.make_short_circuit_junction(
-                "or", [partial(translate_membership, t, part, around, x) for part in parts]
-            )
-        case s.Apply("\\", (a, b)):
-            tests = [
-                lambda: translate_membership(t, a, around, x),
-                lambda: make_not(translate_membership(t, b, around, x)),
-            ]
-            return t.make_short_circuit_junction("and", tests)
-        case s.Apply("SUBSET", (of,)):
-            return guard_test_with_type_family(
-                t, x, "set", lambda y: translate_subset_test(t, y, of, around)
-            )
-        case s.Apply("\\cap", parts):
-            return t.make_short_circuit_junction(
-                "and", [partial(translate_membership, t, part, around, x) for part in parts]
-            )
-        case s.Apply("UNION", (s.SetMap(body, bounds),)):
-            each = s.Quantified("\\E", bounds, s.Apply("\\in", (s.Apply("the value"), body)))
-            return t.translate_set_or_condition(
-                each, t.bind_in_child_scope(around, {"the value": x})
-            )
-        case s.Apply("UNION", (s.SetLiteral(parts),)):
-            return t.make_short_circuit_junction(
-                "or", [partial(translate_membership, t, part, around, x) for part in parts]
-            )
-        case s.SetFilter(s.QuantifierBound((name,), over, tuple=False), body) if (
-            over and is_symbolic_set(t, over, around)
-        ):
-            tests = [
-                lambda: translate_membership(t, over, around, x),
-                lambda: t.cast_to_family(
-                    t.translate_lazy_operand(body, t.bind_in_child_scope(around, {name: x}))
-                ),
-            ]
-            return t.make_short_circuit_junction("and", tests)
-        case s.Apply("Seq", (of,)) if isinstance(
-            t.levels.resolve_name(inner, around)[0], BuiltInOperator
-        ):
-            return guard_test_with_type_family(
-                t, x, "seq", partial(make_sequence_set_membership_test, t, of, around)
-            )
-        case s.Apply("\\X", parts):
-            return guard_test_with_type_family(
-                t, x, "seq", partial(make_product_membership_test, t, parts, around)
-            )
-        case s.FunctionSet():
-            test = partial(make_function_set_membership_test, t, inner, around)
-            return (
-                test(x)
-                if isinstance(x, SymbolicFunction)
-                else guard_test_with_is_function(t, x, test)
-            )
-        case s.RecordSet(fields):
-            return make_record_set_membership_test(t, dict(fields), around, t.to_code(x))
-        case s.Apply("BOOLEAN"):
-            return guard_test_with_type_family(t, x, "bool", lambda _: TRUE)
-        case s.Apply("STRING") if only_alternative((code := t.to_code(x)).type).kind == "label":
-            members = t.types.values_of_type(code.type) or ()
-            return t.make_membership(
-                x, t.make_set([t.make_enum_member(m) for m in members if isinstance(m, str)])
-            )
-        case s.Apply() if (found := t.expand_call(inner, around)) and is_symbolic_set(t, *found):
-            return translate_membership(t, *found, x)
-        case _:
-            pass
-    if isinstance(known := t.constant_value(e, scope), Integers):
-        t.narrowing.record_fixed_constants(e, scope)
-        natural = known.low == 0
-        return guard_test_with_type_family(
-            t,
-            x,
-            "int",
-            lambda y: (
-                make_comparison(t.cast_to_int(y), ">=", int_literal(0))
-                if natural
-                else t.make_type_test(t.cast_to_int(y), INT)
-            ),
-        )
-    return t.make_membership(x, t.translate_set_or_condition(e, scope))
-
-
-def is_optional(t: BaseTranslator, x: Thing) -> bool:
-    return isinstance(x, TypedCode) and any(form.kind == "none" for form in t.to_code(x).type)
-
-
-def make_optional_in_union_test(
-    t: BaseTranslator, parts: Sequence[s.Expr], scope: Scope, x: TypedCode
-) -> TypedCode:
-    """Test whether an optional value is in a union; TRUE if it is, whether None or not."""
-    tests = [translate_membership(t, part, scope, x) for part in parts]
-    return (
-        TRUE
-        if any(make_not(a).text == b.text for a in tests for b in tests)
-        else make_junction("or", tests)
-    )
-
-
-def is_symbolic_set(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
-    """Whether a set may be too large to build, but its syntax tells what is in it."""
-    e, scope = t.expand_aliases(e, scope)
-    match e:
-        case s.FunctionSet() | s.RecordSet() | s.Apply("SUBSET" | "Seq" | "Nat" | "Int" | "\\X"):
-            return True
-        case s.SetFilter(s.QuantifierBound(_, inner)) | s.Apply("UNION", (s.SetMap(inner),)) if (
-            inner
-        ):
-            return is_symbolic_set(t, inner, scope)
-        case s.Apply("\\cup" | "\\cap" | "\\", parts):
-            return any(is_symbolic_set(t, part, scope) for part in parts)
-        case s.Apply() if found := t.expand_call(e, scope):
-            return is_symbolic_set(t, *found)
-        case _:
-            return False
-
-
-def guard_test_with_type_family(
-    t: BaseTranslator, x: Thing, kind: str, test: Callable[[TypedCode], TypedCode]
-) -> TypedCode:
-    """Build the test that a value belongs to a type family and passes ``test``."""
-    code = t.to_code(x)
-    if kind == "seq" and UnionMember("none", ()) in code.type:
-        t.cast_to_sequence(code)
-
-    def is_in_family(form: UnionMember) -> bool:
-        if form.kind == "sort":
-            return kind == ("set" if form.of.base else type(form.of.members[0]).__name__)
-        return kind == (
-            "seq" if form.kind == "bag" else type_family(form)
-        ) or form == t.types.find_wrapper_record(code.type, kind)
-
-    there = t.make_type_test(code, filter(is_in_family, code.type))
-    note_incomparable_membership(t, (form for form in code.type if not is_in_family(form)), kind)
-    t.types.lessons.mixes_kinds |= has_record_alternative(code.type)
-    if kind == "int" and (numbers := t.types.integers_in_enum(only_alternative(code.type))):
-        there = t.make_membership(code, t.make_set([t.make_enum_member(n) for n in numbers]))
-    elif kind == "int" and t.types.has_enum_with_integers(code.type):
-        raise cannot_import_error("a place with values of several kinds")
-    return t.make_short_circuit_junction(
-        "and", [lambda: there, lambda: test(t.cast_to_family(code, kind, is_tested=True))]
-    )
-
-
-def guard_test_with_is_function(
-    t: BaseTranslator, x: TypedCode, test: Callable[[TypedCode], TypedCode]
-) -> TypedCode:
-    """Build the test that a value is a record or another function, and passes ``test``."""
-    x = t.to_code(x)
-    records = frozenset(UnionMember("record", r) for r in t.record_classes_of(x))
-    parts = [lambda: t.make_type_test(x, records), lambda: test(t.downcast(t.to_code(x), records))]
-    ways: list[Callable[[], TypedCode]] = [
-        partial(t.make_short_circuit_junction, "and", parts)
-    ] * bool(records)
-    if (
-        not records
-        or t.types.find_wrapper_record(x.type, "seq")
-        or UnionMember("none", ()) in x.type
-    ):
-        ways.append(partial(guard_test_with_type_family, t, x, "seq", test))
-    note_incomparable_membership(t, x.type - records, "seq")
-    return t.make_short_circuit_junction("or", ways)
-
-
-def note_incomparable_membership(
-    t: BaseTranslator, forms: Iterable[UnionMember], kind: str
-) -> None:
-    """Record it if TLC cannot tell whether values of these forms are in a set of another kind."""
-    t.types.lessons.mixes_kinds |= bool(t.types.comparability_kinds_of(forms) - {kind})
-
-
-def translate_subset_test(
-    t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope
-) -> TypedCode:
-    return t.make_forall([items], partial(translate_membership, t, e, scope))
-
-
-def retry_translation_if_bag(t: BaseTranslator, x: TypedCode) -> None:
-    """A bag can also be a sequence or a record, which only a set of pairs shows."""
-    if only_alternative(x.type).kind == "bag":
-        raise t.types.retry_without_bags()
-
-
-def make_sequence_set_membership_test(
-    t: BaseTranslator, of: s.Expr, scope: Scope, f: TypedCode
-) -> TypedCode:
-    """Build the test that a function has the domain ``1..n`` and its values in a set."""
-    retry_translation_if_bag(t, f)
-    form = only_alternative(f.type)
-    if form.low != 1 or (
-        form.kind == "fun" and "int" not in t.types.comparability_kinds_of(form.of[0])
-    ):
-        return make_comparison(make_len_call(f), "==", int_literal(0))
-    if form.kind != "fun":
-        return translate_subset_test(t, t.cast_to_sequence(f), of, scope)
-    domain = t.make_equality(t.make_domain(f), t.make_range(int_literal(1), make_len_call(f)))
-    return make_junction(
-        "and", [domain, translate_subset_test(t, t.cast_to_sequence(f), of, scope)]
-    )
-
-
-def make_len_call(f: TypedCode) -> TypedCode:
-    return TypedCode(f"len({f.text})", INT)
-
-
-def make_product_membership_test(
-    t: BaseTranslator, factors: Sequence[s.Expr], scope: Scope, f: TypedCode
-) -> TypedCode:
-    form, count = only_alternative(f.type), len(factors)
-
-    def has_domain() -> TypedCode:
-        if form.kind == "tuple":
-            return TRUE if len(form.of) == count else FALSE
-        if form.kind == "seq":
-            return (
-                make_comparison(make_len_call(f), "==", int_literal(count))
-                if form.of and form.low == 1
-                else FALSE
-            )
-        return t.make_equality(t.make_domain(f), t.make_range(int_literal(1), int_literal(count)))
-
-    def has_entries() -> TypedCode:
-        parts = [t.to_code(t.make_lookup(f, int_literal(i + 1))) for i in range(count)]
-        pairs = zip(factors, parts, strict=True)
-        return make_junction(
-            "and", (translate_membership(t, factor, scope, x) for factor, x in pairs)
-        )
-
-    return t.make_short_circuit_junction("and", [has_domain, has_entries])
-
-
-def make_function_set_membership_test(
-    t: BaseTranslator, e: s.FunctionSet, scope: Scope, f: Thing
-) -> TypedCode:
-    if isinstance(f, SymbolicFunction):
-        overs = t.translate_domain_factors(e.domain, scope)
-        pairs = [*zip(f.domains, overs, strict=False)]
-        if len(overs) != len(f.domains):
-            pairs = [(t.make_domain(f), t.translate_to_code(e.domain, scope))]
-        same = [
-            t.make_equality(a, b)
-            for a, b in pairs
-            if a.value is None or not t.assume_equal_constant_sets([a], [b])
-        ]
-        if pairs[1:] and any(x is not TRUE for x in same):  # all empty products are equal
-            same = [t.make_equality(t.make_domain(f), t.translate_to_code(e.domain, scope))]
-        return make_junction(
-            "and",
-            [
-                *same,
-                t.make_forall(
-                    f.domains, lambda k: translate_membership(t, e.range, scope, f.entry(k))
-                ),
-            ],
-        )
-    own, over = t.make_domain(f), t.translate_to_code(e.domain, scope)
-    if own.how[:1] != ("range",):
-        entries = t.make_forall(
-            [own], lambda k: translate_membership(t, e.range, scope, t.make_lookup(f, k))
-        )
-        return make_junction("and", [t.make_equality(own, over), entries])
-    if over.how[:1] == ("range",) and over.how[1].text == own.how[1].text:
-        own, over, least = own.how[2], over.how[2], own.how[1].value - 1
-        if over.how != ("number",) or over.value < least:  # all empty intervals are equal
-            over = TypedCode(f"max({over.text}, {least})", INT)
-    return make_junction(
-        "and",
-        [
-            t.make_equality(own, over),
-            translate_subset_test(t, t.cast_to_sequence(f), e.range, scope),
-        ],
-    )
-
-
-def make_record_set_membership_test(
-    t: BaseTranslator, fields: dict[str, s.Expr], scope: Scope, x: TypedCode
-) -> TypedCode:
-    def field_membership(form: UnionMember, name: str) -> TypedCode:
-        narrow = t.downcast(t.to_code(x), frozenset({form}))
-        return translate_membership(t, fields[name], scope, t.access_field(narrow, name))
-
-    def class_membership(form: UnionMember) -> TypedCode:
-        tests = [partial(field_membership, form, name) for name in fields]
-        return t.make_short_circuit_junction(
-            "and", [lambda: t.make_type_test(t.to_code(x), [form]), *tests]
-        )
-
-    def pairs_membership(f: TypedCode) -> TypedCode:
-        domain = t.make_equality(t.make_domain(f), t.to_literal(frozenset(fields)))
-        entries = (
-            translate_membership(t, of, scope, t.access_field(f, name))
-            for name, of in fields.items()
-        )
-        with suppress(UnreachableCode):  # by the type of its keys, the function lacks a field
-            return make_junction("and", [domain, *entries])
-        return FALSE
-
-    retry_translation_if_bag(t, x)
-    note_incomparable_membership(t, x.type, "seq")
-    t.types.lessons.mixes_kinds |= bool(t.types.key_kinds_of(x.type) - {"string"})
-    records = [r for r in t.record_classes_of(x) if {*r.fields, *(r.tag or ())[:1]} == set(fields)]
-    ways: list[Callable[[], TypedCode]] = [
-        partial(class_membership, UnionMember("record", r)) for r in records
-    ]
-    if t.types.may_be_record_as_pairs(x.type):
-        ways.append(partial(guard_test_with_type_family, t, x, "seq", pairs_membership))
-    return t.make_short_circuit_junction("or", ways)

@@ -110,7 +110,7 @@ def add_integer_offset(code: TypedCode, more: int) -> TypedCode:
             return add_integer_offset(base, before + more)
         case _:
             text = f"{code.as_operand(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
-            value = None if code.value is None else code.value + more
+            value = code.value + more if type(code.value) is int else None
             return TypedCode(text, INT, ADD, value, ("plus", code, more)) if more else code
 
 

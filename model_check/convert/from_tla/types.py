@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
 from ...tla.errors import TlaError, unsupported_construct_error
+from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import ModelValue, Value, sort_values
 from .identifiers import enum_member_name, to_class_name
@@ -35,6 +36,7 @@ __all__ = [
     "UnreachableCode",
     "attach_location_to_errors",
     "cannot_import_error",
+    "comparability_kinds",
     "has_record_alternative",
     "has_unknown_part_or_bag",
     "is_assignable",
@@ -69,8 +71,10 @@ NEVER: Type = frozenset()
 INT, BOOL = make_type("int"), make_type("bool")
 EMPTY = make_type("seq", NEVER)
 """The type of ``<<>>``, which is also the empty function and the empty bag."""
-KINDS: dict[type, str] = {int: "int", str: "string", frozenset: "set", tuple: "seq"}
-"""The kinds of labels and elements of sorts. A model value can be compared with any kind."""
+KINDS: dict[type, str] = {int: "int", bool: "bool", str: "string", frozenset: "set"}
+"""The kinds of values other than functions. A model value can be compared with any kind."""
+DEEPEST_BOX = 20
+"""The limit for boxes that are widened one inside another. A box can contain its own class."""
 
 
 class RetryTranslation(Exception):
@@ -126,7 +130,9 @@ def is_assignable(a: Type, b: Type, *, exactly: bool = False) -> bool:
         if f.kind != g.kind or (f.low != g.low and f.of):
             return False
         if f.kind in ("tuple", "fun"):
-            return all(is_assignable(x, y, exactly=True) for x, y in zip(f.of, g.of, strict=False))
+            return len(f.of) == len(g.of) and all(
+                is_assignable(x, y, exactly=True) for x, y in zip(f.of, g.of, strict=True)
+            )
         return f.kind not in ("set", "seq", "bag") or is_assignable(f.of, g.of, exactly=exactly)
 
     return a <= b or all(any(is_form_assignable(f, g) for g in b) for f in a)
@@ -157,6 +163,15 @@ def has_unknown_part_or_bag(type_: Type) -> bool:
     inner = [f.of for f in type_ if f.kind in ("set", "seq")]
     inner += [part for f in type_ if f.kind in ("tuple", "fun") for part in f.of]
     return all(f.kind in ("none", "bag") for f in type_) or any(map(has_unknown_part_or_bag, inner))
+
+
+def comparability_kinds(values: Iterable[Value]) -> set[str]:
+    """Return the kinds of these values that TLC cannot compare with each other."""
+    return {
+        "set" if isinstance(x, LazySet) else KINDS.get(type(x), "seq")
+        for x in values
+        if not isinstance(x, ModelValue)
+    }
 
 
 @dataclass(eq=False, slots=True)
@@ -215,6 +230,7 @@ class TypeInference:
         self.shadowed: set[str] = set()  # classes that were named after a local had their name
         self.titles: dict[frozenset[Value], str] = {}  # the module's names for constant sets
         self.changes = 0
+        self.box_depth = 0
 
     # ------------------------------------------------------------------------------- sorts
     def declare_sort(
@@ -292,6 +308,20 @@ class TypeInference:
             for form in forms
         )
 
+    def may_be_function_other_than_record(self, forms: Iterable[UnionMember]) -> bool:
+        """Whether a value, in a box or not, may be a function with a key that is not a string."""
+        for form in forms:
+            if form.kind == "record" and form.of.box == "seq":
+                if self.may_be_function_other_than_record(form.of.fields["value"]):
+                    return True
+            elif form.kind == "fun":
+                keys = self.values_of_type(form.of[0])
+                if keys is None or not all(isinstance(key, str) for key in keys):
+                    return True
+            elif form.kind in ("seq", "tuple") and form.of:
+                return True
+        return False
+
     def comparability_kinds_of(self, forms: Iterable[UnionMember]) -> set[str]:
         """Return the kinds of values that TLC cannot compare with each other."""
         found: set[str] = set()
@@ -299,8 +329,7 @@ class TypeInference:
             if form.kind == "record" and form.of.box is not None:
                 found |= self.comparability_kinds_of(form.of.fields["value"])
             elif form.kind in ("label", "sort", "none"):
-                values = self.values_of_type(frozenset({form})) or [form.of]
-                found |= {KINDS[type(x)] for x in values if type(x) in KINDS}
+                found |= comparability_kinds(self.values_of_type(frozenset({form})) or [form.of])
             else:
                 found.add(form.kind if form.kind in ("int", "bool", "set") else "seq")
         return found
@@ -348,6 +377,11 @@ class TypeInference:
         """Return the least type that includes all these types. **Errors** RetryTranslation,
         TlaError."""
         forms = NEVER.union(*types)
+        if len(forms) > 1 and not self.lessons.mixes_kinds:
+            self.lessons.mixes_kinds = any(
+                len(kinds_of(forms)) > 1
+                for kinds_of in (self.comparability_kinds_of, self.key_kinds_of)
+            )
         if forms > EMPTY and any(f.kind == "bag" for f in forms):
             forms -= EMPTY
         if (
@@ -394,10 +428,6 @@ class TypeInference:
             for form in kinds.get("label", ())
             for label in self.enum_values_containing(form.of)
         }
-        values = [*labels, *(kind.members[0] for kind in kinds if isinstance(kind, Sort))]
-        families = {KINDS.get(type(x)) for x in values} - {None}
-        families |= {"seq" if k == "record" else k for k in kinds if isinstance(k, str)} - {"label"}
-        self.lessons.mixes_kinds |= len(families) > 1
         named = {label for label in labels if isinstance(label, ModelValue)} or labels
         if (
             len(named) == 1
@@ -414,10 +444,20 @@ class TypeInference:
             raise self.retry_without_sort(*(others or sorts))
         found = kinds.pop("record", [])
         for kind in sorted(kinds, key=lambda x: x.name if isinstance(x, Sort) else str(x)):
-            box = self.records.setdefault(kind, Record(None, {}, kind))
-            self.widen_stored_type(box.fields, "value", frozenset(kinds[kind]))
-            found.append(UnionMember("record", box))
+            found.append(UnionMember("record", self.widen_box(kind, frozenset(kinds[kind]))))
         return found
+
+    def widen_box(self, kind: object, type_: Type) -> Record:
+        """Return the box for a family, widened to hold values of this type."""
+        if self.box_depth > DEEPEST_BOX:
+            raise cannot_import_error("values that nest ever deeper")
+        box = self.records.setdefault(kind, Record(None, {}, kind))
+        self.box_depth += 1
+        try:
+            self.widen_stored_type(box.fields, "value", type_)
+        finally:
+            self.box_depth -= 1
+        return box
 
     def join_within_family(self, kind: object, forms: list[UnionMember]) -> list[UnionMember]:
         if kind == "label":
