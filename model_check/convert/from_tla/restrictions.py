@@ -16,8 +16,6 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children
-from ...tla.evaluate.order_dependence import model_values_in
-from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
@@ -206,15 +204,12 @@ def only_excludes_values(e: s.Expr) -> bool:
 
 
 def is_determined_by_size(name: str, values: Mapping[str, Value]) -> bool:
-    """Whether a set has only model values, none of which is a part of another of the ``values``."""
-    members = values[name]
-    others = {
-        x
-        for other, value in values.items()
-        if other != name and not isinstance(value, LazySet)
-        for x in model_values_in(value)
-    }
-    return all(isinstance(x, ModelValue) and x not in others for x in members)
+    """Whether a set has only names, none of which is in another of the ``values``."""
+    others = [value for other, value in values.items() if other != name]
+    for value in others:  # grows while it is read
+        others += value if isinstance(value, frozenset) else ()
+    names = {x for x in others if isinstance(x, ModelValue | str)}
+    return all(isinstance(x, ModelValue | str) and x not in names for x in values[name])
 
 
 def definition_body_and_scope(meaning: Meaning | None) -> Formula | None:

@@ -8,10 +8,12 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from ...tla import syntax as s
+from ...tla.errors import TlaError
 from ...tla.evaluate.sets import Subsets
 from ...tla.evaluate.values import sort_values
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .membership import is_symbolic_set
 from .typed_code import (
     FALSE,
@@ -124,8 +126,19 @@ class ComprehensionBuilder:
         try:
             yield remaining
         except UnreachableCode:
-            self.record_domains_of_dropped_binder(remaining, scope, earlier)
+            self.record_sets_that_tlc_does_not_list(remaining, scope, earlier)
             raise
+
+    def record_sets_that_tlc_does_not_list(
+        self, sets: Iterable[s.Expr], scope: Scope, earlier: int
+    ) -> None:
+        """Declare what may be undefined in sets that TLC only evaluates. They may be infinite."""
+        for e in sets:
+            try:
+                self.record_domains_of_dropped_binder([e], scope, earlier)
+            except TlaError:
+                if untranslated_part_may_be_undefined(self.t, e, scope, lambda _: False):
+                    self.t.assume_operands_defined(e, earlier)
 
     def record_unevaluated_domains(self, e: s.Expr, earlier: int, first: int) -> None:
         """TLC evaluates all sets of a binder, whereas Python is certain to evaluate only the set
@@ -200,7 +213,7 @@ class ComprehensionBuilder:
         shape = SymbolicFunction(overs, lambda key: key)
         over, places = t.make_domain(shape), t.domain_as_range(shape)
         if not t.element_type(over):
-            self.record_domains_of_dropped_binder([e.range], scope, len(t.risky))
+            self.record_sets_that_tlc_does_not_list([e.range], scope, len(t.risky))
             return t.make_tuple([])
         if (form := only_alternative(t.element_type(over))).kind == "sort" and type(
             form.of.members[0]

@@ -58,6 +58,11 @@ def test_a_filter_that_tlc_does_not_list_needs_no_condition(tmp_path):
     assert "restrict(" not in text
 
 
+def test_the_range_of_empty_functions_may_be_infinite(tmp_path):
+    text = imported_behind_guard(tmp_path, r"\E f \in [{} -> Nat] : Len(f) = x", "0")
+    assert "restrict(" not in text
+
+
 def test_subsets_evaluate_every_element_of_their_set(tmp_path):
     claim = r"{S \in SUBSET {A, <<A, B>>[y]} : S = {}} # {}"
     assert "in frozenset({self.A, " in imported_behind_guard(tmp_path, claim, "0")
