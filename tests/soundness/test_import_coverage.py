@@ -15,9 +15,9 @@ from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import (
     cross_check,
     definitions,
+    membership,
     module,
     operators,
-    sets,
 )
 from ballotproof.model_check.convert.from_tla.base_translator import BaseTranslator
 from ballotproof.model_check.convert.from_tla.context import TranslationContext
@@ -60,7 +60,7 @@ KIND = (
     "return operand",
 )
 RECORDS_ONLY = (
-    sets,
+    membership,
     "guard_test_with_is_function",
     "    parts = [",
     "    if records:\n        return test(x)\n    parts = [",

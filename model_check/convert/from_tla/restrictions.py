@@ -162,8 +162,12 @@ class Restrictions:
                 distinct += [name] * (not any(value in members for members in sets.values()))
             elif name not in replaced:
                 conditions.append(f"{name} is {describe_value(value)}")
+        parts = self.reachable_expressions(formulas)
+        strings = {e.value for e, _, _ in parts if isinstance(e, s.String)}
         for name, members in sets.items():
-            if name not in replaced and not is_determined_by_size(name, values):
+            if name not in replaced and (
+                members & strings or not is_determined_by_size(name, values)
+            ):
                 conditions.append(f"{name} is {describe_value(members)}")
         if distinct:
             verb = "differ" if distinct[1:] else "differs"

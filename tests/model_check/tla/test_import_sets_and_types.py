@@ -83,6 +83,8 @@ CONDITIONS = {
         "S is Two", r"Two == {c} \cup {d}", r"\A v \in S : v \in S => v \in {c, d}",
         "S <- Two c = c"),
     "a fixed set of numbers": ("S is {1, 2}", "", FIXES_BOTH, "S = {1, 2} c = 0"),
+    "a fixed set with a string of the module": (
+        r'S is {\"p\", \"q\"}', "", r'"p" \in S', 'S = {"p", "q"} c = 0'),
     "a fixed constant in a fixed set": ("S is {b, c}", "", FIXES_BOTH, "S = {b, c} c = c"),
     "a choice from a set that gets a model value": (
         "Pick is Pick", r"Pick == CHOOSE v : v \in S", r"Pick \notin S",
