@@ -170,7 +170,7 @@ def kinds_of_listed_elements(t: BaseTranslator, e: s.Expr, scope: Scope, start: 
         return set()
     if isinstance(value := t.constant_value(e, scope), frozenset):
         return comparability_kinds(value)
-    if t.translated.get(id(e), 0) <= start:
+    if not t.is_translated_since(start, (e, scope)):
         with suppress(TlaError, UnreachableCode):
             items = t.translate_set_or_condition(e, scope)
             return t.types.comparability_kinds_of(t.element_type(items))
