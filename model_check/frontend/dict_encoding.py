@@ -39,6 +39,7 @@ __all__ = [
 
 def map_to_pairs(m: MethodContext, e: n.Expr, sort: DictSort, scope: Scope) -> n.Expr:
     """Convert a map to the set of its pairs. For a field or constant, that is a view."""
+    m.declared.annotations.note_python_sort_used(sort)
     at = replace(e.span)
     parts = sort.key.items if isinstance(sort.key, ir.TupleSort) else (sort.key,)
     names = (

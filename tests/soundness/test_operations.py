@@ -36,6 +36,7 @@ class Once(Protocol):
     answer: bool
     nothing: int | None
     log: tuple[int, ...]
+    table: Map[tuple[Node, Node], int]
     bag: Bag[int]
     network: Network[int]
     ping: Ping | Pong
@@ -46,6 +47,7 @@ class Once(Protocol):
         self.answer = True
         self.nothing = None
         self.log = (0, 1)
+        self.table = fill((Node, Node), 2)
         self.bag = Bag()
         self.network = Network()
         self.ping = Ping((1, 2), (3,))
@@ -81,6 +83,7 @@ def model_with(body: str, folder: Path) -> Model:
     "body",
     [
         "self.answer = deepcopy(q) == q and all(x in deepcopy(q) for x in Node)",
+        "self.answer = sum(self.table.values()) == 2",
         "self.answer = self.log != (self.nothing, 1)",
         "self.answer = Counter(self.log)[self.nothing] == 0 and Counter(self.log)[1] == 1",
         "self.answer = self.ping.pair == (1, 2) and self.pong.pair[0] is None",
@@ -107,6 +110,10 @@ def test_receiving_none_is_not_enabled(tmp_path: Path) -> None:
         ("x = isinstance(self.ping, (Ping,) | Pong)", "BP410"),
         ("votes: Counter[int] = dict(Counter()); x = votes[5]", "BP404"),
         ("self.bag = frozenset({1}); x = self.bag.count(1)", "BP404"),
+        (
+            "for (a, b), x in self.table.items():;     self.table[b, a] = 0;     self.bag.add(x)",
+            "BP227",
+        ),
         ("self.bag = frozenset(); self.bag.add(1)", "BP404"),
     ],
 )
