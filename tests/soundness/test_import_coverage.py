@@ -15,6 +15,7 @@ from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import (
     cross_check,
     definitions,
+    except_clauses,
     membership,
     module,
     operators,
@@ -77,7 +78,7 @@ EDITS = {
             "may_read_bound_names(t, defined)", "not defined.scope.module")],
     "DOMAIN of a record or a sequence": [BOX, OTHER_CLASS],
     "EXCEPT of a record or a sequence": [
-        BOX, OTHER_CLASS, (ValueCodeBuilder, "make_except", '"seq") is not None', '"seq") is f')],
+        BOX, OTHER_CLASS, (except_clauses, "make_except", '"seq") is not None', '"seq") is f')],
     "a record or a sequence is a function": [RECORDS_ONLY, BOX, OTHER_CLASS],
     "None is no function": [RECORDS_ONLY, OTHER_CLASS],
     "a function in a box is a record": [UNBOXED],

@@ -13,11 +13,13 @@ from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.tlc_order import in_tlc_order
+from ...tla.evaluate.values import ModelValue
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
 from .context import HelperMethod
 from .sets import ComprehensionBuilder
 from .typed_code import (
+    ATOM,
     FALSE,
     OR,
     TRUE,
@@ -101,6 +103,7 @@ def make_choose_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> Typ
     if a.text == b.text:
         return FALSE
     sizes = TypedCode(f"len({a.text})", INT), TypedCode(f"len({b.text})", INT)
+    left, right = a.as_operand(ATOM), b.as_operand(ATOM)
     match form.kind:
         case "int" | "sort":
             if form.kind == "sort":
@@ -161,19 +164,17 @@ def make_choose_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> Typ
         case "seq" if form.of:
             i = t.declare_local("i", INT).text
             test = make_choose_order_test(
-                t, TypedCode(f"{a.text}[{i}]", form.of), TypedCode(f"{b.text}[{i}]", form.of)
+                t, TypedCode(f"{left}[{i}]", form.of), TypedCode(f"{right}[{i}]", form.of)
             )
-            places = f"for {i} in range(len({a.text})) if {a.text}[:{i}] == {b.text}[:{i}]"
+            places = f"for {i} in range(len({left})) if {left}[:{i}] == {right}[:{i}]"
             return make_lexicographic_order_test(
                 t, [sizes], TypedCode(f"any({test.text} {places})", BOOL)
             )
         case "set" if form.of:
             x, y = t.declare_local("x", form.of), t.declare_local("y", form.of)
-            inner = (
-                f"all({make_choose_order_test(t, x, y).text} for {y.text} in {b.text} - {a.text})"
-            )
+            inner = f"all({make_choose_order_test(t, x, y).text} for {y.text} in {right} - {left})"
             return make_lexicographic_order_test(
-                t, [sizes], TypedCode(f"any({inner} for {x.text} in {a.text} - {b.text})", BOOL)
+                t, [sizes], TypedCode(f"any({inner} for {x.text} in {left} - {right})", BOOL)
             )
         case "none" | "seq" | "set":
             return FALSE
@@ -228,6 +229,9 @@ def make_optional_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> T
     place = ordered.index(nothing.of) if ordered else -1
     if place not in (0, len(others)):
         raise cannot_import_error("CHOOSE among values of several kinds")
+    source = t.narrowing.sort_sources.get(only_alternative(rest).of)
+    if source and all(isinstance(x, ModelValue) for x in ordered):
+        t.narrowing.record_fixed_constants(*source)  # other model values may be on either side
     first, last = (b, a) if place else (a, b)
     inner: list[Callable[[], TypedCode]] = [
         partial(t.make_type_test, first, [nothing]),

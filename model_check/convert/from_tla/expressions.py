@@ -20,13 +20,13 @@ from ...tla.names import (
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .context import unused_name
+from .except_clauses import translate_except
 from .identifiers import attribute_name
 from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .restrictions import format_location
 from .typed_code import SymbolicFunction, Thing, TypedCode, make_not
 from .types import (
     BOOL,
-    EMPTY,
     INT,
     RetryTranslation,
     Sort,
@@ -96,7 +96,7 @@ class ExpressionTranslator(BaseTranslator):
             case s.Except(f, updates):
                 made = self.translate(f, scope)
                 for update in updates:
-                    made = self.translate_except(made, update.path, update.value, scope)
+                    made = translate_except(self, made, update.path, update.value, scope)
                 return made
             case s.SubscriptedAction(action, subscript, angle):
                 stays = operators.translate_unchanged(self, subscript, scope)
@@ -198,26 +198,6 @@ class ExpressionTranslator(BaseTranslator):
             else self.translate_domain_factors(*overs[0])
         )
         return self.mark_possibly_undefined_entries(SymbolicFunction(domains, translate_entry))
-
-    def translate_except(
-        self, f: Thing, path: Sequence[s.Expr], new: s.Expr, scope: Scope
-    ) -> Thing:
-        if not path:
-            return self.translate_lazy_operand(new, self.bind_in_child_scope(scope, {s.AT: f}))
-        key = self.translate_to_code(path[0], scope)
-        if isinstance(f, TypedCode) and f.type == EMPTY:
-            return f
-        again = f.how[:1] == ("put",) and f.how[2].is_same_as(key)
-        old = f.how[3] if again else self.make_lookup(f, key)
-        entry = self.translate_except(old, path[1:], new, scope)
-        if again and isinstance(old, TypedCode) and isinstance(entry, TypedCode):
-            self.record_overwritten_operands(old, entry, new)
-        made = self.make_except(f, key, entry)
-        if self.types.lessons.careful and not isinstance(key.value, str):
-            return self.make_conditional(
-                self.make_membership(key, self.make_domain(f)), lambda: made, lambda: f
-            )
-        return made
 
     def declare_sort_for_named_set(
         self, e: s.Apply, scope: Scope, value: frozenset[Value]

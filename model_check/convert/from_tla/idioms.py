@@ -16,7 +16,8 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
 from ...tla.evaluate.static_arguments import may_mention
 from ...tla.evaluate.values import Value, make_canonical_function
-from ...tla.names import Constant, DefinedOperator, Substitution
+from ...tla.names import Constant, DefinedOperator
+from .restrictions import Restrictions
 
 __all__ = [
     "is_recursive",
@@ -51,7 +52,9 @@ def recognise_min_or_max_definition(
         definition.body
     ):
         return None
-    return None if may_read_constant(defined) else detect_extremum_by_sampling(machine, defined)
+    if may_read_constant(machine, defined):
+        return None
+    return detect_extremum_by_sampling(machine, defined)
 
 
 def operator_applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
@@ -63,18 +66,11 @@ def operator_applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
         yield from operator_applications_in(x)
 
 
-def may_read_constant(defined: DefinedOperator) -> bool:
+def may_read_constant(machine: Evaluator, defined: DefinedOperator) -> bool:
     """Whether a definition may read a constant, so that samples describe only this model."""
-    found = [defined]
-    for each in found:  # grows while it is read
-        own = {p.name for p in each.definition.parameters}
-        for use in operator_applications_in(each.definition.body):
-            meaning = None if use.name in own else each.scope.find(use.name)
-            if use.path or isinstance(meaning, Constant | Substitution):
-                return True
-            if isinstance(meaning, DefinedOperator) and meaning not in found:
-                found.append(meaning)
-    return False
+    body = defined.definition.body
+    assert not isinstance(body, s.Instance)
+    return any(Restrictions(machine).constants_in(body, defined.scope))
 
 
 def contains_choose_or_local_function(e: s.Expr) -> bool:
@@ -93,8 +89,10 @@ def detect_extremum_by_sampling(
 ) -> tuple[str, int | None, bool] | None:
     found = [evaluate_definition_on_arguments(machine, defined, numbers) for numbers in SETS]
     empty, rest = found[0], list(zip(SETS, found, strict=True))[1:]
-    if not isinstance(empty, int | None):
+    if not all(x is None or type(x) is int for x in found):
         return None
+    if evaluate_definition_on_arguments(machine, defined, frozenset("ab")) is not None:
+        return None  # it takes any set, like `CHOOSE x \in S : TRUE`
     for word, pick in (("max", max), ("min", min)):
         if all(pick(numbers) == value for numbers, value in rest):
             if empty is None:
@@ -125,7 +123,7 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
         return None
     if machine.x.levels.definition_level(defined) or not count_uses(definition.body.test, "DOMAIN"):
         return None
-    if may_read_constant(defined):
+    if may_read_constant(machine, defined):
         return None
 
     def sample_bag(copies: int, others: int) -> Value:
@@ -166,9 +164,10 @@ def recognise_sum(definition: s.Definition) -> tuple[s.Expr, s.Expr] | None:
                 s.Apply(definition.name, args),
                 s.FunctionApplication(s.Apply(definition.name), args),
             )
-            for term, call in ((a, b), (b, a)):
+            so_far = s.Apply("so far")  # it keeps its side, as a module may define `+` itself
+            for term, call, operands in ((a, b, (a, so_far)), (b, a, (so_far, b))):
                 if call in calls and not any(may_mention(term, n) for n in (name, definition.name)):
-                    return s.Lambda((x, "so far"), s.Apply("+", (term, s.Apply("so far")))), over
+                    return s.Lambda((x, so_far.name), s.Apply("+", operands)), over
         case _:
             pass
     return None

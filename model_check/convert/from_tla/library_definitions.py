@@ -82,7 +82,7 @@ SetToSeqs(S) == Injection(1..Cardinality(S), S)
 TupleOf(S, n) == [1..n -> S]
 SeqOf(S, n) == UNION {[1..m -> S] : m \in 0..n}
 BoundedSeq(S, n) == SeqOf(S, n)
-Contains(q, x) == \E i \in DOMAIN q : q[i] = x
+Contains(q, x) == \E i \in 1..Len(q) : q[i] = x
 Reverse(q) == [i \in 1..Len(q) |-> q[(Len(q) - i) + 1]]
 Remove(q, item) == SelectSeq(q, LAMBDA x : x # item)
 InsertAt(q, i, x) == Append(SubSeq(q, 1, i - 1), x) \o SubSeq(q, i, Len(q))

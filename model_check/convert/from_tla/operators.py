@@ -121,6 +121,10 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return sets.translate_quantifier_or_set_builder(
                 t, s.SetFilter(s.QuantifierBound(("an item",), a), test), scope
             )
+        case "\\cap", (a, b) if membership.is_symbolic_set(
+            t, a, scope
+        ):  # TLC enumerates the other set
+            return translate_operator(t, replace(e, args=(b, a)), scope)
         case "\\X" | "SUBSET", _:
             return sets.translate_quantifier_or_set_builder(t, e, scope)
         case "SelectSeq", (a, b):

@@ -1,4 +1,4 @@
-"""Generate typed Python text that builds, compares, reads and updates values."""
+"""Generate typed Python text that builds, compares and reads values."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from functools import partial
 
 from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import Function, ModelValue, Value, sort_values
-from .context import HelperMethod, TranslationContext
+from .context import TranslationContext
 from .identifiers import attribute_name
+from .lost_evaluation_errors import Laziness, PossiblyUndefinedOperand, evaluates_operands
 from .typed_code import (
     ADD,
     ATOM,
@@ -312,6 +313,8 @@ class ValueCodeBuilder(TranslationContext):
     def cast_to_int(self, thing: Thing) -> TypedCode:
         code = self.cast_to_family(thing, "int")
         self.types.join(code.type, INT)
+        if code.type != INT:  # a bag, or a sort of other values
+            raise self.record_ill_typed_as_unreachable(code)
         return code
 
     def cast_to_sequence(self, thing: Thing) -> TypedCode:
@@ -346,7 +349,8 @@ class ValueCodeBuilder(TranslationContext):
             if record is not classes[-1] or len(code.type) == len(classes) or whole.type == type_:
                 return made
             self.record_possibly_failing_cast(cast)
-            if cast.text in (made := self.to_storable(made)).text:
+            made, operands = self.to_storable(made), [PossiblyUndefinedOperand(cast.text)]
+            if evaluates_operands(made.text, operands, Laziness.STRICT):
                 return made
             return TypedCode(f"({cast.text}, {made.text})[1]", made.type)
 
@@ -526,6 +530,8 @@ class ValueCodeBuilder(TranslationContext):
             if only_alternative(other.type).kind == "none":
                 if only_alternative(other.type).of == ():  # an empty sequence is equal to it
                     self.types.join(one.type, other.type)
+                    if one.type == EMPTY:
+                        return TRUE
                 return self.make_type_test(one, other.type)
             if other.how in (("set",), ("tuple",)) and only_alternative(one.type).kind in (
                 "set",
@@ -625,75 +631,4 @@ class ValueCodeBuilder(TranslationContext):
 
         return self.make_short_circuit_junction(
             "and", [lambda: self.make_type_test(x, possible), membership_test]
-        )
-
-    # ---------------------------------------------------------------------------- updating
-    def make_except(self, f: Thing, key: TypedCode, new: Thing) -> Thing:
-        """Build ``[f EXCEPT ![key] = new]``."""
-        if isinstance(f, SymbolicFunction):
-            old = f.entry
-            return SymbolicFunction(
-                f.domains,
-                lambda k: self.make_conditional(
-                    self.make_equality(k, key), lambda: new, lambda: old(k)
-                ),
-                ("put", f, key, new),
-            )
-        if self.record_classes_of(f) and only_alternative(key.type).kind != "int":
-            # TLC rejects a string as a key of a tuple, even of <<>>.
-            self.is_ill_typed |= self.types.find_wrapper_record(f.type, "seq") is not None
-            update = partial(self.make_except, key=key, new=new)
-            return self.dispatch_on_record_class(f, partial(self.replace_field, key, new), update)
-        f = self.cast_to_family(f, "seq")
-        form = only_alternative(f.type)
-        if form.kind == "bag":
-            raise self.types.retry_without_bags()
-        if form.kind == "fun":
-            with self.nested_scope():
-                k, v, loop = self.pairs_loop(f)
-                pair = self.make_tuple(
-                    [k, self.make_conditional(self.make_equality(k, key), lambda: new, lambda: v)]
-                )
-            return TypedCode(
-                f"frozenset({pair.text} {loop})",
-                make_type("fun", only_alternative(pair.type).of),
-                how=("put", f, key, new),
-            )
-        if f.type == EMPTY:
-            return f
-        if form.kind == "tuple" and key.how == ("number",):
-            items = enumerate(self.split_key(f, len(form.of)), 1)
-            return self.make_tuple([new if i == key.value else x for i, x in items])
-        f, item, i = (
-            self.cast_to_sequence(f),
-            self.to_storable(new),
-            add_integer_offset(self.cast_to_int(key), -form.low),
-        )
-        if f.how[:1] == ("put",) and f.how[2].is_same_as(key):
-            f = self.to_code(f.how[1])
-        type_ = self.types.join(f.type, make_type("seq", item.type, form.low))
-        whole, item = (self.convert_to(f, type_), self.convert_to(item, only_alternative(type_).of))
-        if (which := ("replaced", type_)) not in self.helpers:
-            given = {"items": type_, "i": INT, "new": only_alternative(type_).of}
-            lines = ["return tuple(new if j == i else items[j] for j in range(len(items)))"]
-            self.helpers[which] = HelperMethod(
-                self.reserve_member_name("replaced"), given, type_, lines
-            )
-        text = f"self.{self.helpers[which].name}({whole.text}, {i.text}, {item.text})"
-        return TypedCode(text, type_, how=("put", f, key, new))
-
-    def replace_field(
-        self, key: TypedCode, new: Thing, old: TypedCode, names: list[str]
-    ) -> TypedCode:
-        def field_value(name: str) -> Thing:
-            if isinstance(key.value, str):
-                return new if name == key.value else self.access_field(old, name)
-            return self.make_conditional(
-                self.make_equality(key, self.to_literal(name)),
-                lambda: new,
-                lambda: self.access_field(old, name),
-            )
-
-        return self.make_record(
-            {n: field_value(n) for n in names}, old.how[2] if old.how[:1] == ("record",) else old
         )
