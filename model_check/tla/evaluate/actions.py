@@ -37,7 +37,7 @@ from .guards import NonShortCircuitGuards
 from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, bound_names, count_uses, is_strict_in
 from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
-from .tlc_order import in_tlc_order
+from .tlc_order import in_tlc_order, is_sortable
 
 __all__ = ["ActionCompiler", "ActionLabel"]
 
@@ -230,8 +230,8 @@ class ActionCompiler:
         # One test per conjunct, for exact error locations.
         if isinstance(e, s.Apply) and e.name == "/\\" and not e.path:
             return self.compile_conjunction(e.args, scope, frame, place, then)
-        may_branch = not (self.assigns_all_variables(frame) or self.mode.partial)
-        every = self.guards.compile(e, scope, frame) if may_branch else None
+        is_plain = self.assigns_all_variables(frame) and not self.mode.enabled
+        every = None if is_plain or self.mode.partial else self.guards.compile(e, scope, frame)
         if every is not None and self.mode.enabled:  # it goes on only if the rest has no step
             rest = [*then.make(frame, place), self.code.if_statement(every, [])]
             return [self.code.if_statement(self.x.compile_boolean(e, scope, frame), rest)]
@@ -647,7 +647,7 @@ class ActionCompiler:
         known = None if bound.domain is None else self.x.try_evaluate_constant(bound.domain, scope)
         if self.assigns_all_variables(frame) or any(b.tuple or b.domain is None for b in e.bounds):
             return self.compile_guard(e, scope, frame, place, then)
-        if known is None or len(bound_names(e)) > 1:
+        if known is None or len(bound_names(e)) > 1 or not is_sortable(known[0]):
             locals_ = {name: LocalBinding(self.code.fresh_name(name)) for name in bound_names(e)}
             if not (
                 self.mode.duplicates
@@ -682,15 +682,15 @@ class ActionCompiler:
             return then.make(Frame(frame.now, f.then), p)
 
         def after_first(f: Frame, p: ActionContext) -> list[ast.stmt]:
-            between = code.fresh_state_name("between")
+            between, middle = code.fresh_state_name("between"), self.state_being_assigned(f)
             rest = self.compile_action(
                 second,
                 scope,
-                Frame(WholeState(between, None), frame.then),
+                Frame(WholeState(between, None, middle.has_unset), frame.then),
                 p,
                 Continuation(after_second, then.small),
             )
-            return [code.assign(between, self.state_being_assigned(f).as_tuple(code)), *rest]
+            return [code.assign(between, middle.as_tuple(code)), *rest]
 
         start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
         return self.compile_action(

@@ -17,6 +17,7 @@ __all__ = [
     "FILENAME",
     "AstBuilder",
     "compile_ast_to_bytecode",
+    "free_names",
     "is_cheap_and_total",
     "span_from_traceback",
 ]
@@ -56,7 +57,7 @@ class AstBuilder:
         }
         self.made = 0
         self.states: set[str] = set()
-        self.deferred: set[str] = set()  # the names that may hold the error of an argument
+        self.deferred = {"unset"}  # the names that may hold an error in the place of a value
 
     def tla_span_of_generated_line(self, line: int) -> Span:
         """Return the TLA+ line from which a line of generated code was compiled."""
@@ -230,6 +231,23 @@ def is_cheap_and_total(code: ast.expr) -> bool:
             return all(map(is_cheap_and_total, items))
         case _:
             return False
+
+
+def free_names(tree: ast.AST) -> list[str]:
+    """List the names that a piece of code reads and does not bind."""
+    own: set[str] = set()
+    used: dict[str, None] = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.arg):
+            own.add(node.arg)
+        elif isinstance(node, ast.FunctionDef):
+            own.add(node.name)
+        elif isinstance(node, ast.Name):
+            if isinstance(node.ctx, ast.Store):
+                own.add(node.id)
+            else:
+                used[node.id] = None
+    return [name for name in used if name not in own]
 
 
 def capture_assigned_names_by_value(tree: ast.AST) -> None:

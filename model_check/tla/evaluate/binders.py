@@ -8,12 +8,20 @@ from typing import Any
 
 from .. import syntax as s
 from ..errors import TlaError
-from ..names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
+from ..names import (
+    BuiltInOperator,
+    CachedExpression,
+    DefinedOperator,
+    LocalBinding,
+    Scope,
+    Substitution,
+)
 from .ast_builder import is_cheap_and_total
 from .compiler_interface import Compiler
 from .frames import Frame
-from .levels import count_uses
+from .levels import DRAWN, REGISTER, count_uses
 from .sets import MANY, LazySet
+from .tlc_order import is_sortable
 from .values import make_canonical_function
 
 __all__ = [
@@ -22,6 +30,7 @@ __all__ = [
     "compile_quantifier_bounds",
     "compile_quantifier_loops_in_tlc_order",
     "evaluate_sets_of_skipped_loops",
+    "may_hold_failed_argument",
 ]
 
 
@@ -59,9 +68,9 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
     small constant set is sorted once. An integer range is not built as a set."""
     known = x.try_evaluate_constant(e, scope)
     if known is not None and isinstance(known[0], frozenset) and 0 < len(known[0]) <= MANY:
-        return x.code.call(
-            "charge_constant_loop", x.code.name(x.store_sorted_set_as_global(known[0]))
-        )
+        if is_sortable(known[0]):
+            listed = x.code.name(x.store_sorted_set_as_global(known[0]))
+            return x.code.call("charge_constant_loop", listed)
     if known is None and isinstance(e, s.Apply) and x.levels.is_built_in_range_operator(e, scope):
         low, high = (x.compile_number(a, scope, frame) for a in e.args)
         after = x.code.binary(high, ast.Add(), x.code.constant(1))
@@ -152,7 +161,7 @@ def compile_choose(
         )
         return x.code.call(x.code.lambda_([name], body), value)
     over = x.compile_expression(e.bound.domain, scope, frame)
-    test = compile_body_as_lambda(x, e.bound, s.Apply("/\\", (e.body,), at=e.body.at), scope, frame)
+    test = compile_predicate_as_lambda(x, e, scope, frame)
     if x.choices is None:
         return x.code.call("choose", over, test)
     line = x.code.constant(x.code.where["lineno"])
@@ -169,14 +178,20 @@ def compile_body_as_lambda(
     return x.code.call("spread_tuple_argument", test) if bound.tuple else test
 
 
+def compile_predicate_as_lambda(
+    x: Compiler, e: s.Choose | s.SetFilter, scope: Scope, frame: Frame
+) -> ast.expr:
+    """Compile the body of a binder to a function that returns TRUE or FALSE, or fails."""
+    checked = s.Apply("/\\", (e.body,), at=e.body.at)
+    return compile_body_as_lambda(x, e.bound, checked, scope, frame)
+
+
 def compile_set_filter(x: Compiler, e: s.SetFilter, scope: Scope, frame: Frame) -> ast.expr:
     assert e.bound.domain is not None
     known = x.try_evaluate_constant(e.bound.domain, scope)
     if known is not None and isinstance(known[0], LazySet) and not known[0].finite:
         over = x.compile_expression(e.bound.domain, scope, frame)
-        return x.code.call(
-            "Filtered", over, compile_body_as_lambda(x, e.bound, e.body, scope, frame)
-        )
+        return x.code.call("Filtered", over, compile_predicate_as_lambda(x, e, scope, frame))
     (target,), inside = compile_comprehension_clauses(x, (e.bound,), scope, frame, e)
     target.ifs = [x.compile_boolean(e.body, inside, frame)]
     return x.code.call(
@@ -188,14 +203,6 @@ def compile_set_map(x: Compiler, e: s.SetMap, scope: Scope, frame: Frame) -> ast
     over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
     body = x.compile_expression(e.body, inside, frame)
     return x.code.call("set_of", x.code.comprehension(body, over))
-
-
-def keep_errors_of_arguments_deferred(x: Compiler, value: ast.expr) -> ast.expr:
-    """Let a function hold an argument without a value. TLC may only apply it at other keys."""
-    if isinstance(value, ast.IfExp):
-        value.body = keep_errors_of_arguments_deferred(x, value.body)
-        value.orelse = keep_errors_of_arguments_deferred(x, value.orelse)
-    return x.code.pass_on(value)
 
 
 def compile_function_literal(
@@ -213,7 +220,7 @@ def compile_function_literal(
     if any(isinstance(domain, LazySet) and not domain.finite for domain in domains):
         return code.call("LazyFunction", *compile_function_domain_and_body(x, e, scope, frame))
     over, inside = compile_comprehension_clauses(x, e.bounds, scope, frame, e)
-    body = keep_errors_of_arguments_deferred(x, x.compile_expression(e.body, inside, frame))
+    body = x.compile_expression(e.body, inside, frame)
     keys = [target_as_load_expression(x, g.target) for g in over]
     key = keys[0] if len(keys) == 1 else code.tuple(keys)
     if known is not None and len(over) == 1 and len(known):
@@ -300,9 +307,51 @@ def compile_tuple_literal(x: Compiler, e: s.TupleLiteral, scope: Scope, frame: F
 def compile_function_application(
     x: Compiler, e: s.FunctionApplication, scope: Scope, frame: Frame
 ) -> ast.expr:
-    of = x.compile_expression(e.function, scope, frame)
+    of = compile_applied_function(x, e.function, scope, frame)
     keys = [x.compile_expression(a, scope, frame) for a in e.args]
     return x.code.call("apply", of, keys[0] if len(keys) == 1 else x.code.tuple(keys))
+
+
+def compile_applied_function(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
+    """Compile the ``f`` of ``f[k]``, of which TLC computes only the entry for ``k``. That is done
+    here too if another entry may be an argument without a value."""
+    if folded := x.fold_constant(e, scope):
+        return folded
+    f, around, recursive = x.static.resolve_function_definition(e, scope, constants=False)
+    is_pure = not x.levels.level_of(e, scope) & (DRAWN | REGISTER)
+    if recursive is None and is_pure and may_hold_failed_argument(x, f, around):
+        assert isinstance(f, s.FunctionLiteral)
+        domain, rule = compile_function_domain_and_body(x, f, around, frame)
+        itself = x.code.fresh_name("unused")
+        return x.code.call("make_recursive_function", domain, x.code.lambda_([itself], rule))
+    return x.compile_expression(e, scope, frame)
+
+
+def may_hold_failed_argument(x: Compiler, e: s.Expr, scope: Scope) -> bool:
+    """Whether an expression builds a function in which an entry may be a failed argument."""
+    return isinstance(e, s.FunctionLiteral) and may_be_failed_argument(
+        x, e.body, x.levels.scope_inside_binder(e, scope)
+    )
+
+
+def may_be_failed_argument(x: Compiler, e: s.Expr, scope: Scope) -> bool:
+    """Whether an expression, or one of its branches, is an argument that may have no value."""
+    match e:
+        case s.If(_, then, orelse):
+            branches = [then, orelse]
+        case s.Case(arms, other):
+            branches = [value for _, value in arms] + ([other] if other else [])
+        case s.Apply(_, ()):
+            match x.levels.resolve_name(e, scope)[0]:
+                case LocalBinding(name) | CachedExpression(name):
+                    return name in x.code.deferred
+                case Substitution(argument):
+                    return not isinstance(argument, s.Number | s.String)
+                case _:
+                    return False
+        case _:
+            return False
+    return any(may_be_failed_argument(x, branch, scope) for branch in branches)
 
 
 def compile_field_access(x: Compiler, e: s.FieldAccess, scope: Scope, frame: Frame) -> ast.expr:

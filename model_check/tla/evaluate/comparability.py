@@ -16,7 +16,7 @@ from itertools import combinations
 from typing import Any
 
 from ..errors import EvaluationError
-from .tlc_order import in_tlc_order
+from .tlc_order import TlcOrder, in_tlc_order
 from .values import (
     DeferredArgumentError,
     Function,
@@ -243,7 +243,8 @@ def _find_incomparable_element(x: Value, s: frozenset[Value]) -> Clash:
             return None
     if not any(_find_incomparable_parts(x, y) for y in s):
         return None
-    return next(filter(None, (_find_incomparable_parts(x, y) for y in in_tlc_order(s))))
+    ordered = sorted(s, key=TlcOrder.current.key)
+    return next(filter(None, (_find_incomparable_parts(x, y) for y in ordered)))
 
 
 @lru_cache(1 << 8)

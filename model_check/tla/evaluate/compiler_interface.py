@@ -17,6 +17,7 @@ from .frames import Frame
 from .levels import (
     LevelAnalysis,
 )
+from .static_arguments import StaticArgumentSpecialiser
 from .values import Value
 
 __all__ = ["Compiler"]
@@ -28,6 +29,7 @@ class Compiler(Protocol):
     code: AstBuilder
     levels: LevelAnalysis
     root: RootModule
+    static: StaticArgumentSpecialiser
     asks_level: bool
     print_value: Callable[..., Value] | None
     impure: str

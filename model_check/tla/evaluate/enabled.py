@@ -90,7 +90,7 @@ class EnabledCompiler:
             values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
             self.actions.variables = [*variables, *(v for v, _ in more)]
             whole = code.binary(now.as_tuple(code), ast.Add(), code.tuple(values))
-            now = WholeState(code.fresh_state_name("seen"), now.ahead)
+            now = WholeState(code.fresh_state_name("seen"), now.ahead, now.has_unset)
             body.append(code.assign(now.code, whole))
         inner = Frame(now, PartialState(len(self.actions.variables), ahead=None))
         try:

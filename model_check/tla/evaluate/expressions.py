@@ -26,8 +26,8 @@ from ..names import (
     Substitution,
     Variable,
 )
-from .ast_builder import AstBuilder, compile_ast_to_bytecode, is_cheap_and_total
-from .binders import BINDERS, compile_function_domain_and_body
+from .ast_builder import AstBuilder, compile_ast_to_bytecode, free_names, is_cheap_and_total
+from .binders import BINDERS, compile_function_domain_and_body, may_hold_failed_argument
 from .built_in_modules import MODULES
 from .frames import CLOSED, Frame, PartialState, WholeState
 from .levels import (
@@ -524,7 +524,8 @@ class ExpressionCompiler:
     ) -> ast.expr:
         """Compile a call of a definition's function, and generate that function if necessary."""
         here = level & LOCAL
-        key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined),)
+        unset = level & frame.level_of_unset_variables()
+        key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined), unset)
         made = self.functions.get(key)
         if made is None:
             self.kept += (defined, frame)
@@ -533,10 +534,10 @@ class ExpressionCompiler:
             )
             try:
                 older = set(self.functions) if here else None
-                self.generate_function_for_definition(defined, level, made, frame if here else None)
+                self.generate_function_for_definition(defined, level, made, frame)
                 if older and made.captured and made.has_indirect_calls:
                     # The functions that call back must also pass the captured names on.
-                    for inner in [k for k in self.functions if len(k) > 1 and k not in older]:
+                    for inner in [k for k in self.functions if len(k) > 2 and k not in older]:
                         del self.functions[inner]
                     self.generate_function_for_definition(defined, level, made, frame)
             except Exception:  # also Python's own, from a constant without a value
@@ -572,18 +573,17 @@ class ExpressionCompiler:
         return self.code.defer_error(value) if is_lazy_in(definition, parameter) else value
 
     def generate_function_for_definition(
-        self, defined: DefinedOperator, level: int, made: _GeneratedFunction, here: Frame | None
+        self, defined: DefinedOperator, level: int, made: _GeneratedFunction, frame: Frame
     ) -> None:
         """Generate a definition's function. Names captured from the enclosing code become
         additional parameters (lambda lifting)."""
         definition, code = defined.definition, self.code
         before = code.set_source_location(definition.at)
-        names, frame = [], here
-        if frame is None:
-            now, then = (
-                WholeState(code.fresh_state_name("now")),
-                WholeState(code.fresh_state_name("then")),
-            )
+        names, here = [], level & LOCAL
+        if not here:
+            unset = level & frame.level_of_unset_variables()
+            now = WholeState(code.fresh_state_name("now"), has_unset=bool(unset & NOW))
+            then = WholeState(code.fresh_state_name("then"), has_unset=bool(unset & NEXT))
             frame = Frame(now, then if level & NEXT else None)
             names = [now.code] * bool(level & NOW) + [then.code] * bool(level & NEXT)
         locals_: dict[str, LocalBinding] = {}
@@ -599,7 +599,7 @@ class ExpressionCompiler:
         else:
             body = self.compile_nullary_definition_body(defined, frame)
         if made.captured is None:
-            made.captured = self.captured_python_names(body, names) if here is not None else []
+            made.captured = self.captured_python_names(body, names) if here else []
             made.has_indirect_calls = bool(made.calls) and not {*made.calls} <= {*ast.walk(body)}
             for call in made.calls:
                 call.args += [code.name(n) for n in made.captured]
@@ -611,7 +611,7 @@ class ExpressionCompiler:
         assert not isinstance(definition.body, s.Instance)
         if made.calls:
             self.globals[made.name] = charge_work_per_call(self.globals[made.name])
-        if here is None and self.is_worth_memoising(definition.body):
+        if not here and self.is_worth_memoising(definition.body):
             if not locals_ and level & (NOW | NEXT | DRAWN) == NOW:
                 self.globals[made.name] = memoise_by_state(self.globals[made.name])
             elif not level and not any(p.arity for p in definition.parameters):
@@ -623,20 +623,8 @@ class ExpressionCompiler:
 
     def captured_python_names(self, tree: ast.AST, bound: Sequence[str]) -> list[str]:
         """List the names that a piece of code captures from the enclosing code."""
-        own = set(bound)
-        used: dict[str, None] = {}
-        functions = {made.name for made in self.functions.values()}
-        for node in ast.walk(tree):
-            if isinstance(node, ast.arg):
-                own.add(node.arg)
-            elif isinstance(node, ast.FunctionDef):
-                own.add(node.name)
-            elif isinstance(node, ast.Name):
-                if isinstance(node.ctx, ast.Store):
-                    own.add(node.id)
-                else:
-                    used[node.id] = None
-        return [n for n in used if n not in own and n not in self.globals and n not in functions]
+        known = {*bound, *(made.name for made in self.functions.values())}
+        return [n for n in free_names(tree) if n not in known and n not in self.globals]
 
     # --------------------------------------------------------------------------------- LET
     def compile_let(self, e: s.Let, scope: Scope, frame: Frame) -> ast.expr:
@@ -669,6 +657,7 @@ class ExpressionCompiler:
                     name = self.code.fresh_name(definition.name)
                     value = self.compile_expression(body, scope, frame)
                     is_strict = not level & REGISTER and is_strict_in(e.body, definition.name)
+                    is_strict = is_strict and not may_hold_failed_argument(self, body, scope)
                     needed = is_strict or is_cheap_and_total(value)
                     if not needed:
                         value = self.code.call("Thunk", self.code.lambda_([], value))

@@ -10,6 +10,7 @@ from ....spec.lang.errors import Span
 from ..errors import TlaError
 from ..names import Variable
 from .ast_builder import AstBuilder
+from .levels import NEXT, NOW
 
 __all__ = ["CLOSED", "Frame", "PartialState", "WholeState", "unassigned_read_message"]
 
@@ -23,13 +24,16 @@ def unassigned_read_message(name: str) -> tuple[str, str]:
 @dataclass(eq=False, slots=True)
 class WholeState:
     """A complete state, held as a tuple in the Python variable ``code``. It is ``ahead`` steps
-    after the state being expanded; None if TLC gives it no level."""
+    after the state being expanded; None if TLC gives it no level. If it ``has_unset``
+    variables, it is a copy of a state under construction, and each read is checked."""
 
     code: str
     ahead: int | None = 0
+    has_unset: bool = False
 
     def read(self, code: AstBuilder, variable: Variable, at: Span) -> ast.expr:
-        return code.subscript(code.name(self.code), code.constant(variable.index))
+        value = code.subscript(code.name(self.code), code.constant(variable.index))
+        return code.call("expect_value", value) if self.has_unset else value
 
     def as_tuple(self, code: AstBuilder) -> ast.expr:
         return code.name(self.code)
@@ -49,13 +53,17 @@ class PartialState:
     branched: bool = False
     ahead: int | None = 1
 
+    @property
+    def has_unset(self) -> bool:
+        return len(self.codes) < self.size or "unset" in self.codes.values()
+
     def read(self, code: AstBuilder, variable: Variable, at: Span) -> ast.expr:
         if variable.index not in self.codes:
             name = f"{variable.name}{self.prime}"
             if self.branched:
                 return code.call("raise_unassigned_read", code.constant(name))
             raise TlaError(*unassigned_read_message(name), at, "TLA201")
-        return code.name(self.codes[variable.index])
+        return code.read(self.codes[variable.index])
 
     def as_tuple(self, code: AstBuilder, *, open_ended: bool = False) -> ast.expr:
         """Build the state tuple. An unassigned variable is an error to read, or None if
@@ -79,6 +87,11 @@ class Frame:
 
     def primed(self) -> Frame:
         return Frame(self.then)
+
+    def level_of_unset_variables(self) -> int:
+        """Return the level flags of the states in which some variable has no value."""
+        now = NOW if self.now is not None and self.now.has_unset else 0
+        return now | (NEXT if self.then is None or self.then.has_unset else 0)
 
 
 CLOSED = Frame(None)

@@ -1,7 +1,7 @@
 r"""Compile a guard of an action so that it evaluates every branch, as TLC does.
 
-Until all variables have a value, TLC takes each disjunct of a guard, and each element of its
-``\E``, as a choice. So it finds the error in ``q = <<>> \/ Head(q) > 0``.
+Until all variables have a value, and always under ENABLED, TLC takes each disjunct of a guard, and
+each element of its ``\E``, as a choice. So it finds the error in ``q = <<>> \/ Head(q) > 0``.
 
 **Source** ``Tool.getNextStates`` of tlaplus/tlaplus.
 """
@@ -130,7 +130,7 @@ class _NonShortCircuitGuardCompiler:
         self, e: s.FunctionApplication, scope: Scope
     ) -> ast.expr | None:
         """TLC looks into the body of a function, unless that is a constant computed beforehand."""
-        function, around, recursive = self.recursions.resolve_function_definition(
+        function, around, recursive = self.x.static.resolve_function_definition(
             e.function, scope, constants=False
         )
         if recursive or not isinstance(function, s.FunctionLiteral):

@@ -67,6 +67,7 @@ def except_at_key(f: Value, key: Value, value: Value) -> Value:
         if isinstance(f.domain, LazySet) and not f.domain.finite:
             if not is_element(key, f.domain):
                 return f
+            f.apply(key)  # TLC computes the old value
             return LazyFunction(f.domain, lambda x: value if values_equal(x, key) else f.apply(x))
         return except_at_key(f.force(), key, value)
     raise EvaluationError(
@@ -357,9 +358,9 @@ def rewrite_large_set_membership(
                 "/\\", (s.Apply("\\in", (ELEMENT, domain), at=e.at), named), at=e.at
             ), scope
         case s.Apply("UNION", (s.SetMap(part, bounds),)) if is_large_set_expression(part):
-            return s.Quantified(
-                "\\E", bounds, s.Apply("\\in", (ELEMENT, part), at=e.at), at=e.at
-            ), scope
+            # Not \E, which would skip later parts. TLC evaluates all of them.
+            answers = s.SetMap(s.Apply("\\in", (ELEMENT, part), at=e.at), bounds, at=e.at)
+            return s.Apply("\\in", (s.Apply("TRUE", at=e.at), answers), at=e.at), scope
         case _:
             return None
 

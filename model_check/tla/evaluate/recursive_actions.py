@@ -10,14 +10,12 @@ from __future__ import annotations
 import ast
 from collections.abc import Hashable
 from dataclasses import field, replace
-from functools import partial
 from typing import Protocol
 
 from ....spec.lang.classes import dataclass
 from .. import syntax as s
 from ..errors import TlaError
 from ..names import (
-    CachedExpression,
     DefinedOperator,
     LocalBinding,
     Meaning,
@@ -142,7 +140,7 @@ class RecursiveActionCompiler:
     ) -> tuple[s.Expr, Scope] | None:
         r"""Rewrite ``F[a]``, where F is ``[i \in S |-> A]``, to the action A. If F is recursive,
         that is the body of a recursive operator."""
-        function, around, defined = self.resolve_function_definition(e.function, scope)
+        function, around, defined = self.x.static.resolve_function_definition(e.function, scope)
         if not isinstance(function, s.FunctionLiteral) or any(b.tuple for b in function.bounds):
             return None
         pairs = [(n, b.domain) for b in function.bounds for n in b.names if b.domain]
@@ -163,31 +161,6 @@ class RecursiveActionCompiler:
             definition = s.Definition(name, parameters, body, at=e.at)
             self.operators[defined] = DefinedOperator(definition, around)
         return s.Apply(name, e.args, at=e.at), scope.child_scope({name: self.operators[defined]})
-
-    def resolve_function_definition(
-        self, e: s.Expr, scope: Scope, *, constants: bool = True
-    ) -> tuple[s.Expr, Scope, DefinedOperator | None]:
-        """Return the expression that a function stands for, its scope, and its definition if that
-        is recursive. Without ``constants``, a module's constant definition is not unfolded."""
-        unfold = partial(self.resolve_function_definition, constants=constants)
-        if isinstance(e, s.Let):
-            return unfold(e.body, self.x.levels.let_scope(e.definitions, scope))
-        if not isinstance(e, s.Apply):
-            return e, scope, None
-        match meaning := self.x.levels.resolve_name(e, scope)[0]:
-            case Substitution(body, inside) | CachedExpression(_, body, inside) if not e.args:
-                return unfold(body, inside)
-            case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
-                if self.x.static.is_recursive(meaning):
-                    return (e, scope, None) if e.args else (definition.body, inside, meaning)
-                if not (constants or e.args) and inside is inside.module_scope:
-                    if not self.x.levels.definition_level(meaning):
-                        return e, scope, None
-                pairs = zip(definition.parameters, e.args, strict=False)
-                given = {p.name: Substitution(arg, scope) for p, arg in pairs}
-                return unfold(definition.body, inside.child_scope(given))
-            case _:
-                return e, scope, None
 
     def compile_argument_by_value(self, arg: s.Expr, scope: Scope, frame: Frame) -> ast.expr | None:
         """Compile an argument that has a value already; None for one that may assign a variable."""

@@ -13,10 +13,11 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct_error
-from ..names import BuiltInOperator, DefinedOperator, Meaning, Scope, Substitution
+from ..names import BuiltInOperator, CachedExpression, DefinedOperator, Meaning, Scope, Substitution
 from .levels import (
     ENABLES,
     NEXT,
@@ -166,6 +167,31 @@ class StaticArgumentSpecialiser:
             if isinstance(meaning, Substitution):
                 return self.follow_forwarded_argument(meaning.expression, meaning.scope)
         return Substitution(arg, scope)
+
+    def resolve_function_definition(
+        self, e: s.Expr, scope: Scope, *, constants: bool = True
+    ) -> tuple[s.Expr, Scope, DefinedOperator | None]:
+        """Return the expression that a function stands for, its scope, and its definition if that
+        is recursive. Without ``constants``, a module's constant definition is not unfolded."""
+        unfold = partial(self.resolve_function_definition, constants=constants)
+        if isinstance(e, s.Let):
+            return unfold(e.body, self.levels.let_scope(e.definitions, scope))
+        if not isinstance(e, s.Apply):
+            return e, scope, None
+        match meaning := self.levels.resolve_name(e, scope)[0]:
+            case Substitution(body, inside) | CachedExpression(_, body, inside) if not e.args:
+                return unfold(body, inside)
+            case DefinedOperator(definition, inside) if not isinstance(definition.body, s.Instance):
+                if self.is_recursive(meaning):
+                    return (e, scope, None) if e.args else (definition.body, inside, meaning)
+                if not (constants or e.args) and inside is inside.module_scope:
+                    if not self.levels.definition_level(meaning):
+                        return e, scope, None
+                pairs = zip(definition.parameters, e.args, strict=False)
+                given = {p.name: Substitution(arg, scope) for p, arg in pairs}
+                return unfold(definition.body, inside.child_scope(given))
+            case _:
+                return e, scope, None
 
     def argument_key(self, arg: Substitution) -> Hashable:
         """Return what is equal for arguments that are certainly the same."""

@@ -23,6 +23,7 @@ DISPLAYED = {"Print": 0, "PrintT": 0, "Assert": 1}
 """Operators that only show one of their arguments, with its position."""
 MAY_BE_SKIPPED = {
     "Restrict": [0], "Pointwise": [1], "Remove": [1], "ReplaceAt": [2], "ReplaceAll": [1, 2],
+    "Inverse": [0, 1], "MapThenFoldSet": [1], "MapThenFoldBag": [1],
 }  # fmt: skip
 """The operands that TLC may not need, since it evaluates the operator's TLA+ definition."""
 MAKE_TEXT = ("ToString", "ToJson", "ToJsonArray", "ToJsonObject")

@@ -18,7 +18,7 @@ from ..evaluate import sets, strict, values
 from ..evaluate.built_in_modules import MODULES
 from ..evaluate.expressions import ExpressionCompiler
 from ..evaluate.levels import IMPURE
-from ..evaluate.tlc_order import in_tlc_order
+from ..evaluate.tlc_order import in_tlc_order, is_sortable
 from ..evaluate.values import Function, Value
 from .community_terms import COMMUNITY, Operator
 from .except_clauses import except_term, split_except_into_function_and_clauses
@@ -409,7 +409,7 @@ class TermTranslator:
         short = isinstance(over.value, frozenset) and copies * len(over.value) <= most
         if op not in ("any", "eager_exists", "all") or not short or target in self.rolled:
             return t.loop(op, over, body_for_element)
-        if len(t.made) > self.enough and len(over.value) > 1:
+        if (len(t.made) > self.enough and len(over.value) > 1) or not is_sortable(over.value):
             self.rolled.add(target)
             return t.loop(op, over, body_for_element)
         self.copies *= len(over.value)
@@ -639,6 +639,8 @@ class TermTranslator:
         self, thing: Thing, needed: dict[Term, int]
     ) -> Callable[[Sequence[Value]], Value]:
         """Return a function that rebuilds a thing from the values of terms, added to ``needed``."""
+        if thing is self.t.bad:
+            return lambda _: self.x.globals["unset"]
         if isinstance(thing, Term):
             return operator.itemgetter(needed.setdefault(thing, len(needed)))
         if isinstance(thing, tuple):

@@ -10,7 +10,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from ..evaluate.sets import LazySet
-from ..evaluate.values import Function, LazyFunction, Value
+from ..evaluate.tlc_order import is_sortable
+from ..evaluate.values import DeferredArgumentError, Function, LazyFunction, Value
 from .heap import NotCompilable
 from .kernel import layout as at
 
@@ -192,6 +193,8 @@ class TermFactory:
 
     def constant(self, value: Value) -> Term:
         kind = value.__class__
+        if kind is DeferredArgumentError:  # a variable that has no value yet
+            return self.bad
         found = self("constant", data=(kind, value if kind in (int, str) else id(value)))
         found.value = value
         return found
@@ -316,6 +319,8 @@ class TermFactory:
         ``bag``, filters by what it first asks of that function. Many actions share that filter,
         such as "at least one copy of the message is left".
         """
+        if isinstance(over.value, frozenset) and not is_sortable(over.value):
+            over = self.bad
         if not over.path and not over.is_lazy_set and over.op != "tuple":
             bag = over.slots if over.op == "domain" else 0
             return self.let(over, lambda named: self.loop(op, named, body, bag))

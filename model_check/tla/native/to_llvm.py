@@ -30,6 +30,7 @@ NOT_INLINED = (
     "intern_step_list", "are_values_incomparable", "is_incomparable_with_elements",
     "string_rank_in_tlc_order", "nth_key_in_choose_order", "infer_element_type_slot",
     "parts_match_type_slot", "hash_under_each_permutation", "decompress_set",
+    "has_unsortable_neighbours", "are_values_unsortable",
 )  # fmt: skip
 """Not inlined, like the entry points and the nodes. All other functions are inlined."""
 

@@ -103,7 +103,7 @@ def stored(forms):
 @pytest.mark.parametrize(
     ("forms", "tlc_stops", "we_stop"),
     [
-        (table.PLAIN_FORMS, 947, 955),
+        (table.PLAIN_FORMS, 941, 955),
         pytest.param(table.LAZY_FORMS, 5329, 14437, marks=pytest.mark.slow),
         pytest.param(community.FORMS, 1399, 1543, marks=pytest.mark.slow),
     ],

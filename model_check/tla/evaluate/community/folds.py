@@ -25,12 +25,13 @@ from ..strict import (
     expect_boolean,
     expect_number,
     expect_set,
+    expect_value,
     set_difference,
     set_of,
     subset,
 )
 from ..tlc_order import in_tlc_order
-from ..values import Value, apply, domain, make_canonical_function, show
+from ..values import DeferredArgumentError, Value, apply, domain, make_canonical_function, show
 
 __all__ = [
     "BAGS_EXT",
@@ -72,7 +73,7 @@ def map_then_fold(op: Operator, base: Value, f: Operator, pick: Operator, s: Any
             raise evaluation_error(f"MapThenFoldSet: the choice {show(x)} is not in {show(left)}")
         order.append(x)
         left -= {x}
-    return fold(op, base, map(f, reversed(order)))
+    return expect_value(fold(op, base, map(f, reversed(order))))
 
 
 FOLDS: dict[str, Operator] = {"MapThenFoldSet": map_then_fold}
@@ -99,9 +100,19 @@ def restrict(f: Value, s: Any) -> Value:
     return make_canonical_function({x: apply(f, x) for x in set_elements_in_tlc_order(s)})
 
 
+def pointwise(f: Value, g: Value, op: Operator) -> Value:
+    """``g`` may be an argument without a value, which is an error only if ``op`` reads it."""
+    is_failed = isinstance(g, DeferredArgumentError)
+    return make_canonical_function(
+        {x: op(y, g if is_failed else apply(g, x)) for x, y in function_entries(f)}
+    )
+
+
 def inverse(f: Value, s: Any, t: Any) -> Value:
     """Invert a function. A value outside its range may map to any element of ``s``: we take the
     first."""
+    if not expect_set(t):
+        return ()
     from_value: dict[Value, Value] = {}
     ordered = list(set_elements_in_tlc_order(s))
     for x in ordered:
@@ -130,9 +141,7 @@ FUNCTIONS: dict[str, Operator] = {
     ),
     "IsRestriction": lambda a, b: subset(domain(a), domain(b)) and equal(a, restrict(b, domain(a))),
     "Range": function_range,
-    "Pointwise": lambda f, g, op: make_canonical_function(
-        {x: op(y, apply(g, x)) for x, y in function_entries(f)}
-    ),
+    "Pointwise": pointwise,
     "Inverse": inverse,
     "AntiFunction": invert_injective_function,
     "IsInjective": is_injective,
@@ -230,7 +239,8 @@ def map_then_fold_bag(op: Operator, base: Value, f: Operator, _: Operator, b: Va
             value = op(value, f(x))
         return value
 
-    return fold(op, base, [fold_copies(x) for x in reversed([*in_tlc_order(domain(b))])])
+    parts = [fold_copies(x) for x in reversed([*in_tlc_order(domain(b))])]
+    return expect_value(fold(op, base, parts))
 
 
 def fold_bag(op: Operator, base: Value, b: Value) -> Value:

@@ -6,8 +6,8 @@ Testing a value against each element of a large set is slow, so types are inferr
 met. A *position*, or type slot, is a hash of the way from a set to a part of one of its elements,
 such as "the field ``term`` of an element". POSITION_KINDS has the category that was first seen at
 each position, and an entry never changes. Values whose parts all have the categories of their
-positions cannot clash. If one has another category, perhaps because two positions collide, the slow
-test decides.
+positions cannot clash, and can be sorted. If one has another category, perhaps because two
+positions collide, the slow test decides.
 """
 
 from __future__ import annotations
@@ -15,17 +15,23 @@ from __future__ import annotations
 from . import layout as at
 from .layout import FUNCTION, SET, TUPLE
 from .values import (
+    argument_index,
     block_holding_items,
     block_item,
     block_item_count,
     comparability_class,
+    copy,
     derived_cache_entry,
     element_index,
     is_set_or_function,
     item,
+    items,
     mix_hash,
+    nth_key_in_choose_order,
+    permute_or_sort_set,
     shape,
     size,
+    sort,
 )
 from .words import ld, ld32, lshr, sto, sto32
 
@@ -85,18 +91,68 @@ def is_incomparable_with_elements(m: int, s: int, v: int) -> int:
     return 0
 
 
-def has_incomparable_elements(m: int, s: int) -> int:
-    """Whether two elements of a set clash."""
-    for i in range(size(m, s)):
-        of = comparability_class(m, item(m, s, i))
-        if of and not is_set_or_function(of):
-            return 0
-        if i == at.FEW_ELEMENTS and matches_element_type_of_set(m, s, item(m, s, i)):
-            return 0
-        for j in range(i if of else 0):
-            if are_values_incomparable(m, item(m, s, i), item(m, s, j)):
-                return 1
+# ------------------------------------------------------------------------------------ sorting
+def is_unsortable_set(m: int, s: int, to: int) -> int:
+    """Whether TLC cannot compare two elements of a set (:mod:`...evaluate.tlc_order`). That is so
+    if they clash. Memory from ``to`` on is overwritten."""
+    block = block_holding_items(m, s)
+    count = block_item_count(m, block)
+    i = 0
+    while i < count and not comparability_class(m, block_item(m, block, i)):
+        i += 1
+    if i + 1 >= count or not is_set_or_function(comparability_class(m, block_item(m, block, i))):
+        return 0
+    key = s << 32 | at.UNSORTABLE_KEY
+    entry = derived_cache_entry(m, key)
+    if ld(entry, 0) != key:
+        sto(entry, 1, infer_element_type_slot(m, s) < 0 and has_unsortable_neighbours(m, s, to))
+        sto(entry, 0, key)
+    return ld(entry, 1)
+
+
+def has_unsortable_neighbours(m: int, s: int, to: int) -> int:
+    count = size(m, s)
+    free = copy(to, items(m, s), count)
+    sort(m, to, count, free)
+    sto(m, at.WORK, ld(m, at.WORK) + 50 * count)
+    for i in range(1, count):
+        if are_values_unsortable(m, ld32(to, i - 1), ld32(to, i), free):
+            return 1
     return 0
+
+
+def are_values_unsortable(m: int, a: int, b: int, to: int) -> int:
+    """Whether the first parts in which two values differ are of different kinds."""
+    of = comparability_class(m, a)
+    if of != comparability_class(m, b):
+        return (of != 0) & (comparability_class(m, b) != 0)
+    if not is_set_or_function(of) or not size(m, a) or not size(m, b):
+        return 0
+    if is_record(m, a) != is_record(m, b) or size(m, a) != size(m, b):
+        return is_record(m, a) != is_record(m, b)
+    if of == SET:
+        return are_values_unsortable(
+            m, permute_or_sort_set(m, a, 0, to), permute_or_sort_set(m, b, 0, to), to
+        )
+    for i in range(size(m, a) if shape(m, a) != shape(m, b) else 0):
+        key = nth_key_in_choose_order(m, a, i, to)
+        if key != nth_key_in_choose_order(m, b, i, to):
+            return are_values_unsortable(m, key, nth_key_in_choose_order(m, b, i, to), to)
+    for i in range(size(m, a)):
+        j = argument_index(m, a, nth_key_in_choose_order(m, a, i, to))
+        if item(m, a, j) != item(m, b, j):
+            return are_values_unsortable(m, item(m, a, j), item(m, b, j), to)
+    return 0
+
+
+def is_record(m: int, v: int) -> int:
+    """Whether a value is a function that is not empty, and whose arguments are all strings."""
+    if shape(m, v) <= FUNCTION:
+        return 0
+    for i in range(size(m, v)):
+        if shape(m, item(m, shape(m, v), i)) != at.STRING:
+            return 0
+    return 1
 
 
 # -------------------------------------------------------------------------------------- types
@@ -180,13 +236,14 @@ def parts_match_type_slot(m: int, v: int, position: int) -> int:
     if of == SET or not count:
         return elements_match_type_slot(m, v, hash_child_type_slot(position, 0))
     of_keys = hash_child_type_slot(position, -min(count, at.MOST_FIELDS + 1))
+    of_form = hash_child_type_slot(position, 1)  # a record, or another function
     if of == TUPLE:
         keys_fit = check_or_set_slot_type(m, of_keys, at.INTEGER)
         has_fields = count <= at.MOST_FIELDS
     else:
         keys_fit = elements_match_type_slot(m, of, of_keys)
         has_fields = shape(m, item(m, of, 0)) == at.STRING
-    if not keys_fit:
+    if not keys_fit or not check_or_set_slot_type(m, of_form, 1 + is_record(m, v)):
         return 0
     if not has_fields:
         return elements_match_type_slot(m, v, hash_child_type_slot(of_keys, 0))

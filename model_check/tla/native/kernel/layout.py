@@ -185,7 +185,7 @@ DEEPEST = 2_000
 # A key of the cache DERIVED is a value, and below it 0 for its order, a permutation, or one of
 # these. Twice the position is added to the last.
 DERIVED_BITS = 18
-DIGEST_KEY, RANK_KEY, ELEMENT_POSITION_KEY, FITS_POSITION_KEY = range(1, 9, 2)
+DIGEST_KEY, RANK_KEY, ELEMENT_POSITION_KEY, UNSORTABLE_KEY, FITS_POSITION_KEY = range(1, 11, 2)
 
 # Types are inferred for sets of more than FEW_ELEMENTS. A longer tuple than MOST_FIELDS is taken
 # for a sequence.

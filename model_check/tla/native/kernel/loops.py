@@ -11,6 +11,7 @@ The loop of an action may have a third operand, a loop whose body is the guard o
 from __future__ import annotations
 
 from . import layout as at
+from .comparability import is_unsortable_set
 from .control import evaluate_into_column, evaluate_node, evaluate_operand
 from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
@@ -204,6 +205,13 @@ def run_loop_on_element_range(
         count -= taken
 
 
+def can_loop_over(m: int, flags: int, s: int, free: int) -> int:
+    """Whether a loop takes a value. As in TLC, it must be possible to sort a set."""
+    if not flags >> 8 + kind(m, s) & 1 or (flags & at.FEW and size(m, s) > at.MOST_STRICT):
+        return 0
+    return kind(m, s) != at.SET or not is_unsortable_set(m, s, free)
+
+
 def evaluate_loop_node(m: int, n: int, lanes: int, count: int, out: int, free: int) -> None:
     """Run a loop. One that may end early takes more and more elements at a time."""
     what = ld(n, Z) & 255
@@ -211,12 +219,14 @@ def evaluate_loop_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     left = free + COLUMN
     usual = TRUE if what == at.ALL else at.DRAFT if what == at.CHOOSE else FALSE
     busy = 0
+    s = BAD
+    is_accepted = 0
     for i in range(count):
         lane = ld32(lanes, i)
-        s = ld32(over, lane)
-        if ld(n, Z) >> 8 + kind(m, s) & 1 and not (
-            ld(n, Z) & at.FEW and size(m, s) > at.MOST_STRICT
-        ):
+        if ld32(over, lane) != s:
+            s = ld32(over, lane)
+            is_accepted = can_loop_over(m, ld(n, Z), s, left + COLUMN)
+        if is_accepted:
             sto32(out, lane, usual)
             sto32(left, busy, lane)
             busy += (size(m, s) > 0) | (what > at.CHOOSE)

@@ -10,8 +10,8 @@ from __future__ import annotations
 from . import layout as at
 from .comparability import (
     are_values_incomparable,
-    has_incomparable_elements,
     is_incomparable_with_elements,
+    is_unsortable_set,
 )
 from .layout import BAD, FALSE, FUNCTION, ITEMS, SET, TRUE, TUPLE
 from .values import (
@@ -152,9 +152,9 @@ def apply_subset_operator(m: int, a: int, b: int) -> int:
     return TRUE
 
 
-def apply_cardinality_operator(m: int, a: int) -> int:
+def apply_cardinality_operator(m: int, a: int, to: int) -> int:
     """BAD unless all elements are certainly different."""
-    return BAD if shape(m, a) != SET or has_incomparable_elements(m, a) else 2 * size(m, a) + 1
+    return BAD if shape(m, a) != SET or is_unsortable_set(m, a, to) else 2 * size(m, a) + 1
 
 
 def copy_with_item_inserted(m: int, v: int, place: int, new: int, to: int) -> None:
@@ -278,7 +278,9 @@ def apply_product_operator(m: int, a: int, to: int) -> int:
 
 
 def apply_ordered_operator(m: int, a: int, to: int) -> int:
-    return permute_or_sort_set(m, a, 0, to) if shape(m, a) == SET else BAD
+    if shape(m, a) != SET or is_unsortable_set(m, a, to):
+        return BAD
+    return permute_or_sort_set(m, a, 0, to)
 
 
 # --------------------------------------------------------------------------------- functions
