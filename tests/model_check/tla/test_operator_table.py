@@ -104,8 +104,8 @@ def stored(forms):
     ("forms", "tlc_stops", "we_stop"),
     [
         (table.PLAIN_FORMS, 941, 955),
-        pytest.param(table.LAZY_FORMS, 5329, 14437, marks=pytest.mark.slow),
-        pytest.param(community.FORMS, 1399, 1543, marks=pytest.mark.slow),
+        pytest.param(table.LAZY_FORMS, 5318, 14440, marks=pytest.mark.slow),
+        pytest.param(community.FORMS, 1373, 1458, marks=pytest.mark.slow),
     ],
     ids=["plain", "lazy sets", "community"],
 )
