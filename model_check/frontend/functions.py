@@ -13,6 +13,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
+from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
 from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
@@ -22,7 +23,7 @@ from ..ir.sorts import is_subsort
 from ..ir.walk import may_raise_error
 from ..ir.wellformed import always_returns
 from .builders import make_bool_literal
-from .coercion import NOTHING, strip_optional
+from .coercion import NOTHING, element_sort_of, strip_optional
 from .constants import translate_python_constant
 from .context import Callee, HelperHasEffectsError, MethodContext, ProtocolContext, getattr_static
 from .dispatch import (
@@ -128,11 +129,29 @@ def translate_effect_call(
                 # The callee chooses it, so no other argument may depend on it or convert it.
                 others = (x for _, other in given if other is not argument for x in ast.walk(other))
                 if not any(isinstance(x, ast.Name) and x.id == argument.id for x in others):
-                    if is_subsort(local.expr.sort, dict(function.parameters)[name]):
+                    if _can_callee_draw(m.declared, function, name, local.expr.sort):
                         scope.rebind(argument.id, LocalBinding(local.expr))
     args = _translate_arguments(m, Callee(target), function, node, scope)
     m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
     return [n.EffectCall(function.name, args, span=m.span(node))]
+
+
+def _can_callee_draw(d: ProtocolContext, function: n.Function, name: str, sort: ir.Sort) -> bool:
+    """Return whether the domain of a callee's parameter suits an argument of this sort. As for an
+    action's own domain, only records can be selected from elements of a larger sort."""
+    if not is_subsort(sort, dict(function.parameters)[name]):
+        return False
+    for s in function.body:
+        if isinstance(s, n.Choose) and s.name == name:
+            element = element_sort_of(s.domain)
+            selects = bool(ir.record_alternatives(sort)) and is_subsort(sort, element)
+            return selects or is_subsort(element, sort)
+        if isinstance(s, n.EffectCall):
+            inner = d.functions[s.function]
+            for (parameter, _), argument in zip(inner.parameters, s.args, strict=True):
+                if isinstance(argument, n.Var) and argument.name == name:
+                    return _can_callee_draw(d, inner, parameter, sort)
+    return True  # the callee has an error of its own
 
 
 def note_argument_sorts_for_inference(
@@ -427,7 +446,8 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
         result.append(n.Parameter(argument.arg, receiver, span=m.span(argument)))
     for argument in args.args[int(m.callee.is_method or receiver is not None) :]:
         name, span = argument.arg, m.span(argument)
-        _refuse_private_parameter(m, argument)
+        if is_private_name(name):
+            _refuse_private_name(m, argument, name)
         sort = None
         if argument.annotation is None:
             if (sort := inferred_sort(m.declared.annotations, m.method, name)) is None:
@@ -459,10 +479,9 @@ def _starred_parameter_errors(m: MethodContext) -> Iterator[SpecError]:
             yield error.advised(advice if bad is args.kwarg else None)
 
 
-def _refuse_private_parameter(m: MethodContext, parameter: ast.arg) -> None:
-    if parameter.arg.startswith("__") and not parameter.arg.endswith("__"):
-        advice = "remove the leading underscores: inside a class, Python mangles the name"
-        m.errors.add(m.unsupported_error(parameter, f"the private name {parameter.arg}", advice))
+def _refuse_private_name(m: MethodContext, node: ast.AST, name: str) -> None:
+    advice = "remove the leading underscores: inside a class, Python mangles the name"
+    m.errors.add(m.unsupported_error(node, f"the private name {name}", advice))
 
 
 def check_unsupported_function_features(m: MethodContext) -> None:
@@ -476,6 +495,11 @@ def check_unsupported_function_features(m: MethodContext) -> None:
     needs_self = m.callee.is_method or m.callee.receiver is not None
     if needs_self and not (args.posonlyargs or args.args or args.vararg):
         m.errors.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
+    # Only `setattr` gives a class such a member.
+    private = {x for cls in m.declared.protocol.__mro__ for x in vars(cls) if is_private_name(x)}
+    for part in ast.walk(m.node) if private else ():
+        if isinstance(part, ast.Attribute) and part.attr in private:
+            _refuse_private_name(m, part, part.attr)
     for node in statements_in(m.node):
         if isinstance(node, ast.Global | ast.Nonlocal):
             word = node_type_in_words(node)

@@ -15,7 +15,14 @@ from typing import Any
 
 from .source import method_ast
 
-__all__ = ["Missing", "closure_of", "local_names", "resolve_expression", "resolve_name"]
+__all__ = [
+    "Missing",
+    "closure_of",
+    "is_private_name",
+    "local_names",
+    "resolve_expression",
+    "resolve_name",
+]
 
 
 class Missing:
@@ -28,7 +35,7 @@ def resolve_name(method: Callable[..., Any], name: str) -> Any:
     The result is ``Missing`` for a local, for an undefined name, and for a private name such as
     ``__limit``, which Python would mangle.
     """
-    if name in local_names(method_ast(method)) or _is_private(name):
+    if name in local_names(method_ast(method)) or is_private_name(name):
         return Missing
     if name in method.__code__.co_freevars:
         return closure_of(method).get(name, Missing)
@@ -45,12 +52,13 @@ def resolve_expression(method: Callable[..., Any], node: ast.expr) -> Any:
         case ast.Attribute(value=of, attr=name) if inspect.ismodule(
             module := resolve_expression(method, of)
         ):
-            return Missing if _is_private(name) else getattr(module, name, Missing)
+            return Missing if is_private_name(name) else getattr(module, name, Missing)
         case _:
             return Missing
 
 
-def _is_private(name: str) -> bool:
+def is_private_name(name: str) -> bool:
+    """Return whether Python mangles this name inside a class."""
     return name[:2] == "__" and name[-2:] != "__"
 
 

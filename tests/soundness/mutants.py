@@ -165,7 +165,7 @@ MUTANTS: dict[str, Mutant] = dict(
         _mutant("unhashable_element", (operators, "_refuse_membership_type_errors", _giving(None))),
         _mutant(
             "private_parameter",
-            (functions, "_refuse_private_parameter", _giving(None)),
+            (functions, "_refuse_private_name", _giving(None)),
             (dispatch, "_is_cascading_error", dispatch.depends_on_earlier_error),
         ),
     ]

@@ -194,6 +194,9 @@ REFUSED = {
         limits = ModuleType("limits")
         limits.__most = 1
     """), "BP303"),
+    "a private name of a base class": (
+        program("self.answer = self.__most").replace("MODELS", "Base.__most = 1\nMODELS"), "BP301"
+    ),
     "a Set for a set": (program("self.numbers = Set(); self.numbers.update({1})"), "BP404"),
     "a frozenset is cleared": (
         program("self.numbers = frozenset(); self.numbers.clear()"), "BP404"
@@ -223,6 +226,32 @@ REFUSED = {
         self.answer = 1 // (len(alias) - 2)
     """), "BP227"),
 }  # fmt: skip
+
+
+@pytest.mark.parametrize(("narrow", "wide", "element"), [
+    ("tuple[Ask, int]", "tuple[Ask | Tell, int]", "(self.last, 1)"),
+    ("frozenset[Ask]", "frozenset[Ask | Tell]", "frozenset({self.last})"),
+    ("Ask | None", "Ask | Tell | None", "self.last if self.ticks else None"),
+    ("Tell", "Ask | Tell", "Ask(0)"),
+])  # fmt: skip
+@pytest.mark.parametrize("callee", ["take", "relay"])
+def test_a_callee_draws_only_values_of_the_type_of_its_argument(
+    narrow: str, wide: str, element: str, callee: str
+) -> None:
+    members = f"""
+        @action
+        def take(self, m: {wide}) -> None:
+            require(m in ({element},))
+        @action
+        def relay(self, m: {wide}) -> None:
+            self.take(m)
+        @action
+        def forward(self, m: {narrow}) -> None:
+            self.{callee}(m)
+    """
+    with loaded(program(members=members)) as (model,), pytest.raises(SpecError) as raised:
+        read(model.protocol, model)
+    assert raised.value.code == "BP109"
 
 
 @pytest.mark.parametrize("name", AGREEING)
