@@ -13,8 +13,9 @@ from itertools import takewhile
 from ...tla import syntax as s
 from ...tla.evaluate.enabled_in_instances import enabled_depends_on_substitutions
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
-from ...tla.names import BuiltInOperator, DefinedOperator, LocalBinding, Scope
+from ...tla.names import BuiltInOperator, DefinedOperator, Scope
 from .base_translator import BaseTranslator
+from .branching_guards import has_skipped_partial_disjunct, python_may_skip_branch
 from .fields import FieldWriter
 from .identifiers import attribute_name
 from .lost_evaluation_errors import untranslated_part_may_be_undefined
@@ -30,8 +31,8 @@ from .statements import (
     StatementScheduler,
     assertions_in,
     join_evaluated_expressions,
+    join_updates_and_branch_tests,
     reachability_condition,
-    written_fields,
 )
 from .typed_code import (
     FALSE,
@@ -118,6 +119,7 @@ class ActionTranslator:
                 self.t.narrowing.record_assumption(f"no step gets past {format_location(e.at)}")
                 self.t.narrowing.assumes_values = True
                 del self.t.risky[earlier:]
+                self.record_conjuncts_of_dropped_case(e, m)
                 return []
             finally:
                 self.t.is_ill_typed = self.t.record_ill_typed_operand(e)
@@ -147,12 +149,10 @@ class ActionTranslator:
         """
         t, risks, earlier = self.t, self.t.risks, len(self.t.risky)
         test = t.translate_set_or_condition(e, scope)
-        if test is FALSE and m.body:  # the case is dropped, with all that TLC evaluates before
-            before = "\n".join(StatementScheduler(t.helpers).order_and_render_statements(m.body))
-            if any(x.text in before for x in t.risky):
-                t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
-        is_risky = t.risks > risks or test is TRUE  # after TRUE, no disjunct is translated
-        if is_risky and not self.may_assign_state(e, scope) and self.has_branching_guard(e, scope):
+        if test is FALSE:
+            self.record_conjuncts_of_dropped_case(e, m)
+        is_risky = t.risks > risks or has_skipped_partial_disjunct(t, e, scope)
+        if is_risky and python_may_skip_branch(t, e, scope, test.text):
             self.restore_context_of_method(m)
             later = len(t.risky)
             if (
@@ -162,40 +162,15 @@ class ActionTranslator:
                 return [
                     replace(x, name=m.name, comment=m.comment, unnamed=m.unnamed) for x in cases
                 ]
-            if len(m.nexts) < len(t.names):  # under a universal quantifier there are no cases
+            if len(m.nexts) < len(t.names):  # a universal quantifier or a recursion has no cases
                 t.narrowing.partial.add(f"the disjuncts at {format_location(e.at)}")
         return self.add_guard(test, m)
 
-    def has_branching_guard(self, e: s.Expr, scope: Scope) -> bool:
-        """Whether TLC branches in a guard, and Python would not evaluate each branch."""
-        match e:
-            case s.Apply("\\/", parts):
-                return len(parts) > 1 or any(self.has_branching_guard(x, scope) for x in parts)
-            case s.Quantified("\\E", bounds) if self.t.types.lessons.careful or any(
-                isinstance(x, s.Apply) and x.name in ("..", "DOMAIN")
-                for x, _ in (self.t.expand_aliases(b.domain or e, scope) for b in bounds)
-            ):  # for other sets, see Comprehension.may_iterate_unlike_tlc
-                return True
-            case s.Apply("/\\", parts):
-                return any(self.has_branching_guard(part, scope) for part in parts)
-            case s.Apply("=>", (_, then)):
-                return self.has_branching_guard(then, scope)
-            case s.If(_, then, orelse):
-                return self.has_branching_guard(then, scope) or self.has_branching_guard(
-                    orelse, scope
-                )
-            case s.Case(arms, other):
-                results: list[s.Expr] = [*(then for _, then in arms), *([other] if other else [])]
-                return any(self.has_branching_guard(x, scope) for x in results)
-            case s.Quantified("\\A" | "\\E", bounds, body):
-                names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
-                return self.has_branching_guard(body, scope.child_scope(names))
-            case s.Let(definitions, body):
-                return self.has_branching_guard(body, self.t.levels.let_scope(definitions, scope))
-            case s.Apply() if inner := self.t.expand_call(e, scope):
-                return self.has_branching_guard(*inner)
-            case _:
-                return False
+    def record_conjuncts_of_dropped_case(self, e: s.Expr, m: ActionMethodInProgress) -> None:
+        """Declare what may be undefined before a conjunct ``e`` that no step gets past."""
+        lines = StatementScheduler(self.t.helpers).order_and_render_statements(m.body)
+        if may_be_undefined(self.t, "\n".join(lines)):
+            self.t.narrowing.partial.add(f"the conjuncts before {format_location(e.at)}")
 
     def add_guard(self, test: TypedCode, m: ActionMethodInProgress) -> list[ActionMethodInProgress]:
         if self.t.flag_if_not_boolean(test) is FALSE:
@@ -234,7 +209,7 @@ class ActionTranslator:
         before = join_evaluated_expressions(
             [x for x in since if not (isinstance(x, GuardOrLocal) and x.name)]
         )
-        if any(x.text in before for x in self.t.risky):
+        if may_be_undefined(self.t, before):
             self.t.narrowing.partial.add(
                 f"the conjuncts of {m.name} before the type test of {parameter}"
             )
@@ -300,16 +275,16 @@ class ActionTranslator:
                     t.narrowing.partial.add("CASE")
                 found, rest = list[ActionMethodInProgress](), [mark_unnamed_if_nothing_assigned(m)]
                 for test, then in arms:
-                    found += self.translate_conjuncts([test, then], scope, rest)
-                    rest = self.translate_conjuncts([s.Apply("~", (test,))], scope, rest)
+                    fails = s.Apply("~", (test,))  # under a negation, TLC does not branch
+                    found += self.translate_conjuncts([s.Apply("~", (fails,)), then], scope, rest)
+                    rest = self.translate_conjuncts([fails], scope, rest)
                 return found + (self.translate_conjuncts([other], scope, rest) if other else [])
             case s.Let(definitions, body):
                 named: list[tuple[str, str]] = []
-                inside = (
-                    t.levels.let_scope(definitions, scope)
-                    if m.nested
-                    else t.bind_let_definitions(e, scope, named)
-                )
+                inlined = t.levels.let_scope(definitions, scope)
+                inside = inlined if m.nested else t.bind_let_definitions(e, scope, named)
+                if has_skipped_partial_disjunct(t, body, inlined):
+                    inside, named = inlined, []  # a local would hide the disjunction
                 m = replace(m, used=t.used).copy_and_append(
                     *[GuardOrLocal(TypedCode(text, NEVER), name) for name, text in named]
                 )
@@ -351,6 +326,8 @@ class ActionTranslator:
                     raise cannot_import_error(
                         "a composition whose first action assigns no variable"
                     )
+                if any(may_be_undefined(t, join_updates_and_branch_tests(x.body)) for x in ways):
+                    t.narrowing.partial.add(f"the first action at {format_location(e.at)}")
                 ways = [
                     replace(x, body=without_field_updates(x.body), nexts={}, middle=x.nexts)
                     for x in ways
@@ -463,35 +440,34 @@ class ActionTranslator:
             else:
                 yield x
 
-    def translate_init(self, e: s.Expr, scope: Scope) -> ActionMethodInProgress:
+    def translate_init(
+        self, e: s.Expr, scope: Scope, *, with_locals: bool = True
+    ) -> ActionMethodInProgress:
         """Translate the initial predicate to ``init``. If it has several cases, a parameter selects
-        one."""
-        t, ways = (
-            self.t,
-            self.translate_conjunct(e, scope, ActionMethodInProgress("init", unnamed=False)),
-        )
+        one, and their choices and common assignments come before the branch."""
+        t, start = self.t, ActionMethodInProgress("init", unnamed=False, nested=not with_locals)
+        ways = self.translate_conjunct(e, scope, start)
         if not ways or any(len(m.nexts) != len(t.names) for m in ways):
             with attach_location_to_errors(e):
                 raise cannot_import_error("an initial predicate that gives no state")
         if len(ways) == 1:
             return ways[0]
+        columns = zip(*(m.body for m in ways), strict=False)
+        prefix = [xs[0] for xs in takewhile(lambda xs: xs.count(xs[0]) == len(xs), columns)]
+        ways = [replace(m, body=m.body[len(prefix) :]) for m in ways]
+        if any(isinstance(x, GuardOrLocal) and x.name for m in ways for x in m.body):
+            # What moves before the branch could not read a local of one case.
+            return ActionTranslator(t, first=True).translate_init(e, scope, with_locals=False)
         t.types.changes += not t.fields.padded
         t.fields.padded = True
         case = t.declare_local("case", INT)
         ways = [replace(m, body=tuple(self.dependent_choices_to_guards(m, ways))) for m in ways]
-        shared = everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
-        local = [
-            x.name
-            for m in ways
-            for x in m.body
-            if isinstance(x, GuardOrLocal) and x.name and x not in shared
-        ]
-        shared = [x for x in shared if not local or (isinstance(x, GuardOrLocal) and x.name)]
-        # The order and the number of the updates of a bag matter.
+        everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
+        # Guards stay in order. So do the updates of a bag, and those that may be undefined.
         shared = [
             x
-            for x in shared
-            if not written_fields(x) or (isinstance(x, FieldUpdate) and x.how == "=")
+            for x in everywhere
+            if isinstance(x, FieldUpdate) and x.how == "=" and not may_be_undefined(t, x.value)
         ]
         draws = {x.name: x for m in ways for x in m.body if isinstance(x, ParameterChoice)}
         for x in (x for m in ways for x in m.body if isinstance(x, ParameterChoice)):
@@ -503,15 +479,16 @@ class ActionTranslator:
         for i, arm in reversed(list(enumerate(arms))):
             rest = (Branch(make_comparison(case, "==", int_literal(i)), arm, rest),)
         first = ParameterChoice(case.text, t.make_range(int_literal(0), int_literal(len(arms))))
-        body = (
-            first,
-            *draws.values(),
-            *[x for x in shared if not isinstance(x, ParameterChoice)],
-            *rest,
-        )
+        body = (first, *prefix, *draws.values(), *shared, *rest)
+        names = [x.name for x in body[1:] if isinstance(x, ParameterChoice)]
         return ActionMethodInProgress(
-            "init", "", {case.text: INT, **{n: self.drawn[n] for n in draws}}, body
+            "init", "", {case.text: INT, **{n: self.drawn[n] for n in names}}, body
         )
+
+
+def may_be_undefined(t: BaseTranslator, text: str) -> bool:
+    """Whether a generated text contains an operand that may be undefined."""
+    return any(x.text in text for x in t.risky)
 
 
 def is_never_empty(over: TypedCode) -> bool:
@@ -545,9 +522,28 @@ def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     finally:
         t.nexts, t.state = nexts, "self"
     actions.record_omitted_assertions([])
+    record_errors_lost_by_enabled(t, e, ways)
     return make_junction(
         "or", {x.text: x for x in (reachability_condition(m.body) for m in ways)}.values()
     )
+
+
+def record_errors_lost_by_enabled(
+    t: BaseTranslator, e: s.Expr, ways: Sequence[ActionMethodInProgress]
+) -> None:
+    """Declare what TLC evaluates under ENABLED and the translation may skip. It has no updates, and
+    where TLC tries all cases for one element of a choice, it tries all elements for one case."""
+    for m in ways:
+        choices = [x for x in m.body if isinstance(x, ParameterChoice)]
+        is_risky = may_be_undefined(t, join_evaluated_expressions(m.body))
+        is_reordered = any(x in other.body for x in choices for other in ways if other is not m)
+        if may_be_undefined(t, join_updates_and_branch_tests(m.body)) or (
+            is_risky and is_reordered
+        ):
+            t.narrowing.partial.add(f"the action at {format_location(e.at)}")
+        loops = [(TypedCode(x.name, m.parameters[x.name]), x.over) for x in choices]
+        if is_risky and ComprehensionBuilder(t, loops).may_iterate_unlike_tlc():
+            t.narrowing.depends_on_order = True
 
 
 def without_field_updates(parts: Sequence[Statement]) -> tuple[Statement, ...]:

@@ -35,7 +35,7 @@ from .identifiers import attribute_name, format_comment, format_docstring, to_cl
 from .line_wrapping import wrap_line
 from .properties import PropertyTranslator
 from .protocol import ProtocolWriter
-from .refinement import AbstractSpec, generate_abstract_class_and_mapping, match_abstract_spec
+from .refinement import generate_abstract_class_and_mapping, match_abstract_spec
 from .typed_code import mentions_name
 from .types import (
     Record,
@@ -138,7 +138,7 @@ class _ModuleTranslator:
         self.types = TypeInference(lessons, [*defined, *machine.names])
         self.fields = FieldTypes([attribute_name(name) for name in machine.names])
         self.t = ExpressionTranslator(machine, self.types, self.fields)
-        self.abstracts: dict[tuple[str, s.Expr], AbstractSpec | None] = {}
+        self.abstract_fields: dict[tuple[str | s.Expr, ...], FieldTypes] = {}  # kept between rounds
         self.others: dict[ProtocolWriter, str] = {}  # the refined classes, each with its property
         given = [
             n
@@ -218,10 +218,12 @@ class _ModuleTranslator:
         if claim in self.lessons.unfolded:
             return ""
         try:
-            if (claim, e) not in self.abstracts:
-                self.abstracts[claim, e] = match_abstract_spec(self.t, e, scope)
-            if (abstract := self.abstracts[claim, e]) is None:
+            if (abstract := match_abstract_spec(self.t, e, scope)) is None:
                 return ""
+            key = (claim, e, abstract.module.name)
+            abstract = replace(
+                abstract, fields=self.abstract_fields.setdefault(key, abstract.fields)
+            )
             other, name = generate_abstract_class_and_mapping(self.protocol, abstract, claim)
         except (TlaError, UnreachableCode) as error:
             self.lessons.unfolded.add(claim)
@@ -365,7 +367,7 @@ class _ModuleTranslator:
         return [
             f"class {name}(Enum):",
             *(
-                f"    {types.unique_member_name(x)} = {json.dumps(x if type(x) is int else str(x))}"
+                f"    {types.unique_member_name(x)} = {format_enum_value(x, what)}"
                 for x in sort_values(what)
             ),
         ]
@@ -443,7 +445,8 @@ class _ModuleTranslator:
             )
         sizes, conditions = self.t.narrowing.collect_fixed_sizes_and_conditions(general)
         model = self.model
-        claims = {c.name for c in (*model.invariants, *model.properties, *model.postconditions)}
+        checked = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
+        claims = {"Assert", *(c.name for c in checked)}
         conditions += dict.fromkeys(
             f"{x.claim} is left out"
             for x in self.list_omitted_properties()
@@ -535,6 +538,17 @@ class _ModuleTranslator:
         if not sort and isinstance(value, str | ModelValue):
             return self.t.make_enum_member(value).text
         return str(sort.members.index(value) + (first or not sort.ordered) if sort else value)
+
+
+def format_enum_value(label: Value, labels: frozenset[Value]) -> str:
+    """Format the value of a member. A model value must not get that of a string with its spelling,
+    since Python would make them one member."""
+    if type(label) is int or isinstance(label, str):
+        return json.dumps(label)
+    text = str(label)
+    while text in labels:
+        text += "'"
+    return json.dumps(text)
 
 
 def strip_comments_and_strings(*texts: str) -> str:

@@ -3,10 +3,12 @@ mapping."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ...tla import syntax as s
+from ...tla.errors import TlaError
 from ...tla.model import Formula, NamedFormula
 from ...tla.modules import RootModule
 from ...tla.names import DefinedOperator, Scope, Variable
@@ -16,6 +18,7 @@ from .expressions import ExpressionTranslator
 from .fairness import subscript_variables
 from .fields import FieldWriter
 from .identifiers import attribute_name
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .protocol import ProtocolWriter
 from .types import cannot_import_error
 
@@ -38,6 +41,16 @@ def declared_variables(root: RootModule, name: str) -> Iterator[s.Parameter]:
         for other in module.extends:
             yield from declared_variables(root, other)
         yield from module.variables
+
+
+def reads_variable_of_root_module(t: BaseTranslator, formulas: Sequence[Formula]) -> bool:
+    """An instance can read one if the configuration replaces one of its definitions."""
+    for e, scope, _ in t.narrowing.reachable_expressions(formulas):
+        with suppress(TlaError):  # a name that is bound inside the expression
+            found = t.levels.resolve_name(e, scope)[0] if isinstance(e, s.Apply) else None
+            if any(found is x for x in t.machine.model.root.variables):
+                return True
+    return False
 
 
 def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractSpec | None:
@@ -70,7 +83,12 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
         case [(s.SubscriptedAction(action, subscript, False), inside)] if (
             own and parts.initial and not parts.invariants
         ):
-            if set(subscript_variables(t, subscript, inside)) == mapping.keys():
+            formulas = [*parts.initial, *parts.steps]
+            if (
+                set(subscript_variables(t, subscript, inside)) == mapping.keys()
+                and not untranslated_part_may_be_undefined(t, subscript, inside, lambda _: False)
+                and not reads_variable_of_root_module(t, formulas)
+            ):
                 module, initial = (
                     root.library.read[instance.module],
                     t.machine.conjoin_formulas(parts.initial),
@@ -96,8 +114,9 @@ def generate_abstract_class_and_mapping(
     texts = ExpressionTranslator(t.machine, t.types, abstract.fields)
     texts.constants, texts.notes, texts.narrowing = t.constants, t.notes, t.narrowing
     wanted = "Abstract" * (module.name in t.types.defined) + module.name
-    other = ProtocolWriter(t.types.class_name_for(id(abstract), wanted), module.comment, texts)
+    other = ProtocolWriter(t.types.class_name_for(id(texts), wanted), module.comment, texts)
     other.translate_init_and_next(abstract.initial, abstract.step)
+    texts.raise_deferred_errors()
     if any(len(m.nexts) < len(texts.names) for m in other.steps.values()):
         raise cannot_import_error("an action that leaves a variable open")
     if other.asserts or texts.asserts:

@@ -26,6 +26,7 @@ __all__ = [
     "assertions_in",
     "has_guard_after_matching_update",
     "join_evaluated_expressions",
+    "join_updates_and_branch_tests",
     "reachability_condition",
     "written_fields",
 ]
@@ -142,16 +143,39 @@ def reachability_condition(parts: Sequence[Statement], *, failure: bool = False)
 
 
 def join_evaluated_expressions(parts: Sequence[Statement]) -> str:
-    """Join the expressions that statements evaluate. A branch with empty arms is not generated."""
+    """Join the expressions that statements evaluate, in the action or in the invariant for its
+    assertions."""
     texts: list[str] = []
     for x in parts:
         if isinstance(x, Branch):
-            arms = join_evaluated_expressions(x.then + x.orelse)
-            texts += [x.test.text, arms] if arms else []
+            texts += [x.test.text] if is_test_evaluated(x) else []
+            texts.append(join_evaluated_expressions(x.then + x.orelse))
         elif isinstance(x, FieldUpdate):
             texts += [*x.keys, x.value]
         else:
             texts.append(x.text if isinstance(x, ParameterChoice) else x.code.text)
+    return "\n".join(texts)
+
+
+def is_test_evaluated(x: Branch) -> bool:
+    """Whether a branch generates code, or its arms assert different things."""
+    return generates_code(x) or reachability_condition(
+        x.then, failure=True
+    ) != reachability_condition(x.orelse, failure=True)
+
+
+def generates_code(x: Statement) -> bool:
+    if isinstance(x, Branch):
+        return any(map(generates_code, x.then + x.orelse))
+    return not isinstance(x, Assertion)
+
+
+def join_updates_and_branch_tests(parts: Sequence[Statement]) -> str:
+    """Join the expressions that may no longer be evaluated once the updates are left out."""
+    texts = [text for x in parts if isinstance(x, FieldUpdate) for text in (*x.keys, x.value)]
+    for x in parts:
+        if isinstance(x, Branch):
+            texts += [x.test.text, join_updates_and_branch_tests(x.then + x.orelse)]
     return "\n".join(texts)
 
 
