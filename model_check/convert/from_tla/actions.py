@@ -105,7 +105,7 @@ class ActionTranslator:
     ) -> list[ActionMethodInProgress]:
         """Extend a method with one more conjunct. Return one method for each resulting case."""
         self.restore_context_of_method(m)
-        earlier = len(self.t.risky)
+        earlier, start = len(self.t.risky), self.t.clock
         with attach_location_to_errors(e):
             try:
                 found = (
@@ -125,6 +125,8 @@ class ActionTranslator:
                 self.t.is_ill_typed = self.t.record_ill_typed_operand(e)
             if len(found) > MOST_METHODS:
                 raise cannot_import_error("an action with too many cases")
+            if isinstance(e, s.Quantified) and e.kind == "\\E":
+                self.t.record_untranslated_partial_operands(e, scope, start)
             if self.t.risky[earlier:] and e.at is not s.NOWHERE:
                 added = [x for way in found for x in way.body[len(m.body) :]]
                 self.t.record_operands_absent_from_text(
@@ -309,16 +311,17 @@ class ActionTranslator:
             case "=", (left, right) if name := self.assigned_variable(left, scope, m):
                 return [self.add_assignment(name, t.translate(right, scope), m)]
             case "\\in", (left, right) if name := self.assigned_variable(left, scope, m):
-                loops, earlier = ComprehensionBuilder(t), len(t.risky)
+                loops, earlier, start = ComprehensionBuilder(t), len(t.risky), t.clock
                 value = loops.add_loops_over_set(name, right, scope)
                 loops.record_unevaluated_domains(right, earlier, 0)
+                t.record_untranslated_partial_operands(replace(e, args=(right,)), scope, start)
                 return [
                     self.add_assignment(name, value, x)
                     for x in self.add_parameters_for_loops(loops, m)
                 ]
             case "\\subseteq", (left, right) if self.assigned_variable(left, scope, m):
                 return self.translate_conjunct(
-                    s.Apply("\\in", (left, s.Apply("SUBSET", (right,)))), scope, m
+                    s.Apply("\\in", (left, s.Apply("SUBSET", (right,))), at=e.at), scope, m
                 )
             case "\\cdot", (one, other) if not m.nexts and not m.middle:
                 ways = self.translate_conjunct(one, scope, replace(m, unnamed=False))

@@ -15,9 +15,9 @@ from collections.abc import Iterator
 from ...tla import syntax as s
 from ...tla.evaluate.guards import MOST_NESTED_USES
 from ...tla.model import Formula, unfold_application
-from ...tla.names import DefinedOperator, LocalBinding, Meaning, Scope
+from ...tla.names import DefinedOperator, Meaning, Scope
 from .base_translator import BaseTranslator
-from .lost_evaluation_errors import untranslated_part_may_be_undefined
+from .lost_evaluation_errors import scope_inside_binder, untranslated_part_may_be_undefined
 from .statements import StatementScheduler
 
 __all__ = ["has_skipped_partial_disjunct", "python_may_skip_branch"]
@@ -43,8 +43,7 @@ def choices_in_guard(
         case s.Quantified(_, bounds, body) | s.FunctionLiteral(bounds, body):
             if isinstance(e, s.Quantified) and e.kind == "\\E":
                 yield e, scope
-            names = {n: LocalBinding(n) for bound in bounds for n in bound.names}
-            parts = [(body, scope.child_scope(names))]
+            parts = [(body, scope_inside_binder(bounds, scope))]
         case s.FunctionApplication(function):
             parts = [(function, scope)]
         case s.Let(definitions, body):

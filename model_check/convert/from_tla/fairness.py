@@ -168,13 +168,15 @@ class FairnessTranslator:
 
 
 def subscript_variables(t: BaseTranslator, e: s.Expr, scope: Scope) -> Iterator[str]:
-    """Yield the variables that cannot change unless the subscript does."""
+    """Yield the variables that a subscript lists, and an empty string for any other part."""
     e, scope = t.expand_aliases(e, scope)
     if isinstance(e, s.TupleLiteral):
         for item in e.items:
             yield from subscript_variables(t, item, scope)
     elif found := t.machine.steps_of.as_variable(e, scope, primed=False):
         yield attribute_name(found.name)
+    else:
+        yield ""
 
 
 def make_apply_node(name: str, *args: s.Expr) -> s.Expr:

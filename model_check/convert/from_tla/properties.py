@@ -291,13 +291,14 @@ class PropertyTranslator:
         loops, before = ComprehensionBuilder(self.t), set(self.marked)
         try:
             with self.t.nested_scope():
-                earlier = len(self.t.risky)
+                earlier, start = len(self.t.risky), self.t.clock
                 inside, _ = loops.add_loops_for_bounds(e.bounds, scope)
                 self.record_partial_operands_of_context(e, earlier)
                 inner = replace(
                     around, loops=(*around.loops, *loops.names), fixed=(*around.fixed, *loops.tests)
                 )
                 self.translate_formula(e.body, inside, inner)
+                self.t.record_untranslated_partial_operands(e, scope, start)
         except QuantifierNeedsExpansion:
             if not can_bound_names_be_parameters(around) or any(
                 b.domain and self.t.levels.level_of(b.domain, scope) for b in e.bounds

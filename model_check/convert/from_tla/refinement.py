@@ -18,7 +18,7 @@ from .expressions import ExpressionTranslator
 from .fairness import subscript_variables
 from .fields import FieldWriter
 from .identifiers import attribute_name
-from .lost_evaluation_errors import untranslated_part_may_be_undefined
+from .lost_evaluation_errors import Laziness
 from .protocol import ProtocolWriter
 from .types import cannot_import_error
 
@@ -84,11 +84,9 @@ def match_abstract_spec(t: BaseTranslator, e: s.Expr, scope: Scope) -> AbstractS
             own and parts.initial and not parts.invariants
         ):
             formulas = [*parts.initial, *parts.steps]
-            if (
-                set(subscript_variables(t, subscript, inside)) == mapping.keys()
-                and not untranslated_part_may_be_undefined(t, subscript, inside, lambda _: False)
-                and not reads_variable_of_root_module(t, formulas)
-            ):
+            if set(
+                subscript_variables(t, subscript, inside)
+            ) == mapping.keys() and not reads_variable_of_root_module(t, formulas):
                 module, initial = (
                     root.library.read[instance.module],
                     t.machine.conjoin_formulas(parts.initial),
@@ -124,7 +122,7 @@ def generate_abstract_class_and_mapping(
     store = FieldWriter(t, abstract.fields, first=True)
     given = []
     for field, formula in abstract.mapping.items():
-        value = t.translate(*formula)
+        earlier, value = len(t.risky), t.translate(*formula)
         text = store.render_complete_field_value(field, value)
         if (
             value.how[:1] == ("field",)
@@ -133,6 +131,7 @@ def generate_abstract_class_and_mapping(
             != ""
         ):
             text = value.how[1]
+        t.record_operands_absent_from_text(formula[0], earlier, text, Laziness.LAZY)
         given.append(f"{field}={text}")
     name, lines = t.reserve_member_name(claim), [f"return {other.name}({', '.join(given)})"]
     method = protocol.format_method(

@@ -120,6 +120,10 @@ CASES = {
     "a refined module that reads a concrete variable": (VIOLATED, {
         "more": BOTH + " Mine == x > y", "claim": "I!Spec",
         "configuration": "Hook <- [Abstract]Mine"}),
+    "a test in a refinement mapping": ("the operands at", {
+        "first": r'x = N /\ y = [k \in {"p", "q"} |-> 0]', "claim": "I!Spec",
+        "more": r'I == INSTANCE Abstract WITH K <- [k \in {"p", "q"} |-> 0],'
+        r" z <- IF 6 \div x > 0 THEN y ELSE y"}),
     "a string and a model value with one spelling": (VIOLATED, {
         "first": r'x = N /\ y = IF N = 1 THEN "a" ELSE IF N = 2 THEN "b" ELSE a',
         "claim": 'y = "a"'}),
