@@ -126,7 +126,9 @@ class ActionTranslator:
             if len(found) > MOST_METHODS:
                 raise cannot_import_error("an action with too many cases")
             if isinstance(e, s.Quantified) and e.kind == "\\E":
-                self.t.record_untranslated_partial_operands(e, scope, start)
+                with self.t.nested_scope():
+                    self.restore_context_of_method(m)
+                    self.t.record_untranslated_partial_operands(e, scope, start)
             if self.t.risky[earlier:] and e.at is not s.NOWHERE:
                 added = [x for way in found for x in way.body[len(m.body) :]]
                 self.t.record_operands_absent_from_text(
