@@ -16,7 +16,7 @@ MIXED = r"[p \in {1, Null} |-> 0]"
 # The expected condition, an expression that TLC can reject, and the value of y.
 DECLARED = {
     "a model value in SUBSET": (KINDS, r"y \in SUBSET Node", "A"),
-    "None in SUBSET": (KINDS, r"y \in SUBSET Node", "IF x = 0 THEN Nil ELSE {A}"),
+    "None in SUBSET": (KINDS, r"y \in SUBSET Node", "IF A = B THEN Nil ELSE {A}"),
     "a function of names in Seq": (KINDS, r"y \in Seq(Nat)", r"[n \in Node |-> 0]"),
     "a function of 0..1 in Seq": (KINDS, r"y \in Seq(Nat)", r"[n \in 0..1 |-> 0]"),
     "a function of names in a product": (KINDS, r"y \in Nat \X Nat", r"[n \in Node |-> 0]"),
@@ -24,9 +24,8 @@ DECLARED = {
     "a number in STRING": (KINDS, r"\E p \in DOMAIN y : p \in STRING", MIXED),
     "a union that the type decides": (KINDS, r"y \in Int \cup {TRUE}", "0"),
     "a union with a variable set": (KINDS, r"y \in BOOLEAN \cup {x}", "TRUE"),
-    "listed elements in a symbolic set": (KINDS, r'y \in {"a"} \cap Nat', "Nil"),
-    "None for a string, with a number": (
-        KINDS, r'{"none", x} # {}', 'IF x = 0 THEN "none" ELSE A'),
+    "listed elements in a symbolic set": (KINDS, r"y \in {TRUE} \cap Nat", "A"),
+    "None for a string, with a number": (KINDS, r'y # "none" /\ {"none", x} # {}', "A"),
     "a record with a tuple": (KINDS, r"{[a |-> 1]} = {<<x>>}", "0"),
     "a filter of a listed set": (OPERANDS, rf"x \in {{n \in {{0, 1}} \cap Nat : {DIVIDES}}}", "0"),
     "a filter of a listed difference": (
