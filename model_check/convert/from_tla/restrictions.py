@@ -41,6 +41,7 @@ class Restrictions:
         self.conditions: dict[str, None] = {}
         self.partial: set[str] = set()  # operators that have a value where TLC reports an error
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
+        self.evaluated_names: set[str] = set()  # names in expressions whose value was used
         # The sources of each translated constant expression.
         self.sources: dict[str, list[Formula]] = {}
         self.definitions: dict[Sort, Formula] = {}  # the first definition that became each sort
@@ -63,6 +64,8 @@ class Restrictions:
     def record_fixed_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that this expression's value in the configured model was used."""
         self.fixed.update(self.constants_in(e, scope))
+        parts = self.reachable_expressions([(e, scope)])
+        self.evaluated_names.update(x.name for x, _, _ in parts if isinstance(x, s.Apply))
 
     def record_fixed_constants_in_text(self, text: str) -> None:
         """Call :meth:`record_fixed_constants` for every expression that was translated to this
@@ -146,7 +149,9 @@ class Restrictions:
                 declared or self.is_unbounded_choose_model_value(given.name)
             ):
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
-                    text = self.bounded.get(given.name) or " ".join(given.text.split())
+                    text = " ".join(given.text.split())
+                    if given.name not in self.evaluated_names:
+                        text = self.bounded.get(given.name, text)
                     conditions.append(f"{given.name} is {text}")
         distinct = []
         values = {

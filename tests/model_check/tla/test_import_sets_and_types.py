@@ -81,6 +81,10 @@ CONDITIONS = {
     "a replaced set that is tested by its parts": (
         "S is Two", r"Two == {c} \cup {d}", r"\A v \in S : v \in S => v \in {c, d}",
         "S <- Two c = c"),
+    "a bounded set of numbers in a folded constant": (
+        "Nat is Small",
+        'INSTANCE Naturals  Small == 0..3  Kind == IF 500 \\in Nat THEN "big" ELSE "small"',
+        r'x \in Nat /\ Kind = "small"', "S = {b} c = c Nat <- Small"),
     "a fixed set of numbers": ("S is {1, 2}", "", FIXES_BOTH, "S = {1, 2} c = 0"),
     "a fixed set with a string of the module": (
         r'S is {\"p\", \"q\"}', "", r'"p" \in S', 'S = {"p", "q"} c = 0'),
