@@ -253,7 +253,7 @@ class MethodContext:
 
     def require_hashable(self, sort: ir.Sort, node: ast.AST) -> ir.Sort:
         """Return the sort of the elements of a set. **Errors** BP340 if they are mutable."""
-        if self.declared.annotations.has_python_sorts and not is_hashable(sort):
+        if not is_hashable(sort):
             raise self.make_error(Diagnostic.UNHASHABLE, node, type=sort)
         return sort
 

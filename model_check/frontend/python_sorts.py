@@ -116,7 +116,7 @@ def is_mutable(sort: ir.Sort) -> bool:
 
 def is_hashable(sort: ir.Sort) -> bool:
     """Return whether a value can be an element of a set. A frozen dataclass always can."""
-    if is_mutable(sort) or isinstance(sort, UnorderedListSort):
+    if is_mutable(sort) or isinstance(sort, UnorderedListSort | ir.MapSort):
         return False
     return type(sort) is ir.RecordSort or all(map(is_hashable, inner_sorts(sort)))
 
@@ -124,7 +124,7 @@ def is_hashable(sort: ir.Sort) -> bool:
 def can_hashing_raise(sort: ir.Sort) -> bool:
     """Return whether ``hash`` can raise a TypeError. It never does for a dataclass, which
     ``make_record_hashable`` has given a hash of its contents."""
-    if isinstance(sort, (*CONTAINERS, UnorderedListSort)):
+    if isinstance(sort, (*CONTAINERS, UnorderedListSort, ir.MapSort)):
         return True
     is_dataclass = type(sort) in (ir.RecordSort, MutableRecordSort)
     return not is_dataclass and any(map(can_hashing_raise, inner_sorts(sort)))

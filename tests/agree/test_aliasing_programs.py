@@ -7,6 +7,7 @@ import math
 import pytest
 
 from .aliasing_programs import FAMILIES, STRIDE, check_family, family_size
+from .random_aliasing import check_seeds
 
 SAMPLE = 100
 REFUSED = {"names": 86, "places": 77, "helpers": 61, "all": 85}
@@ -21,3 +22,7 @@ def test_a_sample_is_refused_or_agrees(family: str) -> None:
 @pytest.mark.parametrize("family", FAMILIES)
 def test_the_order_visits_every_program(family: str) -> None:
     assert math.gcd(STRIDE, family_size(family)) == 1
+
+
+def test_random_programs_are_refused_or_agree() -> None:
+    assert check_seeds(0, SAMPLE) == {"refused": 0, "agrees": SAMPLE - 0}

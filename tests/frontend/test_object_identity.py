@@ -18,6 +18,7 @@ REFUSED = {
     f"ys: list[set[int]] = [x | {{2}} for x in {FROZENSETS}]\nys[0].add(4)",
     "a loop hides a set": f"for j in range(1):\n    for x in {FROZENSETS}:\n"
     "        y: set[int] = x | {2}\n        y.add(4)\n    x = {1}",
+    "one name twice": "x, x = 2, 3\nself.out = x",
     "frozen on one path": KEYED + "x = {1}\nif c:\n    x = frozenset(x)\nself.out = d[x]",
     "frozen in the first iteration": KEYED + "x = {1}\nx = frozenset(x)\n"
     "for j in range(2):\n    self.out = d[x]\n    x = {2}",
@@ -28,6 +29,7 @@ REFUSED = {
     "self.out = len(y)",
 }
 ACCEPTED = {
+    "an unused name twice": "_, _, x = 1, 2, 3\nself.out = x",
     "frozen later": KEYED + "x = {1}\nx = frozenset(x)\nself.out = d[x]",
     "frozen on both paths": KEYED + "x = {1}\nif c:\n    x = frozenset(x)\nelse:\n"
     "    x = frozenset({2})\nself.out = d[x]",
@@ -43,6 +45,21 @@ def test_a_program_is_refused_or_agrees_with_plain_python(name: str) -> None:
     body = (REFUSED | ACCEPTED)[name]
     text = write_module(LIST, body, "x", "@.append(7)", is_helper=False)
     assert check_program(text) == ("refused" if name in REFUSED else "agrees")
+
+
+@pytest.mark.parametrize(
+    ("value", "outcome"),
+    [
+        ("{SHARED}", "refused"),
+        ("{(SHARED, 0): 1}", "refused"),
+        ("frozenset(SHARED for j in range(2))", "refused"),
+        ("frozenset(SHARED.values())", "agrees"),
+    ],
+)
+def test_a_constant_map_is_not_hashed(value: str, outcome: str) -> None:
+    (kind,) = (x for x in KINDS if x.annotation.startswith("Map"))
+    text = write_module(kind, f"self.out += len({value})", "x", "pass", is_helper=False)
+    assert check_program(text) == outcome
 
 
 CHOSEN_BY_CALLEE = """

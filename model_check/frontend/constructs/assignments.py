@@ -442,6 +442,10 @@ def _unpack_tuple(
     m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
 ) -> list[n.Stmt]:
     """Translate tuple unpacking, ``a, self.b = pair``."""
+    names = [x.id for x in target.elts if isinstance(x, ast.Name)]
+    if twice := next((x for x in names if names.count(x) > 1 and _reads_name(m, x)), None):
+        advice = f"replace all but the last `{twice}` by `_`: Python 3.11.2 may keep the first"
+        raise m.unsupported_error(target, "assigning one name twice at once", advice)
     if isinstance(value, ast.Tuple) and _can_assign_sequentially(m, target.elts, value.elts, scope):
         pairs = zip(target.elts, value.elts, strict=True)
         return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
