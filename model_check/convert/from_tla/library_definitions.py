@@ -10,7 +10,7 @@ from functools import cache
 
 from ...tla import syntax as s
 from ...tla.modules import built_in_operators
-from ...tla.names import DefinedOperator, Meaning, Scope
+from ...tla.names import BuiltInOperator, DefinedOperator, Meaning, Scope
 from ...tla.parse import parse_definitions
 
 __all__ = ["find_library_operator_definition"]
@@ -111,9 +111,12 @@ IsStronglyConnectedUndirected(G) ==
 
 
 def find_library_operator_definition(name: str, meaning: Meaning | None) -> DefinedOperator | None:
-    if meaning and meaning is built_in_operators("UndirectedGraphs").get(
-        name
-    ):  # Graphs has the same names
+    undirected = built_in_operators("UndirectedGraphs").get(name)  # Graphs has the same names
+    if (
+        undirected
+        and isinstance(meaning, BuiltInOperator)
+        and meaning.function is undirected.function  # an instance may have a copy of the operator
+    ):
         name += "Undirected"
     return parse_embedded_definitions().get(SIGNS.get(name, name))
 

@@ -84,3 +84,15 @@ Inv == LET a + b == Mix(Twice, a, b)
        IN F({x}) # 3"""
     model = load(put(tmp_path, text, "INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE"))
     assert 'Violated("Inv", steps=3)' in run_on_large_stack(lambda: module.import_as_text(model))
+
+
+def test_an_instance_has_its_undirected_graphs_although_the_root_replaces_them(tmp_path):
+    text = """EXTENDS Naturals, UndirectedGraphs  VARIABLES x
+U == INSTANCE UndirectedGraphs
+Never(G) == FALSE
+Init == x = 1
+Next == x' = 2
+Inv == ~U!IsStronglyConnected([node |-> {1, 2}, edge |-> {{1, x}}])"""
+    configuration = "INIT Init NEXT Next INVARIANT Inv CONSTANT IsStronglyConnected <- Never"
+    model = load(put(tmp_path, text, configuration))
+    assert 'Violated("Inv", steps=1)' in run_on_large_stack(lambda: module.import_as_text(model))
