@@ -11,6 +11,9 @@ from ..ir.sorts import Sort
 
 __all__ = ["LocalBinding", "NameAllocator", "Scope"]
 
+RESERVED = ("_source", "_dest")
+"""The names that :mod:`.constructs.networks` binds without an allocator."""
+
 
 @dataclass(frozen=True)
 class LocalBinding:
@@ -34,7 +37,7 @@ class NameAllocator:
 
     def fresh(self, name: str) -> str:
         result, count = name, 1
-        while result in self.used:
+        while result in self.used or result in RESERVED:
             count += 1
             result = f"{name}_{count}"
         self.used.add(result)

@@ -155,6 +155,20 @@ AGREEING = {
                 found = i
             return 1 if found is None else 2
     """), set()),
+    "a local has the name of a channel's end": (program("""
+        _source = 1
+        self.answer = _source + sum(1 for m in self.network)
+    """, """
+        network: Network[Ping]
+        def init(self) -> None:
+            super().init()
+            self.network = Network()
+    """, """
+        @record
+        class Ping:
+            source: Node
+            dest: Node
+    """, "sizes={Node: 1}, network=FifoNetwork()"), set()),
     "an action gives a local another class": (program("""
         m = self.first()
         if self.ticks:
