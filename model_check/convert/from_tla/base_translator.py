@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
-from functools import partial
-from itertools import takewhile
 
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
@@ -24,20 +22,14 @@ from ...tla.names import (
     Scope,
     Substitution,
 )
-from .evaluation_guards import find_parts_that_may_raise
 from .idioms import is_recursive
 from .library_definitions import find_library_operator_definition
 from .lost_evaluation_errors import (
     Laziness,
     PossiblyUndefinedOperand,
-    evaluates_operands,
-    have_same_meaning,
-    laziness_of,
-    locate_operands,
-    operands_always_evaluated_by_tlc,
-    untranslated_part_may_be_undefined,
 )
-from .restrictions import Restrictions, format_location
+from .operand_tracking import OperandTracker
+from .restrictions import format_location
 from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
 from .types import (
     BOOL,
@@ -53,13 +45,11 @@ from .types import (
     only_alternative,
     type_family,
 )
-from .values import ValueCodeBuilder
 
 __all__ = ["BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
 
 Assignments = Mapping[str, Callable[[], Thing]]
 
-MAY_BE_UNDEFINED = s.Apply | s.Choose | s.FieldAccess | s.FunctionApplication
 DEEPEST = 60
 LONGEST = 20_000
 MOST_PARTS = 30_000
@@ -112,7 +102,7 @@ class PendingRecursiveHelper:
         return f"\1{self.number}\1", f"\2{self.number}\2"
 
 
-class BaseTranslator(ValueCodeBuilder, ABC):
+class BaseTranslator(OperandTracker):
     """The state and the services that all translation rules share.
 
     ``state`` selects the values that variables denote: ``self``, ``after``, ``next`` for those that
@@ -121,10 +111,9 @@ class BaseTranslator(ValueCodeBuilder, ABC):
     """
 
     def __init__(self, machine: Evaluator, types: TypeInference, fields: FieldTypes) -> None:
-        super().__init__(types, fields.names)
+        super().__init__(machine, types, fields.names)
         self.names = fields.names
         self.machine, self.fields = machine, fields
-        self.levels = machine.x.levels
         self.things: dict[Meaning, Thing] = {}
         # For each LET definition in a local variable, the state that it reads, and its place.
         self.locals_of_state: dict[Meaning | None, tuple[str, Span]] = {}
@@ -139,19 +128,8 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
-        self.risky: list[PossiblyUndefinedOperand] = []
-        self.operand_risks = 0  # the part of ``risks`` that the current rule's operands have added
-        self.evaluated: set[str] = set()  # the ``pending`` marks of functions that were built whole
-        # The operands that each function has no text for yet, by its id.
-        self.function_operands: dict[int, tuple[Thing, s.Expr, list[PossiblyUndefinedOperand]]] = {}
-        self.partial_arguments: set[Meaning | None] = set()  # names for text that may be undefined
-        self.skipped_disjuncts: set[int] = set()  # by id: those after one that is always true
-        self.clock = 0
-        self.translated: dict[int, list[tuple[int, Formula]]] = {}  # when and where, by node id
         self.first_elements: dict[Sort, Thing] = {}
-        self.work = 0
         self.notes: set[str] = set()
-        self.narrowing = Restrictions(machine)
 
     def record_constant_dependence(self, *codes: TypedCode) -> None:
         for code in codes:
@@ -203,24 +181,6 @@ class BaseTranslator(ValueCodeBuilder, ABC):
             yield
         finally:
             self.nexts, self.middle = before
-
-    @contextmanager
-    def isolating_undefined_operands(self) -> Iterator[None]:
-        """Translate code that need not be part of the current text, such as a helper's body."""
-        earlier = len(self.risky)
-        try:
-            yield
-        finally:
-            del self.risky[earlier:]
-
-    def translate_lazy_operand(self, e: s.Expr, scope: Scope) -> Thing:
-        """Translate a part of a strict expression that TLC too evaluates only if it is needed."""
-        earlier, made = len(self.risky), self.translate(e, scope)
-        self.make_operands_lazy(earlier)
-        return made
-
-    def make_operands_lazy(self, earlier: int) -> None:
-        self.risky[earlier:] = [x._replace(laziness=Laziness.LAZY) for x in self.risky[earlier:]]
 
     def bind_in_child_scope(self, scope: Scope, things: Mapping[str, Thing]) -> Scope:
         names = {name: LocalBinding(name) for name in things}
@@ -316,12 +276,11 @@ class BaseTranslator(ValueCodeBuilder, ABC):
 
     # ------------------------------------------------------------------------- expressions
     def translate(self, e: s.Expr, scope: Scope) -> Thing:
-        with attach_location_to_errors(e):
+        with attach_location_to_errors(e), self.recording_translation(e, scope):
             self.work += 1
             if self.work > MOST_PARTS:
                 raise cannot_import_error("an expression that is very long when it is written out")
             start = self.clock = self.clock + 1
-            self.translated.setdefault(id(e), []).append((start, (e, scope)))
             risks, earlier = self.risks, len(self.risky)
             sibling_risks, self.operand_risks = self.operand_risks, 0
             is_outer_ill_typed, self.is_ill_typed = self.is_ill_typed, False
@@ -378,118 +337,6 @@ class BaseTranslator(ValueCodeBuilder, ABC):
         self.narrowing.assumes_values = True
         return False
 
-    def assume_operands_defined(self, e: s.Expr, earlier: int) -> None:
-        """Declare that the risky operands from ``earlier`` on are assumed to have a value."""
-        self.narrowing.partial.add(f"the operands at {format_location(e.at)}")
-        del self.risky[earlier:]
-
-    def possibly_undefined_operands(self, earlier: int = 0) -> list[PossiblyUndefinedOperand]:
-        return [x for x in self.risky[earlier:] if x.text not in self.evaluated]
-
-    def record_operands_absent_from_text(
-        self, e: s.Expr, earlier: int, text: str, laziness: Laziness = Laziness.STATEMENT
-    ) -> None:
-        """Declare it unless the lines of a text evaluate all risky operands from ``earlier`` on."""
-        if not evaluates_operands(text, self.possibly_undefined_operands(earlier), laziness):
-            self.assume_operands_defined(e, earlier)
-
-    def record_overwritten_operands(self, old: TypedCode, new: TypedCode, e: s.Expr) -> None:
-        """Declare it if the value ``new`` of ``e`` may not evaluate the risky operands of the
-        ``old`` value that it overwrites."""
-        operands = locate_operands((x.text for x in self.risky), old.text)
-        if not evaluates_operands(new.text, operands, Laziness.STRICT):
-            self.assume_operands_defined(e, len(self.risky))
-
-    def is_translated_since(self, start: int, formula: Formula) -> bool:
-        uses = reversed(self.translated.get(id(formula[0]), ()))
-        recent = takewhile(lambda use: use[0] > start, uses)
-        return any(have_same_meaning(*formula, other) for _, (_, other) in recent)
-
-    def record_untranslated_partial_operands(self, e: s.Expr, scope: Scope, start: int) -> None:
-        """Declare it if an operand that may be undefined was not translated since ``start``."""
-        is_translated = partial(self.is_translated_since, start)
-        if e.at is not s.NOWHERE and any(
-            untranslated_part_may_be_undefined(self, *operand, is_translated)
-            for operand in operands_always_evaluated_by_tlc(self, e, scope)
-        ):
-            self.assume_operands_defined(e, len(self.risky))
-
-    def record_unevaluated_partial_operands(
-        self, e: s.Expr, scope: Scope, made: TypedCode, earlier: int, *, is_partial: bool
-    ) -> None:
-        """Declare it if the text of ``e`` may not evaluate a risky operand from ``earlier`` on, as
-        when ``<<0, f[x]>>[1]`` becomes ``0``. ``is_partial`` says that the rule for ``e`` has added
-        a risk of its own."""
-        operands, is_constant = (
-            self.possibly_undefined_operands(earlier),
-            made is TRUE or made is FALSE,
-        )
-        if is_constant or not evaluates_operands(made.text, operands, laziness_of(self, e, scope)):
-            self.assume_operands_defined(e, earlier)
-            return
-        parts = [x.text for x in operands]
-        if isinstance(e, MAY_BE_UNDEFINED) and (is_partial or not operands):
-            parts += find_parts_that_may_raise(made.text)
-        self.risky[earlier:] = locate_operands(parts, made.text)
-
-    def record_operands_of_function(self, e: s.Expr, f: SymbolicFunction, earlier: int) -> None:
-        """Remember the risky operands from ``earlier`` on until ``f`` is converted to text. TLC
-        evaluates a new value of EXCEPT whichever entry is read."""
-        self.risky[earlier:] = [
-            x._replace(laziness=Laziness.ENTRY) if x.laziness is Laziness.LAZY else x
-            for x in self.risky[earlier:]
-        ]
-        if e.at is not s.NOWHERE and (self.risky[earlier:] or id(f) in self.function_operands):
-            self.function_operands[id(f)] = f, e, self.risky[earlier:]
-
-    def trial_may_be_undefined(self, translate: Callable[[], object]) -> bool:
-        """Whether a translation, which is discarded, has a part that may be undefined."""
-        risks, work, known = self.risks, self.work, (dict(self.helpers), set(self.members))
-        with self.nested_scope(), self.isolating_undefined_operands(), suppress(UnreachableCode):
-            try:
-                translate()
-            except TlaError:
-                self.risks += 1
-        self.work, (self.helpers, self.members) = work, known
-        return self.risks > risks
-
-    def may_be_undefined(self, e: s.Expr, scope: Scope) -> bool:
-        """Translate an expression that no text needs. That also declares its ill-typed parts."""
-        before = self.risks, self.operand_risks
-        found = self.trial_may_be_undefined(lambda: self.translate(e, scope))
-        self.risks, self.operand_risks = before
-        return found
-
-    def mark_possibly_undefined_entries(self, f: SymbolicFunction) -> SymbolicFunction:
-        """TLC evaluates all entries of a function. If one may be undefined, add an operand that no
-        text has, so that every use of the function is declared unless it builds all of it."""
-        if not self.trial_may_be_undefined(lambda: f.entry(self.product_loops(f.domains, "k")[0])):
-            return f
-
-        def translate_entry(key: TypedCode) -> Thing:
-            earlier, made = len(self.risky), f.entry(key)
-            self.make_operands_lazy(earlier)
-            return made
-
-        self.clock += 1
-        self.risky.append(PossiblyUndefinedOperand(mark := f"\3{self.clock}"))
-        return replace(f, entry=translate_entry, pending=(mark,))
-
-    def to_code(self, thing: Thing) -> TypedCode:
-        earlier, made = len(self.risky), super().to_code(thing)
-        if isinstance(thing, SymbolicFunction):
-            self.evaluated.update(thing.pending)
-            self.risky[earlier:] = [
-                found
-                for part in dict.fromkeys(x.text for x in self.possibly_undefined_operands(earlier))
-                for found in locate_operands([part], made.text) or [PossiblyUndefinedOperand(part)]
-            ]
-            if (known := self.function_operands.get(id(thing))) is not None:
-                operands = [x for x in known[2] if x.text not in self.evaluated]
-                if not evaluates_operands(made.text, operands, Laziness.STRICT):
-                    self.assume_operands_defined(known[1], len(self.risky))
-        return made
-
     @abstractmethod
     def translate_node(self, e: s.Expr, scope: Scope) -> Thing:
         """Translate an expression by the rule for its kind of node."""
@@ -499,7 +346,10 @@ class BaseTranslator(ValueCodeBuilder, ABC):
             return self.to_code(self.translate(e, scope))
 
     def translate_set_or_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
-        return self.cast_to_family(self.translate_to_code(e, scope))
+        code, earlier = self.translate_to_code(e, scope), len(self.risky)
+        made = self.cast_to_family(code)
+        self.set_laziness_of_operands(earlier, Laziness.STRICT)  # the cast is the operand itself
+        return made
 
     def translate_condition(self, e: s.Expr, scope: Scope) -> TypedCode:
         return self.flag_if_not_boolean(self.translate_set_or_condition(e, scope))
@@ -637,7 +487,7 @@ class BaseTranslator(ValueCodeBuilder, ABC):
                 with suppress(UnreachableCode, TlaError), self.isolating_undefined_operands():
                     made = self.translate(body, scope)
                     plain = isinstance(made, TypedCode) and self.risks == risks
-                    plain = plain and made is not TRUE  # TLC may evaluate its later disjuncts
+                    plain = plain and not self.has_skipped_disjunct(body, scope)
                     plain = plain and definition.at not in self.types.lessons.inlined
                     if self.levels.level_of(e, scope) & ENABLES:  # it has another next state
                         plain = plain and not self.levels.level_of(body, scope) & (NOW | NEXT)
@@ -655,6 +505,11 @@ class BaseTranslator(ValueCodeBuilder, ABC):
                             self.locals_of_state[inner.find(definition.name)] = read
             scope = inner
         return scope
+
+    def has_skipped_disjunct(self, e: s.Expr, scope: Scope) -> bool:
+        """In an action, TLC evaluates such a disjunct, which a local variable would hide."""
+        parts = self.narrowing.reachable_expressions([(e, scope)] if self.skipped_disjuncts else [])
+        return any(id(x) in self.skipped_disjuncts for x, _, _ in parts)
 
     def bind_to_local(
         self, wanted: str, made: TypedCode, named: list[tuple[str, str]]

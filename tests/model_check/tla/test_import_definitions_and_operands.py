@@ -86,6 +86,12 @@ LOST = {
         r"y # [y EXCEPT ![A] = 6 \div x]", MAPS, "UNCHANGED <<x, y>>"),
     "an operand of a library operator": (
         f"Remove(<<>>, {BAD}) # <<x>>", START, COUNT, "INSTANCE SequencesExt"),
+    "a set is translated only under a guard": (
+        r"x \in (IF x < 9 THEN 0..9 ELSE S) \cap (Int \cup S)", START, COUNT, rf"S == 0..({BAD})"),
+    "a test of the type comes before the cast of the set": (
+        r"x \in y \/ TRUE = (x = Nil)", r"x = 1 /\ y = {1}",
+        r"IF x = 7 THEN x' = Nil /\ y' = Nil ELSE UNCHANGED <<x, y>>"),
+    "a skipped test that is a number": (r"x < 9 \/ x \in Int \cup (IF y THEN {1} ELSE {})",),
     "a key of EXCEPT on an empty function": (f"[<<>> EXCEPT ![x][{BAD}] = 0] = <<>>",),
 }  # fmt: skip
 
