@@ -91,7 +91,7 @@ LOST = {
     "a test of the type comes before the cast of the set": (
         r"x \in y \/ TRUE = (x = Nil)", r"x = 1 /\ y = {1}",
         r"IF x = 7 THEN x' = Nil /\ y' = Nil ELSE UNCHANGED <<x, y>>"),
-    "a skipped test that is a number": (r"x < 9 \/ x \in Int \cup (IF y THEN {1} ELSE {})",),
+    "a skipped test that is a number": (r"x < 9 \/ {} \in SUBSET (IF y THEN {1} ELSE {})",),
     "a key of EXCEPT on an empty function": (f"[<<>> EXCEPT ![x][{BAD}] = 0] = <<>>",),
 }  # fmt: skip
 
