@@ -85,7 +85,7 @@ LOST = {
     "a new value in a comparison, which may stop early": (
         r"y # [y EXCEPT ![A] = 6 \div x]", MAPS, "UNCHANGED <<x, y>>"),
     "an operand of a library operator": (
-        f"Remove(<<>>, {BAD}) # <<x>>", START, COUNT, "INSTANCE SequencesExt"),
+        f"Len(Remove(<<>>, {BAD})) <= x", START, COUNT, "INSTANCE SequencesExt"),
     "a set is translated only under a guard": (
         r"x \in (IF x < 9 THEN 0..9 ELSE S) \cap (Int \cup S)", START, COUNT, rf"S == 0..({BAD})"),
     "a test of the type comes before the cast of the set": (
