@@ -26,7 +26,7 @@ ABSTRACT = r"""---- MODULE Abstract ----
 EXTENDS Integers
 CONSTANT K  VARIABLE z
 Hook == TRUE
-Spec == z = K /\ Hook /\ [][z' = z]_z
+Spec == z = K /\ [][Hook]_z
 ====
 """
 STEP = r"x > 0 /\ x' = x /\ y' = y"
@@ -119,7 +119,7 @@ CASES = {
         VIOLATED, {"more": BOTH, "claim": r"Both(I!Spec) /\ Both(J!Spec)"}),
     "a refined module that reads a concrete variable": (VIOLATED, {
         "more": BOTH + " Mine == x > y", "claim": "I!Spec",
-        "configuration": "Hook <- [Abstract]Mine"}),
+        "step": r"x < 2 /\ x' = x + 1 /\ y' = y", "configuration": "Hook <- [Abstract]Mine"}),
     "a test in a refinement mapping": ("the operands at", {
         "first": r'x = N /\ y = [k \in {"p", "q"} |-> 0]', "claim": "I!Spec",
         "more": r'I == INSTANCE Abstract WITH K <- [k \in {"p", "q"} |-> 0],'
