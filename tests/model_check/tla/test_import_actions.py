@@ -26,7 +26,8 @@ ABSTRACT = r"""---- MODULE Abstract ----
 EXTENDS Integers
 CONSTANT K  VARIABLE z
 Hook == TRUE
-Spec == z = K /\ [][Hook]_z
+Spec == z = K /\ [][z' = z]_z
+SpecWithHook == z = K /\ [][Hook /\ z' = z + 1]_z
 ====
 """
 STEP = r"x > 0 /\ x' = x /\ y' = y"
@@ -118,7 +119,7 @@ CASES = {
     "two refinements with one spelling": (
         VIOLATED, {"more": BOTH, "claim": r"Both(I!Spec) /\ Both(J!Spec)"}),
     "a refined module that reads a concrete variable": (VIOLATED, {
-        "more": BOTH + " Mine == x > y", "claim": "I!Spec",
+        "more": BOTH + " Mine == x > y", "claim": "I!SpecWithHook",
         "step": r"x < 2 /\ x' = x + 1 /\ y' = y", "configuration": "Hook <- [Abstract]Mine"}),
     "a test in a refinement mapping": ("the operands at", {
         "first": r'x = N /\ y = [k \in {"p", "q"} |-> 0]', "claim": "I!Spec",
