@@ -18,10 +18,9 @@ Work is counted in calls, and the random choices are seeded, so that every run h
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field, replace
-from itertools import islice, zip_longest
+from collections.abc import Container, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ....spec import lang
@@ -32,44 +31,41 @@ from ...explore.reachable import ReachableStates
 from ...explore.system import Transition
 from ...frontend.read import read
 from ...ir import nodes as n
-from ...tla.assumptions import find_false_assumption
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, check_deadline, limit_work
-from ...tla.model import Model
-from ...tla.names import Constant
 from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
+from .admissible_configurations import (
+    choose_configurations,
+    configurations_flipping_conditions,
+    format_changed_constants,
+    largest_constant_to_try,
+    with_constants_rebound,
+)
 from .boundary_values import (
-    constant_values_flipping_conditions,
-    find_constant_boundary_values,
     integer_literals_in,
 )
-from .configurations import ConfigurationGenerator, Constants
+from .configurations import Constants
 from .correspondence import Correspondence, ImportedInstance, UnmappableValueError
 from .restrictions import format_location
 from .source_coverage import SourceCoverage
 
 __all__ = ["CrossCheckSummary", "ImportDisagrees", "ModuleViolationFound", "cross_check_import"]
 
-SINGLE_CHANGES, RANDOM_CHANGES = 24, 8
-"""The greatest numbers of configurations that change one constant, and several."""
 CALLS = 8_000
 """The calls of the import's methods that all configurations share."""
 CALLS_PER_TURN = 8
 """A turn of the comparison counts as at least this many calls."""
 SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
-DIRECTED_CHANGES, DIRECTED_CALLS = 12, 1_000
-"""The further configurations that negate a condition; the calls that they share, and that the
-mutations towards uncovered parts have again."""
+DIRECTED_CALLS = 1_000
+"""The calls that the configurations which negate a condition share, and that the mutations towards
+uncovered parts have again."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
-LARGEST_NUMBER, LARGEST_BOUND = 10_000, 128
-"""The greatest number near which constants are chosen; the second if numbers can bound loops."""
-LARGEST_SORT = 130
 EVALUATOR_WORK = 20
 """The evaluator's budget in one configuration, in the units of ``limit_work``."""
 
@@ -105,10 +101,12 @@ def cross_check_import(of: Correspondence, model: lang.Model) -> CrossCheckSumma
     import loses, or that the configured instance reaches.
     """
     run = _ValidationRun(of, model)
-    configurations = _choose_configurations(of, model, run.chance)
+    configurations = choose_configurations(of, model, run.chance)
     run.compare_configurations(configurations, CALLS)
     if not run.first_error and not run.is_violated:
-        directed = _configurations_flipping_conditions(of, model, run, configurations)
+        directed = configurations_flipping_conditions(
+            of, model, run.coverage, configurations, run.chance
+        )
         run.compare_configurations(directed, DIRECTED_CALLS)
     if run.first_error:
         raise run.first_error
@@ -135,13 +133,13 @@ class _ValidationRun:
         for constants in configurations:
             check_deadline()
             with (
-                _with_constants_rebound(
+                with_constants_rebound(
                     self.of, constants, self.coverage.instrumented_evaluator
                 ) as machine,
                 suppress(BudgetExceeded),
                 limit_work(EVALUATOR_WORK),
             ):
-                changed = _format_changed_constants(self.of, constants)
+                changed = format_changed_constants(self.of, constants)
                 self.compare_configuration(machine, changed, calls // len(configurations))
             if self.is_violated:
                 break
@@ -179,153 +177,6 @@ class _ValidationRun:
             comparison.compare_walked_and_mutated_states(initial, calls, self.chance)
         except (ImportDisagrees, TlaError) as error:
             self.first_error = error
-
-
-# ---------------------------------------------------------------------------- configurations
-def _choose_configurations(
-    of: Correspondence, model: lang.Model, chance: random.Random
-) -> list[Constants]:
-    """Return the configured constants, followed by other admissible ones."""
-    largest, source = _largest_constant_to_try(of), of.t.machine.model
-    numbers = [
-        x
-        for name in _integer_constant_names(of)
-        for x in find_constant_boundary_values(source, name, largest)
-        if x > 1
-    ]
-    numbers += sorted((x for x in integer_literals_in(source) if 1 < x <= largest), reverse=True)
-    sorts = of.t.types.sorts.values()
-    generator = ConfigurationGenerator(of.configured, of.general, sorts, numbers, chance)
-    seen = [dict(of.configured)]
-    return [
-        seen[0],
-        *islice(
-            _filter_new_admissible_configurations(of, model, generator.vary_one_constant(), seen),
-            SINGLE_CHANGES,
-        ),
-        *islice(
-            _filter_new_admissible_configurations(
-                of, model, generator.vary_several_constants_randomly(), seen
-            ),
-            RANDOM_CHANGES,
-        ),
-    ]
-
-
-def _configurations_flipping_conditions(
-    of: Correspondence, model: lang.Model, run: _ValidationRun, tried: Sequence[Constants]
-) -> list[Constants]:
-    """Return configurations in which an integer constant negates a condition that has had only one
-    value; then the same with a second constant changed, since what it guards may depend on that.
-    Equal sets are also made to differ, unless the import declares that they are equal."""
-    one_sided, candidates = run.coverage.conditions_with_one_observed_value(), list[Constants]()
-    for name in _integer_constant_names(of):
-        conditions = [x for x in one_sided if name in of.t.narrowing.constants_in(*x[0])]
-        values = constant_values_flipping_conditions(
-            of.t.machine.model, name, conditions, _largest_constant_to_try(of)
-        )
-        candidates += [{**of.configured, name: x} for x in values]
-    seen, sorts = list(tried), of.t.types.sorts.values()
-    found = list(
-        islice(_filter_new_admissible_configurations(of, model, candidates, seen), DIRECTED_CHANGES)
-    )
-    variations: list[Iterator[Constants]] = []
-    for base in (of.configured, *found):
-        others = {x for x in of.general if base[x] == of.configured[x]}
-        generator = ConfigurationGenerator(base, others, sorts, [], run.chance)
-        variations.append(
-            x
-            for x in generator.make_equal_sorts_differ()
-            if _satisfies_set_conditions(of, model, x)
-        )
-        variations += [] if base is of.configured else [generator.vary_one_constant()]
-    in_turn = (x for row in zip_longest(*variations) for x in row if x is not None)
-    return [
-        *found,
-        *islice(
-            _filter_new_admissible_configurations(of, model, in_turn, seen),
-            DIRECTED_CHANGES - len(found),
-        ),
-    ]
-
-
-def _satisfies_set_conditions(of: Correspondence, model: lang.Model, constants: Constants) -> bool:
-    """Whether the constants satisfy the conditions on sets that the import declares."""
-    with (
-        _with_constants_rebound(of, constants) as machine,
-        suppress(TlaError, BudgetExceeded),
-        limit_work(1),
-    ):
-        return ImportedInstance(of, model, machine).satisfies_set_conditions
-    return False
-
-
-def _integer_constant_names(of: Correspondence) -> list[str]:
-    return sorted(name for name in of.general if type(of.configured[name]) is int)
-
-
-def _largest_constant_to_try(of: Correspondence) -> int:
-    return LARGEST_BOUND if of.iterates_over_numbers else LARGEST_NUMBER
-
-
-def _filter_new_admissible_configurations(
-    of: Correspondence, model: lang.Model, candidates: Iterable[Constants], seen: list[Constants]
-) -> Iterator[Constants]:
-    """Yield the admissible candidates that were not ``seen``, and add all to that list."""
-    for constants in candidates:
-        if constants not in seen:
-            seen.append(constants)
-            if _is_admissible_configuration(of, model, constants):
-                yield constants
-
-
-def _format_changed_constants(of: Correspondence, constants: Mapping[str, Value]) -> list[str]:
-    return [f"{name} = {show(x)}" for name, x in constants.items() if x != of.configured[name]]
-
-
-@contextmanager
-def _with_constants_rebound(
-    of: Correspondence,
-    constants: Mapping[str, Value],
-    make_evaluator: Callable[[Model], Evaluator] = Evaluator,
-) -> Iterator[Evaluator]:
-    """Give the general constants other values in the parsed module, so that the formulas which the
-    translator has recorded can be evaluated with them."""
-    model = of.t.machine.model
-    root, before = model.root, dict(model.root.replaced)
-    for name in of.general:
-        declared = root.constants[name]
-        root.replaced[id(declared)] = Constant(name, 0, declared.at, constants[name], True)
-    try:
-        yield make_evaluator(replace(model, symmetry=[], view=None, levels=None))
-    finally:
-        root.replaced.clear()
-        root.replaced.update(before)
-
-
-def _is_admissible_configuration(
-    of: Correspondence, model: lang.Model, constants: Mapping[str, Value]
-) -> bool:
-    """Whether the assumptions and types hold, and no sort is of size 0 or too large to search."""
-    with (
-        _with_constants_rebound(of, constants) as machine,
-        suppress(TlaError, BudgetExceeded),
-        limit_work(1),
-    ):
-        if find_false_assumption(machine):
-            return False
-        instance = ImportedInstance(of, model, machine)
-        if not all(
-            instance.constant_stays_within_sort(of.configured[x], constants[x]) for x in of.general
-        ):
-            return False
-        changed = (x for name, x in constants.items() if x != of.configured[name])
-        is_size_zero = any(x <= 0 if type(x) is int else x == frozenset() for x in changed)
-        return (
-            not (is_size_zero and instance.has_empty_sort)
-            and instance.largest_sort_size <= LARGEST_SORT
-        )
-    return False
 
 
 # -------------------------------------------------------------------------- the module alone
@@ -448,7 +299,7 @@ class _ConfigurationComparison:
         if not self.seeds:
             return
         constants = (x for x in self.of.configured.values() if type(x) is int)
-        largest = _largest_constant_to_try(self.of)
+        largest = largest_constant_to_try(self.of)
         numbers = [x for x in (*integer_literals_in(self.source), *constants) if abs(x) <= largest]
         mutator = RandomStateGenerator(self.python.codec, chance, numbers)
         limit = self.python.calls + calls
