@@ -15,6 +15,7 @@ import shlex
 import shutil
 import tempfile
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TypeVar
@@ -38,6 +39,7 @@ from ..convert.from_tla.cross_check import (
     CrossCheckSummary,
     ImportDisagrees,
     ModuleViolationFound,
+    cross_check_configured_instance,
     cross_check_import,
 )
 from ..explore.search import Limits
@@ -54,6 +56,7 @@ from ..tla_model import DiscoveredTlaModel, TlaModel
 __all__ = ["import_model", "import_module_as_inductive_proof", "import_within_time"]
 
 T = TypeVar("T")
+_ValidatedImport = tuple[FoundModel, translator.ImportResult, CrossCheckSummary]
 
 UNCHECKED = "the import (too large to compare) is faithful"
 
@@ -82,9 +85,43 @@ def import_model(found: DiscoveredTlaModel) -> FoundModel:
     """Translate a module with its configuration to a Python model without an expected verdict.
 
     **Errors** SpecError for an error in the module, or a construct that cannot be translated;
-    FalseAssumptionError if an ASSUME is false.
+    FalseAssumptionError if an ASSUME is false; ImportDisagrees.
     """
-    return _import_module_as_model(found)[0]
+    return _import_configured_instance(found)[0]
+
+
+def _import_configured_instance(found: DiscoveredTlaModel) -> _ValidatedImport:
+    """Import a module, and validate it for the configured constants. An evaluation error that even
+    the careful translation loses becomes a condition of the result."""
+
+    def attempt(*, careful: bool) -> _ValidatedImport:
+        imported, translation = _import_module_as_model(found, careful=careful)
+        if translation.all_states_compared:
+            return imported, translation, CrossCheckSummary()
+        done = run_on_large_stack(
+            lambda: cross_check_configured_instance(translation.correspondence, imported.model)
+        )
+        _declare_lost_errors(imported.model, done)
+        return imported, translation, done
+
+    try:
+        _, translation, done = first = attempt(careful=False)
+    except ImportDisagrees:
+        return attempt(careful=True)
+    if done.undefined and not translation.correspondence.t.narrowing.assumes_values:
+        with suppress(TlaError):
+            return attempt(careful=True)
+    return first
+
+
+def _import_for_every_size(found: DiscoveredTlaModel) -> _ValidatedImport:
+    imported, translation = _import_module_as_model(found, for_proof=True)
+    try:
+        done = _cross_check_translation(found.model, translation, imported.model)
+    except (ImportDisagrees, TlaError):
+        imported, translation = _import_module_as_model(found, careful=True, for_proof=True)
+        done = _cross_check_translation(found.model, translation, imported.model)
+    return imported, translation, done
 
 
 def _import_module_as_model(
@@ -126,18 +163,8 @@ def import_module_as_inductive_proof(
     **Errors** as :func:`import_model`; with ``for_every_size``, also FailsWithOtherConstantsError
     and those of :func:`cross_check_import`.
     """
-    imported, translation = _import_module_as_model(found, for_proof=for_every_size)
-    try:
-        done = (
-            _cross_check_translation(found.model, translation, imported.model)
-            if for_every_size
-            else CrossCheckSummary()
-        )
-    except (ImportDisagrees, TlaError):
-        imported, translation = _import_module_as_model(
-            found, careful=True, for_proof=for_every_size
-        )
-        done = _cross_check_translation(found.model, translation, imported.model)
+    importer = _import_for_every_size if for_every_size else _import_configured_instance
+    imported, translation, done = importer(found)
     protocol = imported.model.protocol
     parts = translation.correspondence.marked.values()
     unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]  # not by induction
@@ -168,10 +195,14 @@ def _cross_check_translation(
             f"{', '.join(fails.constants)}: {fails.failure}\n`{shlex.join(words)}` shows it; "
             "if that configuration is not meant, exclude it with an ASSUME"
         ) from None
-    restrict(model.protocol, conditions=[f"{x} has a value" for x in sorted(done.undefined)])
+    _declare_lost_errors(model, done)
     if not done.states:
         restrict(model.protocol, conditions=[UNCHECKED])
     return done
+
+
+def _declare_lost_errors(model: Model, done: CrossCheckSummary) -> None:
+    restrict(model.protocol, conditions=[f"{x} has a value" for x in sorted(done.undefined)])
 
 
 def _translate_to_python(

@@ -238,15 +238,15 @@ class PythonReference:
                 raise self.disagreement_error(what, method, source)
         return tuple(values)
 
-    def initial_states(self) -> tuple[list[State], bool]:
-        """Return the initial states, and whether these are all of them. **Errors** SpecError."""
+    def initial_states(self, most: int | None = None) -> tuple[list[State], bool]:
+        """Return at most ``most`` initial states, and whether these are all of them.
+        **Errors** SpecError."""
         execution = self._execution
         execution.reset_choice_sampling()
         span = self.protocol_member_span("init")
-        found = [
-            self._encode_checked(snapshot, None, span) for snapshot in list(execution.initial())
-        ]
-        return found, execution.tried is None
+        snapshots = list(islice(execution.initial(), most))
+        found = [self._encode_checked(snapshot, None, span) for snapshot in snapshots]
+        return found, execution.tried is None and len(found) != most
 
     # -------------------------------------------------------------------------------- steps
     def action_steps(

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import NamedTuple
 
 from ....spec import lang
 from ....spec.lang.errors import BallotproofError
@@ -28,6 +29,7 @@ from .properties import PropertyMethod
 
 __all__ = [
     "NOT_COMPARED",
+    "ComparisonResult",
     "ModuleTranslationComparison",
     "TranslationRejected",
     "compare_with_module",
@@ -104,14 +106,19 @@ class ModuleTranslationComparison:
         return TranslationRejected("a property whose translation has another verdict", method)
 
 
+class ComparisonResult(NamedTuple):
+    """The model's expected result, a remark on how far the comparison went, and whether it has
+    covered every reachable state."""
+
+    expectation: str
+    remark: str
+    is_complete: bool
+
+
 def compare_with_module(
     trial: ModuleTranslationComparison, *, with_expectation: bool = True
-) -> tuple[str, str]:
-    """Compare the two. Return the model's expected result, and a remark on how far the comparison
-    went.
-
-    **Errors** TranslationRejected.
-    """
+) -> ComparisonResult:
+    """Compare the two. **Errors** TranslationRejected."""
     limits = Limits(states=COMPARED)
     theirs = trial.model_check_tla_module(limits)
     if theirs.evidence.complete:
@@ -123,7 +130,7 @@ def compare_with_module(
         with load_models_from_generated_text(trial.text) as models:
             for model in models:
                 read(model.protocol, model)
-        return "", NOT_COMPARED
+        return ComparisonResult("", NOT_COMPARED, False)
     complete, depth = theirs.evidence.complete, limits.depth or sys.maxsize
     with load_models_from_generated_text(trial.text) as (model, *variants):
         others = [_check_before_deadline(x, limits) for x in variants]
@@ -151,23 +158,22 @@ def compare_with_module(
     extent = "" if complete else f" for the first {theirs.evidence.states:,} states, and"
     said = f"Compared with the module{extent} only for the configured constants."
     if not with_expectation:
-        return "", said
+        return ComparisonResult("", said, complete)
     if violations_of(first):
-        return format_expect_argument(first, {name: name for name in trial.marked}), said
+        expectation = format_expect_argument(first, {name: name for name in trial.marked})
+        return ComparisonResult(expectation, said, complete)
     whole = (
         theirs
         if complete
         else trial.model_check_tla_module(COUNTED, safety=not late, keep_going=False)
     )
     parts = Counter(x.claim for x in trial.marked.values())
-    return format_expect_argument(
-        whole,
-        {
-            x.claim: m
-            for m, x in trial.marked.items()
-            if parts[x.claim] == 1 and x.claim not in trial.partly and not variants
-        },
-    ), said
+    methods = {
+        x.claim: m
+        for m, x in trial.marked.items()
+        if parts[x.claim] == 1 and x.claim not in trial.partly and not variants
+    }
+    return ComparisonResult(format_expect_argument(whole, methods), said, complete)
 
 
 def _check_before_deadline(model: AnyModel, limits: Limits, *, keep_going: bool = False) -> Verdict:

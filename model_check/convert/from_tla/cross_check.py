@@ -1,4 +1,4 @@
-"""Translation validation of an import, before it is proved for every size.
+"""Translation validation of an import, before it is proved or checked with a solver.
 
 :mod:`.comparison` searches the module and its import in the configured instance, where different
 expressions can have the same value. A proof covers other constants, and its induction covers
@@ -9,6 +9,9 @@ states, successors and property values, and the import must not lose an evaluati
 Then a smaller budget is spent on what :mod:`.source_coverage` has not seen: constants that negate a
 condition, and mutations of the states that covered something new (coverage-guided fuzzing). The
 lines that are still not covered are reported.
+
+A result about the configured instance alone needs no other constants. Arbitrary states still serve
+it: they execute the parts that a short search does not reach.
 
 Work is counted in calls, and the random choices are seeded, so that every run has the same sample.
 
@@ -54,17 +57,27 @@ from .correspondence import Correspondence, ImportedInstance, UnmappableValueErr
 from .restrictions import format_location
 from .source_coverage import SourceCoverage
 
-__all__ = ["CrossCheckSummary", "ImportDisagrees", "ModuleViolationFound", "cross_check_import"]
+__all__ = [
+    "CrossCheckSummary",
+    "ImportDisagrees",
+    "ModuleViolationFound",
+    "cross_check_configured_instance",
+    "cross_check_import",
+]
 
 CALLS = 8_000
 """The calls of the import's methods that all configurations share."""
 CALLS_PER_TURN = 8
 """A turn of the comparison counts as at least this many calls."""
+CONFIGURED_CALLS = 2_000
+"""The calls if only the configured instance is compared."""
 SEARCHED = 3_000
 """The states of the module that the evaluator generates alone, over all configurations."""
 DIRECTED_CALLS = 1_000
 """The calls that the configurations which negate a condition share, and that the mutations towards
 uncovered parts have again."""
+TURNS_AFTER_DISCOVERY = 60
+"""The mutations that follow one which has covered a part, since a single state says little."""
 SEARCHED_INITIAL, MOST_INITIAL = 20, 2_000
 EVALUATOR_WORK = 20
 """The evaluator's budget in one configuration, in the units of ``limit_work``."""
@@ -108,25 +121,43 @@ def cross_check_import(of: Correspondence, model: lang.Model) -> CrossCheckSumma
             of, model, run.coverage, configurations, run.chance
         )
         run.compare_configurations(directed, DIRECTED_CALLS)
-    if run.first_error:
-        raise run.first_error
-    if run.configured and not run.is_violated:
-        with suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
-            run.configured.compare_mutated_states_for_coverage(DIRECTED_CALLS, run.chance)
-    run.done.uncovered = run.coverage.uncovered_lines()
-    return run.done
+    return run.finish()
+
+
+def cross_check_configured_instance(of: Correspondence, model: lang.Model) -> CrossCheckSummary:
+    """Compare the imported ``model`` with its module for the configured constants. The places of
+    all lost evaluation errors are returned. Call this on a large stack.
+
+    **Errors** ImportDisagrees; TlaError for initial states that the import loses.
+    """
+    run = _ValidationRun(of, model, for_every_size=False)
+    run.compare_configurations([dict(of.configured)], CONFIGURED_CALLS)
+    return run.finish()
 
 
 class _ValidationRun:
     """The comparisons of one import. ``configured`` is that for the configured constants."""
 
-    def __init__(self, of: Correspondence, model: lang.Model) -> None:
+    def __init__(
+        self, of: Correspondence, model: lang.Model, *, for_every_size: bool = True
+    ) -> None:
         self.of, self.model, self.spec = of, model, read(model.protocol, model)
+        self.for_every_size = for_every_size
         self.chance, self.done = random.Random(0), CrossCheckSummary()
         self.coverage = SourceCoverage(of.t.narrowing, of.omitted)
         self.configured: _ConfigurationComparison | None = None
         self.is_violated = False  # as configured
         self.first_error: ImportDisagrees | TlaError | None = None  # a failing run explains more
+
+    def finish(self) -> CrossCheckSummary:
+        """Raise the first error, or else try to cover the remaining parts."""
+        if self.first_error:
+            raise self.first_error
+        if self.configured and not self.is_violated:
+            with suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
+                self.configured.compare_mutated_states_for_coverage(DIRECTED_CALLS, self.chance)
+        self.done.uncovered = self.coverage.uncovered_lines()
+        return self.done
 
     def compare_configurations(self, configurations: Sequence[Constants], calls: int) -> None:
         """Compare in each configuration. They share ``calls``."""
@@ -145,27 +176,33 @@ class _ValidationRun:
                 break
 
     def compare_configuration(self, machine: Evaluator, changed: list[str], calls: int) -> None:
-        of, searched = self.of, calls * SEARCHED // CALLS
+        of, searched, found = self.of, calls * SEARCHED // CALLS, None
         try:
             with machine.translating_errors():
                 module = TlaSystem(machine, symmetry=False, view=False, reports_all=True)
                 # TLC counts `N > 1 => []P` as liveness; the import proves it as an invariant.
                 if not (of.omitted or any(x.is_liveness for x in of.marked.values())):
                     module.refuse_tautology()
-            violated, path = _search_module_for_violation(
-                module, of.omitted, searched, self.chance
-            ) or ("", [])
+            if self.for_every_size:
+                found = _search_module_for_violation(module, of.omitted, searched, self.chance)
         except TlaError as error:
             if changed:
                 raise ModuleViolationFound(changed, error.message) from None
             raise
+        violated, path = found or ("", [])
         if violated and changed:
             raise ModuleViolationFound(changed, f"{violated} is violated")
         instance = ImportedInstance(of, self.model, machine)
         if self.first_error or not instance.satisfies_set_conditions:
             return
         comparison = _ConfigurationComparison(
-            of, module, instance, changed, self.done, self.coverage
+            of,
+            module,
+            instance,
+            changed,
+            self.done,
+            self.coverage,
+            for_every_size=self.for_every_size,
         )
         if violated:  # as configured: if the import has it too, the prover explains it
             self.is_violated = True
@@ -180,8 +217,11 @@ class _ValidationRun:
 
 
 # -------------------------------------------------------------------------- the module alone
-def _initial_states(module: TlaSystem) -> list[TlaState]:
-    """**Errors** BudgetExceeded if there are too many; TlaError."""
+def _initial_states(module: TlaSystem, *, may_truncate: bool = False) -> list[TlaState]:
+    """Return the initial states. If there are more than ``MOST_INITIAL``, so has the result.
+
+    **Errors** BudgetExceeded if there are too many, unless ``may_truncate``; TlaError.
+    """
     found: dict[TlaState, None] = {}
 
     def add(state: object) -> None:
@@ -189,7 +229,11 @@ def _initial_states(module: TlaSystem) -> list[TlaState]:
         if len(found) > MOST_INITIAL:
             raise BudgetExceeded
 
-    module.for_each_initial(add)
+    try:
+        module.for_each_initial(add)
+    except BudgetExceeded:
+        if not may_truncate or len(found) <= MOST_INITIAL:
+            raise
     return list(found)
 
 
@@ -257,7 +301,10 @@ class _ConfigurationComparison:
         changed: Sequence[str],
         done: CrossCheckSummary,
         coverage: SourceCoverage,
+        *,
+        for_every_size: bool,
     ) -> None:
+        self.for_every_size = for_every_size
         self.of, self.module, self.instance = of, module, instance
         self.changed, self.done, self.source = changed, done, module.machine.model
         self.like: tuple[Value, ...] = ()
@@ -302,15 +349,17 @@ class _ConfigurationComparison:
         largest = largest_constant_to_try(self.of)
         numbers = [x for x in (*integer_literals_in(self.source), *constants) if abs(x) <= largest]
         mutator = RandomStateGenerator(self.python.codec, chance, numbers)
-        limit = self.python.calls + calls
+        limit, least_turns = self.python.calls + calls, 0
         for turn in range(calls // 2):
             check_deadline()
-            if self.coverage.is_complete or self.python.calls > limit:
+            if (self.coverage.is_complete and turn >= least_turns) or self.python.calls > limit:
                 break
-            seed = chance.choice(self.seeds) if turn % 2 else self.seeds[-1]
+            seed, known = chance.choice(self.seeds) if turn % 2 else self.seeds[-1], len(self.seeds)
             with suppress(UnmappableValueError):
                 state = mutator.mutate_state(seed.python, chance.randint(1, 2))
                 self.compare_state(self.pair_with_module_state(state))
+            if len(self.seeds) > known:
+                least_turns = turn + TURNS_AFTER_DISCOVERY
 
     def pair_with_module_state(self, state: PythonState) -> _CorrespondingStates:
         fields = self.python.decode_state_for_display(state)
@@ -321,8 +370,11 @@ class _ConfigurationComparison:
         try:
             model = self.instance.build_python_model()
             self.python = PythonReference(model, Codec(spec, model))
-            theirs = _initial_states(self.module)
-            states, is_complete = self.python.initial_states()
+            theirs = _initial_states(self.module, may_truncate=not self.for_every_size)
+            are_too_many = len(theirs) > MOST_INITIAL
+            states, is_complete = self.python.initial_states(
+                SEARCHED_INITIAL if are_too_many else None
+            )
         except UnmappableValueError as error:
             raise self.disagreement_error(f"the import has no such instance: {error}") from None
         except SpecError:  # of a constant that the module has not needed, or for the prover
@@ -332,6 +384,8 @@ class _ConfigurationComparison:
         self.like = theirs[0].values
         at = self.source.initial[0][0].at
         ours = self.pair_with_module_states(states, at, None)
+        if are_too_many:  # the steps and properties can still be compared
+            return ours
         self.require_equal_states(dict.fromkeys(theirs, ""), ours, None, is_complete=is_complete)
         if is_complete:
             self.coverage.clear_pending_probes()
@@ -477,9 +531,9 @@ class _ConfigurationComparison:
 
     # ------------------------------------------------------------------------------ errors
     def handle_module_only_error(self, error: TlaError, state: _CorrespondingStates) -> None:
-        """Handle an evaluation error that the import does not have. **Errors** TlaError, unless
-        the import declares that some expressions are assumed to have a value."""
-        if not self.of.t.narrowing.assumes_values and not self.of.omitted:
+        """Handle an evaluation error that the import does not have. **Errors** TlaError in a proof
+        for every size, unless the import declares that it assumes some values to exist."""
+        if self.for_every_size and not self.of.t.narrowing.assumes_values and not self.of.omitted:
             raise TlaError(
                 f"no proof can exclude this error, which the import does not have: {error.message}"
                 f"\n{self.describe_constants_and_state(state)}",

@@ -83,6 +83,7 @@ class ImportResult:
     text: str
     left: list[OmittedProperty]
     correspondence: Correspondence
+    all_states_compared: bool
 
     @property
     def warnings(self) -> list[str]:
@@ -110,12 +111,15 @@ def import_model(
             writer = _ModuleTranslator(machine, lessons, for_proof=for_proof)
             try:
                 writer.translate_to_fixpoint()
-                results = compare_with_module(
+                expectation, remark, is_complete = compare_with_module(
                     writer.make_comparison(), with_expectation=with_expectation
                 )
-                text = writer.module_text(*results)
+                text = writer.module_text(expectation, remark)
                 return ImportResult(
-                    text, writer.list_omitted_properties(), writer.make_correspondence(text)
+                    text,
+                    writer.list_omitted_properties(),
+                    writer.make_correspondence(text),
+                    is_complete,
                 )
             except RetryTranslation:
                 continue

@@ -1,0 +1,63 @@
+"""``bound Foo.tla`` notices a wrong import of a part that its short search does not reach."""
+
+from unittest.mock import patch
+
+import pytest
+
+from ballotproof.model_check.commands import tla_import
+from ballotproof.model_check.convert.from_tla import comparison, module
+from ballotproof.model_check.convert.from_tla.cross_check import CrossCheckSummary
+
+from ..model_check.tla.test_command import run
+from ..model_check.tla.test_import_validation import write
+
+FAR = r"""VARIABLES x, y
+Init == x = 0 /\ y \in 0..{initial}
+Next == x < {last} /\ x' = x + 1 /\ y' = IF x = 9 THEN {value} ELSE y
+Inv == y >= 0"""
+
+
+def bound(folder, right, wrong, *, value="y - 4000", initial=0, last=99):
+    """Run ``bound`` with an import that has a ``wrong`` text, and a search of three levels."""
+    module_text = module._ModuleTranslator.module_text
+
+    def mistranslate(*arguments):
+        text = module_text(*arguments)
+        assert right in text
+        return text.replace(right, wrong)
+
+    path = write(folder, FAR.format(value=value, initial=initial, last=last), "")
+    with (
+        patch.object(module._ModuleTranslator, "module_text", mistranslate),
+        patch.object(comparison, "COMPARED", 3 * (initial + 1)),
+    ):
+        return run("bound", path, "--depth", "12")
+
+
+@pytest.mark.parametrize("initial", [0, 2_100])
+def test_a_wrong_value_gives_no_verdict(tmp_path, initial):
+    done = bound(tmp_path, "-= 4000", "+= 4000", initial=initial)
+    assert (done.exit_code, "translation validation failed" in done.output) == (70, True), (
+        done.output
+    )
+
+
+def test_without_arbitrary_states_the_wrong_value_is_green(tmp_path):
+    with patch.object(
+        tla_import, "cross_check_configured_instance", return_value=CrossCheckSummary()
+    ):
+        assert bound(tmp_path, "-= 4000", "+= 4000").exit_code == 0
+
+
+def test_a_right_import_has_the_violation(tmp_path):
+    assert bound(tmp_path, "4000", "4000").exit_code == 12
+
+
+def test_a_lost_error_becomes_a_condition(tmp_path):
+    done = bound(tmp_path, "0 // self.y", "0", value=r"0 \div y")
+    assert (done.exit_code, ".tla:5 has a value" in " ".join(done.output.split())) == (0, True)
+
+
+def test_a_model_that_was_compared_wholly_needs_no_arbitrary_states(tmp_path):
+    with patch.object(tla_import, "cross_check_configured_instance", side_effect=AssertionError):
+        assert bound(tmp_path, "4000", "4000", last=1).exit_code == 0
