@@ -57,15 +57,6 @@ def _contains_only_assignments(block: Sequence[n.Stmt]) -> bool:
     return all(isinstance(s, n.Let | n.Assign | n.Branch) for s in walk.statements_in(block))
 
 
-def _definitely_assigned_locals(block: Sequence[n.Stmt]) -> set[str]:
-    """Return the locals that a block assigns on every path."""
-    found = {s.name for s in block if isinstance(s, n.Let)}
-    for s in block:
-        if isinstance(s, n.Branch):
-            found |= _definitely_assigned_locals(s.then) & _definitely_assigned_locals(s.orelse)
-    return found
-
-
 class ActionFormulaBuilder:
     """Builds formulas from inlined IR. Every variable gets a new name, so none is captured."""
 
@@ -248,7 +239,7 @@ class ActionFormulaBuilder:
             return n.LetIn(made.name, value, value_after(rest, of, names, fields), of.sort)
 
         inside = list(walk.statements_in([s]))
-        defined = {*names, *_definitely_assigned_locals([s])}
+        defined = {*names, *walk.definitely_assigned_locals([s])}
         results: list[n.Var | n.Field] = [
             *(
                 n.Var(x.name, x.value.sort)

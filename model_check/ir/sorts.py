@@ -220,10 +220,12 @@ def record_alternatives(sort: Sort) -> tuple[RecordSort, ...]:
 
 
 def common_sort(a: Sort, b: Sort) -> Sort | None:
-    """Return the least common supersort, or None if the sorts differ in more than records."""
+    """Return the least common supersort by :func:`is_subsort`, or None if there is none."""
     match a, b:
-        case _ if a == b:
+        case _ if a == b or b is NEVER:
             return a
+        case _ if a is NEVER:
+            return b
         case RecordSort() | UnionSort(), RecordSort() | UnionSort():
             return UnionSort(
                 tuple(dict.fromkeys((*record_alternatives(a), *record_alternatives(b))))
@@ -231,9 +233,12 @@ def common_sort(a: Sort, b: Sort) -> Sort | None:
         case TupleSort(left), TupleSort(right) if len(left) == len(right):
             items = tuple(x for x in map(common_sort, left, right) if x is not None)
             return TupleSort(items) if len(items) == len(left) else None
+        case MapSort(), MapSort() if a.key == b.key:
+            value = common_sort(a.value, b.value)
+            return None if value is None else MapSort(a.key, value)
         case _:
             pass
-    for kind in (OptionSort, SeqSort, SetSort):
+    for kind in (OptionSort, SeqSort, SetSort, BagSort):
         if isinstance(a, kind) and isinstance(b, kind):
             of = common_sort(a.of, b.of)
             return None if of is None else kind(of)
@@ -249,7 +254,7 @@ class NeverSort:
 
 
 NEVER: Any = NeverSort()
-"""It occurs only inside the front end, never in finished IR."""
+"""It remains in finished IR where nothing gives a sort, as in ``(frozenset(), 0)[0]``."""
 
 
 def is_subsort(a: Sort, b: Sort) -> bool:

@@ -6,7 +6,7 @@ nodes it changes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, replace
 from operator import is_not
 from typing import Any, TypeVar, get_args
@@ -17,6 +17,7 @@ from .sorts import OptionSort, SetSort
 __all__ = [
     "bound_names",
     "children",
+    "definitely_assigned_locals",
     "direct_expressions",
     "fields_read",
     "fields_written",
@@ -269,6 +270,15 @@ def bound_names(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
             case _:
                 pass
     return dict.fromkeys(found)
+
+
+def definitely_assigned_locals(body: Sequence[n.Stmt]) -> set[str]:
+    """Return the locals that are assigned on every path through a block."""
+    found = {s.name for s in body if isinstance(s, n.Let)}
+    for s in body:
+        if isinstance(s, n.Branch):
+            found |= definitely_assigned_locals(s.then) & definitely_assigned_locals(s.orelse)
+    return found
 
 
 def fields_read(root: n.Expr | Iterable[n.Stmt]) -> set[str]:

@@ -385,22 +385,13 @@ def _locals_defined_after(s: n.Branch, meaning: Substitution) -> dict[str, Sort]
     """Return the locals that a branch assigns and that are defined after it, with their sorts."""
     then = [x for x in walk.statements_in(s.then) if isinstance(x, n.Let)]
     orelse = [x for x in walk.statements_in(s.orelse) if isinstance(x, n.Let)]
-    in_both = _definitely_assigned((s,))
+    in_both = walk.definitely_assigned_locals((s,))
     found: dict[str, Sort] = {}
     for x in (*then, *orelse):
         if x.name in meaning:
             found[x.name] = meaning[x.name].sort
         elif x.name in in_both:
             found.setdefault(x.name, x.value.sort)
-    return found
-
-
-def _definitely_assigned(body: Block) -> set[str]:
-    """Return the locals that are assigned on every path through a block."""
-    found = {s.name for s in body if isinstance(s, n.Let)}
-    for s in body:
-        if isinstance(s, n.Branch):
-            found |= _definitely_assigned(s.then) & _definitely_assigned(s.orelse)
     return found
 
 

@@ -49,7 +49,10 @@ def emit_action_body(a: n.Action, f: FunctionBuilder, reached: Callable[[], None
     for s in a.body if f.counting else _split_conjunctive_guards(a.body):
         lets = {x.name for x in walk.statements_in((s,)) if isinstance(x, n.Let)}
         _open_parameter_loops(walk.variable_names((s,)) | lets, f)
+        partly_assigned = lets - f.locals.keys() - walk.definitely_assigned_locals((s,))
         emit_statement(s, f)
+        for name in partly_assigned:  # it may have no value, so a later block must not copy it
+            f.locals.pop(name, None)
     _open_parameter_loops(f.unbound, f)
     reached()
     f.depth = depth

@@ -486,8 +486,11 @@ class SuccessorWriter(ExpressionWriter):
         for let in walk.statements_in(s.body):
             if isinstance(let, n.Let) and let.name in env:
                 sort = common_sort(sorts.get(let.name, env[let.name].sort), let.value.sort)
-                if sort is not None:  # else the name is left over from a block that has ended
+                if sort is not None:
                     sorts[let.name] = sort
+                else:  # left over from a block that has ended, so nothing may read it
+                    env = {x: v for x, v in env.items() if x != let.name}
+                    sorts.pop(let.name, None)
         names = {
             x: LoopCarriedValue(self, coerce(self, env[x], loop_carried_shape(self, sorts[x])))
             for x in sorts

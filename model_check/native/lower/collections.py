@@ -6,7 +6,17 @@ from dataclasses import replace
 
 from ....spec.lang.errors import InternalError
 from ...ir import nodes as n
-from ...ir.sorts import BOOL, INT, BagSort, ElementSort, SeqSort, SetSort, Sort, SubsetSort
+from ...ir.sorts import (
+    BOOL,
+    INT,
+    BagSort,
+    ElementSort,
+    SeqSort,
+    SetSort,
+    Sort,
+    SubsetSort,
+    is_subsort,
+)
 from . import terms as t
 from .coercion import (
     add_filtered_elements,
@@ -214,10 +224,14 @@ def lower_set_operation(f: StateFunctionWriter, e: n.UnionOf | n.Intersect | n.S
     a, b = coerce(f, left, shape), coerce(f, right, shape)
     if isinstance(shape, SetSplitByClassShape):
         pairs = zip(split_set_by_class(a), split_set_by_class(b), strict=True)
-        return join_set_classes(
+        made = join_set_classes(
             shape, [lower_same_shape_set_operation(f, e, x, y) for (_, x), (_, y) in pairs]
         )
-    return lower_same_shape_set_operation(f, e, a, b)
+    else:
+        made = lower_same_shape_set_operation(f, e, a, b)
+    if is_subsort(made.sort, e.sort):
+        return made
+    return coerce(f, made, shape_for_temporary(f, e.sort))  # drops the classes of `right` alone
 
 
 def lower_same_shape_set_operation(

@@ -319,6 +319,8 @@ def lower_attribute(f: StateFunctionWriter, e: n.Attr) -> Val:
         part = record_or_tuple_parts(narrow_to_record(f, of, record))[names.index(e.name)]
         made = part if made is None else lower_value_selection(f, is_it, part, made)
     assert made is not None
+    if isinstance(e.sort, OptionSort) and not isinstance(made.sort, OptionSort):
+        return OptionalValue(e.sort, TRUE, made)  # only another class makes the field optional
     return made
 
 
