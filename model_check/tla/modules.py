@@ -213,6 +213,8 @@ class RootModule:
                 scope.names[declared.name] = context[id(declared)] = given[declared.name]
             scope.declared.add(declared.name)
         exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
+        # Of what an inner module imports, only what it extends hides a name of the outer module.
+        hiding = {k for k, v in scope.names.items() if not is_overridable_built_in(v)}
         for instance, local in module.instances:
             found = self.instantiate(instance, scope, exported=not local)
             import_names(scope.names, found)
@@ -223,6 +225,8 @@ class RootModule:
                     if scope.names[k] is v or isinstance(v, BuiltInOperator)
                 }
                 import_names(exported, new)
+        for name in self.facts.enclosing_names.get(module.at, set()) - hiding:
+            scope.names.pop(name, None)
         for definition in module.definitions:
             made = scope.names[definition.name] = DefinedOperator(definition, scope)
             if definition.local:

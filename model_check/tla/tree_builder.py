@@ -483,7 +483,11 @@ class SyntaxTreeBuilder:
         )
 
     def parse_set_map(self, node: Node) -> s.Expr:
-        self.reject_ambiguous_binder_syntax(*node.children_by_field_name("map"))
+        (image,) = node.children_by_field_name("map")
+        self.reject_ambiguous_binder_syntax(image)
+        if image.type == "bound_infix_op" and any(x.type == "in" for x in image.children):
+            what = f"before a colon, `{self.source_text(image)}` is the start of a binder"
+            raise TlaError(what, "put it in parentheses", self.span_of(image), "TLA101")
         bounds = self.parse_bounds(node.children_by_field_name("generator"))
         return s.SetMap(self.parse_child(node, "map"), bounds, at=self.span_of(node))
 
@@ -520,6 +524,7 @@ class SyntaxTreeBuilder:
 
     def parse_function_application(self, node: Node) -> s.Expr:
         function, *args = self.named_children(node)
+        self.reject_ambiguous_binder_syntax(*args)
         return s.FunctionApplication(
             self.convert_expression(function),
             tuple(map(self.convert_expression, args)),
@@ -528,6 +533,7 @@ class SyntaxTreeBuilder:
 
     def parse_except(self, node: Node) -> s.Expr:
         function, *updates = self.named_children(node)
+        self.reject_ambiguous_binder_syntax(function)
         return s.Except(
             self.convert_expression(function),
             tuple(map(self.parse_except_update, updates)),

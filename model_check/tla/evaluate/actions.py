@@ -53,7 +53,6 @@ class ActionCompiler:
     def __init__(self, expressions: ExpressionCompiler) -> None:
         self.x = expressions
         self.code = expressions.code
-        self.variables = expressions.root.variables
         self.mode = CompileMode()
         self.recursions = RecursiveActionCompiler(self)
         self.guards = NonShortCircuitGuards(self.recursions)
@@ -67,7 +66,7 @@ class ActionCompiler:
     ) -> str:
         """Compile a function that calls its argument with each initial state; return its name."""
         self.mode = CompileMode(initial=True, ordered=ordered, duplicates=duplicates)
-        frame = Frame(PartialState(len(self.variables), ""))
+        frame = Frame(PartialState(len(self.x.variables), ""))
         place = ActionContext("Init", head=False)
         body = self.compile_action(
             e, scope, frame, place, Continuation(self.emit_state_output, small=True)
@@ -92,7 +91,7 @@ class ActionCompiler:
         """
         self.mode = CompileMode(detailed=detailed, partial=partial, delimited=delimited)
         now = self.code.fresh_state_name("now")
-        frame = Frame(WholeState(now), PartialState(len(self.variables)))
+        frame = Frame(WholeState(now), PartialState(len(self.x.variables)))
         body = self.compile_action(
             e, scope, frame, ActionContext("Next"), Continuation(self.emit_state_output, small=True)
         )
@@ -105,7 +104,7 @@ class ActionCompiler:
         TLC's order. Return its name and the action labels."""
         self.mode = CompileMode(detailed=True, ordered=True, duplicates=duplicates)
         now, made = self.code.fresh_state_name("now"), self.code.fresh_name("ordered")
-        frame = Frame(WholeState(now), PartialState(len(self.variables)))
+        frame = Frame(WholeState(now), PartialState(len(self.x.variables)))
         body = self.compile_action(
             e, scope, frame, ActionContext("Next"), Continuation(self.emit_state_output, small=True)
         )
@@ -138,7 +137,7 @@ class ActionCompiler:
             return [
                 code.expression_statement(code.call("add", parts.as_tuple(code, open_ended=True)))
             ]
-        missing = [v for v in self.variables if v.index not in parts.codes]
+        missing = [v for v in self.x.variables if v.index not in parts.codes]
         if missing:
             name = code.constant(missing[0].name + parts.prime)
             return [
@@ -198,7 +197,7 @@ class ActionCompiler:
 
     def assigns_all_variables(self, frame: Frame) -> bool:
         """Whether every variable has been assigned."""
-        return len(self.state_being_assigned(frame).codes) == len(self.variables)
+        return len(self.state_being_assigned(frame).codes) == len(self.x.variables)
 
     def may_assign_variable(self, e: s.Expr, scope: Scope, frame: Frame) -> bool:
         """Whether an action may assign a variable here. It is compiled on trial to find out."""
@@ -388,7 +387,7 @@ class ActionCompiler:
                 parts = self.state_being_assigned(frame)
                 for i in new:
                     parts = parts.copy_with_variable_assigned(
-                        i, code.fresh_name(self.variables[i].name)
+                        i, code.fresh_name(self.x.variables[i].name)
                     )
                 found[new] = code.fresh_name("then"), self.frame_with_assigned_state(frame, parts)
             called = code.call(found[new][0], *[code.name(codes[i]) for i in new])
@@ -692,7 +691,7 @@ class ActionCompiler:
             )
             return [code.assign(between, middle.as_tuple(code)), *rest]
 
-        start = Frame(frame.now, PartialState(len(self.variables), ahead=None))
+        start = Frame(frame.now, PartialState(len(self.x.variables), ahead=None))
         return self.compile_action(
             first, scope, start, place.after_action_is_chosen(), Continuation(after_first)
         )

@@ -49,7 +49,7 @@ class EnabledCompiler:
 
     def __init__(self, actions: ActionCompilerInterface) -> None:
         self.actions, self.x, self.code = actions, actions.x, actions.x.code
-        self.seen: dict[int, OwnVariables | None] = {}
+        self.seen: dict[tuple[Scope, int], OwnVariables | None] = {}
 
     def compile_enabled(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         """Compile ``ENABLED e`` to a function that tests whether a step exists."""
@@ -83,28 +83,28 @@ class EnabledCompiler:
         self, e: s.Expr, scope: Scope, frame: Frame, seen: OwnVariables | None
     ) -> ast.expr:
         """Compile ``ENABLED e``, in the scope ``seen`` if there is one."""
-        code, variables, now = self.code, self.actions.variables, frame.now
+        code, variables, now = self.code, self.x.variables, frame.now
         body: list[ast.stmt] = []
         if seen is not None and now is not None:
             scope, more = seen
             values = [self.x.compile_expression(m.expression, m.scope, frame) for _, m in more]
-            self.actions.variables = [*variables, *(v for v, _ in more)]
+            self.x.variables = [*variables, *(v for v, _ in more)]
             whole = code.binary(now.as_tuple(code), ast.Add(), code.tuple(values))
             now = WholeState(code.fresh_state_name("seen"), now.ahead, now.has_unset)
             body.append(code.assign(now.code, whole))
-        inner = Frame(now, PartialState(len(self.actions.variables), ahead=None))
+        inner = Frame(now, PartialState(len(self.x.variables), ahead=None))
         try:
             return self.compile_step_existence_test(e, scope, inner, body)
         finally:
-            self.actions.variables = variables
+            self.x.variables = variables
 
     def compile_composition_as_predicate(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         r"""Compile ``A \cdot B`` to a test of a step whose two states are known."""
         if frame.then is None:
             advice = "use `\\cdot` in actions and in properties `[][...]_vars`"
             raise TlaError("there is no next state here", advice, e.at, "TLA201")
-        target, body = PartialState(len(self.actions.variables), ahead=None), []
-        for variable in self.actions.variables:
+        target, body = PartialState(len(self.x.variables), ahead=None), []
+        for variable in self.x.variables:
             if isinstance(frame.then, PartialState):  # a test assigns nothing
                 name = frame.then.codes.get(variable.index, "unset")
                 target = target.copy_with_variable_assigned(variable.index, name)
@@ -152,9 +152,10 @@ class EnabledCompiler:
             at = at.outer
         if at is None or at.module is None:
             return None
-        if id(at) not in self.seen:
-            self.seen[id(at)] = self.elaborate_with_fresh_variables(at, at.module)
-        made = self.seen[id(at)]
+        key = at, len(self.x.variables)  # fresh variables follow those of an enclosing ENABLED
+        if key not in self.seen:
+            self.seen[key] = self.elaborate_with_fresh_variables(at, at.module)
+        made = self.seen[key]
         return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
 
     def elaborate_with_fresh_variables(
@@ -167,7 +168,7 @@ class EnabledCompiler:
             if isinstance(meaning, Substitution) and name in scope.variables:
                 variable = self.actions.as_variable(s.Apply(name), scope, primed=False)
                 if variable in taken or (also_renamed and variable and variable.name != name):
-                    index = len(self.actions.variables) + len(found)
+                    index = len(self.x.variables) + len(found)
                     found.append((Variable(name, index, module.at), meaning))
                 taken.append(variable)
         if not found:

@@ -8,7 +8,7 @@ primes a parameter is inlined at each use, and so are LET definitions.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from difflib import get_close_matches
 from typing import Any
 
@@ -32,6 +32,7 @@ from .built_in_modules import MODULES
 from .frames import CLOSED, Frame, PartialState, WholeState
 from .levels import (
     DRAWN,
+    ENABLES,
     IMPURE,
     LOCAL,
     NEXT,
@@ -84,6 +85,7 @@ class ExpressionCompiler:
         levels: LevelAnalysis | None = None,
     ) -> None:
         self.root, self.choices = root, choices
+        self.variables = root.variables  # of a state; ENABLED in an instance may add some
         self.levels = levels or LevelAnalysis(root)
         self.static = StaticArgumentSpecialiser(self.levels)
         self.code = AstBuilder()
@@ -98,7 +100,7 @@ class ExpressionCompiler:
                 "chosen": choices.choose_and_record,
                 "watched": choices.record_traversal,
             }
-        self.functions: dict[tuple[int, ...], _GeneratedFunction] = {}
+        self.functions: dict[tuple[Hashable, ...], _GeneratedFunction] = {}
         self.constants: dict[tuple[int, int], str | None] = {}
         self.values: dict[int, str] = {}
         self.sorted: dict[str, frozenset[Value]] = {}
@@ -525,7 +527,8 @@ class ExpressionCompiler:
         """Compile a call of a definition's function, and generate that function if necessary."""
         here = level & LOCAL
         unset = level & frame.level_of_unset_variables()
-        key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined), unset)
+        layout = unset, len(self.variables) if level & ENABLES else 0
+        key = (id(defined), id(frame.now), id(frame.then)) if here else (id(defined), layout)
         made = self.functions.get(key)
         if made is None:
             self.kept += (defined, frame)

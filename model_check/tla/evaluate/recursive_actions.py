@@ -40,7 +40,6 @@ class ActionCompilerInterface(Protocol):
 
     x: ExpressionCompiler
     mode: CompileMode
-    variables: list[Variable]
 
     @property
     def level_flag_for_assignment(self) -> int: ...
@@ -125,7 +124,7 @@ class RecursiveActionCompiler:
             after = replace(target, branched=target.branched or len(function.exits) > 1)
             for i in assigned:
                 after = after.copy_with_variable_assigned(
-                    i, code.fresh_name(actions.variables[i].name)
+                    i, code.fresh_name(self.x.variables[i].name)
                 )
             name = code.fresh_name("then")
             body = then.make(actions.frame_with_assigned_state(frame, after), place)

@@ -472,6 +472,13 @@ class Subsets(GeneratedSet):
         return f"SUBSET {show(self.of)}"
 
 
+def _is_function(x: Value, of: LazySet) -> bool:
+    """Whether a candidate for a set of functions is one. As in TLC, each entry needs a value."""
+    if isinstance(x, LazyFunction) and _is_enumerable(x.domain):
+        x.force()
+    return has_kind_of_set_elements(x, dict, of)
+
+
 class Functions(GeneratedSet):
     """``[domain -> range]``"""
 
@@ -489,7 +496,7 @@ class Functions(GeneratedSet):
         self.finite = _is_enumerable(self.domain) and _is_enumerable(self.range)
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind_of_set_elements(x, dict, self) or not equal(keys := domain(x), self.domain):
+        if not _is_function(x, self) or not equal(keys := domain(x), self.domain):
             return False
         return maps_all_keys_into_set(partial(apply, x), keys, self.range)
 
@@ -515,9 +522,7 @@ class Records(GeneratedSet):
         self.finite = all(map(_is_enumerable, self.fields.values()))
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind_of_set_elements(x, dict, self) or not equal(
-            domain(x), frozenset(self.fields)
-        ):
+        if not _is_function(x, self) or not equal(domain(x), frozenset(self.fields)):
             return False
         return are_all_in_their_sets((apply(x, name), of) for name, of in self.fields.items())
 
@@ -545,7 +550,7 @@ class Products(GeneratedSet):
         self.finite = all(map(_is_enumerable, self.parts))
 
     def __contains__(self, x: Value) -> bool:
-        if not has_kind_of_set_elements(x, dict, self) or not equal(domain(x), domain(self.parts)):
+        if not _is_function(x, self) or not equal(domain(x), domain(self.parts)):
             return False
         return are_all_in_their_sets((apply(x, i), of) for i, of in enumerate(self.parts, 1))
 

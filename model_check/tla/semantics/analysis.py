@@ -58,6 +58,7 @@ class AnalysisResult:
     the locations of the definitions that are declared RECURSIVE. ``references`` pairs each
     reference such as ``Inv!2`` with the body of the definition that it names. ``levels`` has the
     level of each definition as it is written, before any replacement, by its location.
+    ``enclosing_names`` has the names that are in use where an inner module begins, by its location.
     """
 
     without_level: set[Span]
@@ -65,6 +66,7 @@ class AnalysisResult:
     recursive: set[Span]
     references: list[tuple[s.Subexpression, s.Expr]]
     levels: dict[Span, int]
+    enclosing_names: dict[Span, set[str]]
 
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
@@ -81,7 +83,7 @@ class _ModuleAnalysisCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set(), set(), [], {})
+        self.facts = AnalysisResult(set(), set(), set(), [], {}, {})
 
     def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
@@ -143,7 +145,7 @@ class _ModuleAnalyser:
         self.check_recursive_defined(module.recursive)
         for name in sorted(self.arithmetic):  # the evaluator would look for it in this module
             if (own := table.visible.get(name)) and not own.home:
-                what = f"a definition of {name} after an inner module that has the standard one"
+                what = f"a definition of {name} around an inner module with the standard one"
                 raise unsupported_construct_error(
                     what, "give the inner module its own file", module.at
                 )
@@ -159,8 +161,14 @@ class _ModuleAnalyser:
             raise TlaError(
                 f"there is already a module {module.name}", "rename one", module.at, "TLA107"
             )
+        self.modules.facts.enclosing_names[module.at] = {
+            name for name, x in self.table.visible.items() if not x.tentative
+        }
         inner = _ModuleAnalyser(self.modules, SymbolTable(module, self.table))
         self.table.modules[module.name] = inner.check_module()
+        for extended in module.extends:  # these hide the definitions of the enclosing module
+            symbols = inner.imported_exports(extended, module.at).symbols.values()
+            self.arithmetic.update(x.name for x in symbols if x.is_arithmetic and not x.tentative)
         self.imported |= inner.imported
         self.arithmetic |= inner.arithmetic
         self.arithmetic.update(name for name, x in inner.table.visible.items() if x.is_arithmetic)

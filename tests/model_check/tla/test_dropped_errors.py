@@ -96,6 +96,30 @@ def test_both_engines_find_the_error(action, formula, tmp_path):
 
 
 @pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize(
+    ("first", "second", "functions"),
+    [
+        ("1", "2", "[1..2 -> {5}]"),
+        ("1", "2", "[1..3 -> {5}]"),
+        ("1", "2", r"{5} \X {5}"),
+        ('"a"', '"b"', "[a : {5}, b : {5}]"),
+    ],
+)
+def test_membership_needs_each_entry_of_a_recursive_function(
+    first, second, functions, engine, tmp_path
+):
+    function = rf"f[i \in {{{first}, {second}}}] == IF i = {first} THEN 0 ELSE f[{first}] + Bad"
+    formula = rf"LET {function} IN f \notin {functions}"
+    with (
+        patch.object(TlaSearch, "_cross_check_with_evaluator", return_value=None),
+        pytest.raises(RuntimeErrorWithTrace),
+    ):
+        checked(module_with(tmp_path, formula=formula), engine)
+    verdict, _ = checked(module_with(tmp_path, formula=formula, last=2), engine)
+    assert isinstance(verdict, Holds)
+
+
+@pytest.mark.parametrize("engine", ["interpret", "native"])
 def test_an_action_property_is_evaluated_on_a_self_loop(engine, tmp_path):
     stays, formula = r"\E i \in 1..2 : UNCHANGED <<x, y>>", r"[][Bad > 0]_x"
     with (
