@@ -17,8 +17,8 @@ from ..spec.lang.model import Model
 from ..spec.lang.proof import Proof
 from ..spec.lang.protocol import Protocol
 from ..spec.lang.restriction import dropped_properties, restrictions_of
-from ..spec.lang.values import SubsetOf
-from .answers.value_formatting import render
+from ..spec.lang.values import Map
+from .answers.value_formatting import render, sort_key
 from .frontend.read import read
 from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .native.program.program_cache import package_source_digest
@@ -63,9 +63,8 @@ class VerdictCacheKeys:
         universe = build_universe_reporting_all_errors(model)
         yield self._protocol_digest(model)
         for sort, elements in universe.elements.items():
-            shown = [render(e.members if isinstance(e, SubsetOf) else e) for e in elements]
-            yield f"{sort.__name__} {shown}"
-        yield from (f"{name} {render(value)}" for name, value in universe.constants.items())
+            yield f"{sort.__name__} {[_identify_value(e) for e in elements]}"
+        yield from (f"{name} {_identify_value(x)}" for name, x in universe.constants.items())
         yield from _remaining_field_key_parts(model, "protocol", "sizes", "quorums", "constants")
 
     def _proof_key_parts(self, proof: Proof) -> Iterator[str]:
@@ -93,6 +92,11 @@ class VerdictCacheKeys:
             declared = restrictions_of(model.protocol), dropped_properties(model.protocol)
             self._read[variant] = hash_key_parts([repr(spec), repr(declared), *texts])
         return self._read[variant]
+
+
+def _identify_value(value: object) -> str:
+    """Describe a value as reports show it, and by its indices: a sort may have any ``__repr__``."""
+    return f"{render(value)} {sort_key(tuple(value.items()) if isinstance(value, Map) else value)}"
 
 
 def _remaining_field_key_parts(subject: Model | Proof, *done: str) -> Iterator[str]:

@@ -134,7 +134,7 @@ class AnnotationTranslator:
             return ir.SeqSort(self.translate_value_type(arguments[0], fail))
         if origin is tuple and arguments:
             return ir.TupleSort(tuple(self.translate_value_type(a, fail) for a in arguments))
-        if origin is frozenset:
+        if origin is frozenset and arguments:
             return ir.SetSort(self.translate_hashable_type(arguments[0], fail))
         if origin in (typing.Union, UnionType):
             rest = [a for a in arguments if a is not type(None)]
@@ -183,7 +183,7 @@ class AnnotationTranslator:
 
     def translate_value_or_counter_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a whole field or local, which may also be a ``Counter``."""
-        if typing.get_origin(annotation) is Counter:
+        if typing.get_origin(annotation) is Counter and typing.get_args(annotation):
             key = self.translate_hashable_type(typing.get_args(annotation)[0], fail)
             return self.note_python_sort_used(CounterSort(key, ir.INT))
         return self.translate_value_type(annotation, fail)

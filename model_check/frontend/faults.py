@@ -99,7 +99,10 @@ def make_restart_action(
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     if (hook := restart_hook(d.protocol)) is not None:
-        body += (n.EffectCall(translate_helper(d, hook).name, (node,), span=span_of(hook)),)
+        function = translate_helper(d, hook)
+        if function.result is not None:  # it has no annotation, and returns a value
+            raise Diagnostic.RESTART_HOOK_SIGNATURE.error(span_of(hook), sort=sort.name)
+        body += (n.EffectCall(function.name, (node,), span=span_of(hook)),)
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
     start = replace(
         init, body=_add_statement_on_every_path(init.body, n.Assign("restarts", zero, span=span))
@@ -145,7 +148,8 @@ def _make_field_reset_for_node(
     keys = sort.key.items if isinstance(sort.key, ir.TupleSort) else (sort.key,)
     if len(keys) == 1:
         bound = n.LetIn(names[0], node, value, value.sort) if names else value
-        return n.MapPut(field, node, bound, sort, span=span)
+        key = n.Tuple((node,), sort.key) if isinstance(sort.key, ir.TupleSort) else node
+        return n.MapPut(field, key, bound, sort, span=span)
     names = names or tuple(
         map(NameAllocator(set(bound_names(value))).fresh, (f"k{i}" for i in range(len(keys))))
     )

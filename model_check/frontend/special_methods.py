@@ -20,7 +20,13 @@ from ...spec.lang.source import class_span, member_span
 from ...spec.lang.stored_types import is_named_tuple
 from ...spec.lang.values import Const, Sort, SubsetOf
 
-__all__ = ["RECORD_BASE_ADVICE", "check_protocol_class", "check_value_class", "has_generated_order"]
+__all__ = [
+    "RECORD_BASE_ADVICE",
+    "check_protocol_class",
+    "check_value_class",
+    "find_deepcopy_obstacle",
+    "has_generated_order",
+]
 
 HARMLESS = frozenset({
     "__abstractmethods__", "__annotate__", "__annotate_func__", "__annotations__",
@@ -62,6 +68,15 @@ _RELATED = "a subclass relation with"
 RECORD_BASE_ADVICE = (
     "a record cannot extend a record; repeat the fields, or nest the base record as a field"
 )
+_ADVICE = {
+    _RELATED: RECORD_BASE_ADVICE,
+    "methods that another": "write one decorator, as in `@dataclass(frozen=True, order=True)`",
+    "the abstract method": "define that method in the record, or Python cannot create one",
+    "__slots__": "remove `__slots__`, or write `@dataclass(slots=True)`",
+    "its own __no_type_check__": "remove `@no_type_check`, which hides the annotations",
+    "a base class whose": "remove that base class",
+}
+"""The advice for each problem that begins with these words."""
 
 
 def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
@@ -77,7 +92,7 @@ def check_value_class(cls: type[Any], others: Iterable[type[Any]]) -> None:
         )
     for what in (*problems, *_find_metaclass_problems(cls)):
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=what)
-        raise error.advised(RECORD_BASE_ADVICE if what.startswith(_RELATED) else None)
+        raise error.advised(next((x for k, x in _ADVICE.items() if what.startswith(k)), None))
 
 
 def check_protocol_class(cls: type[Protocol], *, constructed: bool = False) -> None:
@@ -149,6 +164,55 @@ def _find_record_problems(cls: type[Any], others: Iterable[type[Any]]) -> Iterat
     for other in others:
         if other is not cls and (issubclass(cls, other) or issubclass(other, cls)):
             yield f"{_RELATED} {other.__name__}"
+    yield from _find_construction_problems(cls)
+    if not _are_methods_generated_for_fields(cls, generated):
+        yield "methods that another decorator has generated"
+
+
+def _find_construction_problems(cls: type[Any]) -> Iterator[str]:
+    """Describe what makes Python raise an error whenever it creates a record of this class."""
+    for name in sorted(getattr(cls, "__abstractmethods__", ())):
+        yield f"the abstract method {name}()"
+    for f in () if cls.__dictoffset__ else dataclasses.fields(cls):
+        if not inspect.ismemberdescriptor(inspect.getattr_static(cls, f.name, None)):
+            yield f"__slots__ without the field {f.name}"
+
+
+def _are_methods_generated_for_fields(cls: type[Any], generated: dict[str, Any]) -> bool:
+    """Return whether a dataclass's methods agree with its declared fields and options. A second
+    decorator replaces the declarations, and keeps the methods of the first; an assignment can put
+    one generated method in the place of another."""
+    fields = sorted(dataclasses.fields(cls), key=lambda f: bool(f.kw_only))
+    _, *parameters = inspect.signature(cls.__init__).parameters.values()
+    owners = {
+        x.__qualname__.removesuffix(f".{name}")
+        for name, x in generated.items()
+        if name not in HARMLESS and _is_dataclass_generated(cls, x)
+    }
+    compared = getattr(getattr(cls.__eq__, "__code__", None), "co_names", ())
+    return (
+        [(p.name, p.kind is p.KEYWORD_ONLY) for p in parameters]
+        == [(f.name, bool(f.kw_only)) for f in fields]
+        and len(owners) == 1
+        and all(f.name in compared for f in fields)
+        and bool(cls.__dataclass_params__.frozen) == ("__setattr__" in generated)
+    )
+
+
+def find_deepcopy_obstacle(cls: type[Any]) -> str | None:
+    """Return the special name because of which ``deepcopy`` may not give an equal value, or None.
+
+    It fails to assign the slots of a frozen dataclass, unless ``@dataclass(slots=True)`` has
+    generated a ``__setstate__``.
+    """
+    if issubclass(cls, Enum):
+        is_standard = getattr(cls.__reduce_ex__, "__module__", None) == "enum"
+        return None if is_standard or hasattr(cls, "__deepcopy__") else "__reduce_ex__"
+    if not hasattr(cls, "__dataclass_params__") or hasattr(cls, "__setstate__"):
+        return None
+    members = (inspect.getattr_static(cls, f.name, None) for f in dataclasses.fields(cls))
+    has_slots = any(map(inspect.ismemberdescriptor, members))
+    return "__slots__" if has_slots and cls.__dataclass_params__.frozen else None
 
 
 def _find_named_tuple_problems(cls: type[Any]) -> Iterator[str]:
@@ -158,8 +222,10 @@ def _find_named_tuple_problems(cls: type[Any]) -> Iterator[str]:
         yield "its own __new__"
     if cls.__match_args__ != cls._fields or not cls._fields:
         yield "no fields, or its own __match_args__"
-    for name in cls._fields:
-        if type(vars(cls)[name]).__name__ != "_tuplegetter":
+    positions = tuple(range(len(cls._fields)))
+    for i, name in enumerate(cls._fields):
+        getter = vars(cls)[name]
+        if type(getter).__name__ != "_tuplegetter" or getter.__get__(positions) != i:
             yield f"a descriptor for the field {name}"
 
 
@@ -200,6 +266,8 @@ def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
         if _is_dataclass_generated(*found)
     }
     yield from _find_disallowed_special_methods(cls, NEVER_APPLIED | ON_ENUMS | generated)
+    if _attributes_with_defining_class(cls)["__hash__"][1] is None:
+        yield "a base class whose values cannot be hashed"
     members = list(cls)
     for name, member in cls.__members__.items():
         if not any(member is x for x in members):
@@ -238,7 +306,7 @@ def _is_harmless_attribute(name: str, value: object, trusted: list[type[Any]]) -
     if name == "__subclasshook__":
         return getattr(value, "__module__", None) == "typing"
     data = type(value) in (bool, int, str, tuple, list, set, frozenset)
-    return data and not any(name in vars(base) for base in trusted)
+    return data and name != "__no_type_check__" and not any(name in vars(x) for x in trusted)
 
 
 def _attributes_with_defining_class(cls: type[Any]) -> dict[str, tuple[type[Any], Any]]:

@@ -170,7 +170,8 @@ class Execution:
     def _check_bounds(self, state: Protocol) -> None:
         lengths, integers = self.model.lengths, self.model.integers
         for name, (annotation, _) in self.fields.items():
-            found = ValueExtremes()
+            inside = 0 if integers is None else integers[0]  # 0 may be outside the bounds
+            found = ValueExtremes(high=inside, low=inside)
             found.add(getattr(state, name), annotation)
             if lengths is not None and found.length > lengths:
                 raise Diagnostic.SEQUENCE_BOUND.error(

@@ -94,10 +94,13 @@ class Fairness:
         return found
 
     def _check_functions(self, protocol: type[Protocol], at: Span | None) -> None:
-        """Refuse an action from a factory whose ``__name__`` differs from its name in the class."""
+        """Refuse an action whose ``__name__`` differs from its name in the class, as that of a
+        function from a factory, or of an overridden action that is kept under another name."""
+        actions = methods_of(protocol, "action")
         members = [member for cls in protocol.__mro__ for member in vars(cls).items()]
         for name, function in zip(self.actions, self.functions, strict=False):
-            names = [x for x, member in members if member is function]
+            names = [x for x, member in actions.items() if member is function]
+            names = names or [x for x, member in members if member is function]
             if names and name not in names:
                 error = Diagnostic.FAIR_ACTION.error(
                     at, name=name, protocol=protocol.__name__, example=names[0]

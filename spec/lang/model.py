@@ -367,7 +367,11 @@ def _bind_constant(value: Any, const: Const[Any], universe: Universe, at: Span |
             at, name=const.name, value=value, expected=show_type(declared)
         )
 
-    result = _convert_constant(value, declared, universe, invalid_value_error)
+    result = (
+        _convert_map(value, get_args(declared), universe, invalid_value_error)
+        if get_origin(declared) is Map  # the engines read a map only as a whole constant
+        else _convert_constant(value, declared, universe, invalid_value_error)
+    )
     if result is UNBINDABLE:
         span = member_span(const.owner, const.name)
         raise Diagnostic.CONSTANT_TYPE.error(span, name=const.name, type=show_type(declared))
@@ -401,8 +405,6 @@ def _convert_constant(
             _convert_constant(x, a, universe, wrong) for x, a in zip(value, arguments, strict=True)
         )
         return UNBINDABLE if any(x is UNBINDABLE for x in items) else items
-    if origin is Map:
-        return _convert_map(value, arguments, universe, wrong)
     if annotation in (int, bool):
         if type(value) is not annotation:
             raise wrong()
@@ -435,7 +437,7 @@ def _convert_map(
     }
     sorts = get_args(key) or (key,)
     is_finite = all(is_class(x, Sort) or is_class(x, Enum) for x in sorts)
-    if not is_finite or any(x is UNBINDABLE or isinstance(x, Map) for x in entries.values()):
+    if not is_finite or any(x is UNBINDABLE for x in entries.values()):
         return UNBINDABLE
     with universe:
         keys = [k for k, _ in fill(get_args(key) or key, None).items()]
@@ -456,7 +458,7 @@ def evaluate_assumptions(protocol: type[Protocol], universe: Universe) -> dict[s
         blank = protocol.__new__(protocol)
         for name, method in methods_of(protocol, "assumption").items():
             try:
-                found[name] = bool(method(blank))
+                found[name] = bool(method(blank)) and found.get(name, True)
             except BallotproofError:
                 raise
             except (Exception, SystemExit) as error:

@@ -176,7 +176,7 @@ def method_ast(method: Callable[..., Any]) -> Function:
         found = source.functions.get(method.__code__.co_firstlineno)
         if found is None:
             raise Diagnostic.NO_SOURCE.error(name=method.__qualname__)
-        if isinstance(found, ast.Lambda):
+        if isinstance(found, ast.Lambda) or method.__code__.co_name == "<lambda>":
             raise Diagnostic.LAMBDA.error(span_in(_source_file_of(method), found))
         if not _is_compiled_from(method, source.tree):
             span = name_span(_source_file_of(method), found)

@@ -7,7 +7,7 @@ import ast
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.network import Network
-from ....spec.lang.values import Set
+from ....spec.lang.values import Bag, Set
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NeverSort
@@ -242,21 +242,22 @@ def _translate_total_dict(
 def _note_set_frozenset_mismatch(
     m: MethodContext, name: str, value: ast.expr, scope: Scope, at: Span
 ) -> None:
-    """Record a frozenset assigned to a Set field, or the reverse. The next state has the declared
-    kind again, so it is an error only if the same step reads the field."""
+    """Record a frozenset assigned to a Set or Bag field, or the reverse. The next state has the
+    declared kind again, so it is an error only if the same step reads the field."""
     sort = m.declared.fields[name]
-    if type(sort) is ir.SetSort and name not in m.declared.network_of:
-        kinds = [f"frozenset[{sort.of}]", f"Set[{sort.of}]"]
+    if (type(sort) is ir.SetSort or type(sort) is ir.BagSort) and name not in m.declared.network_of:
+        kind = m.declared.mutable_fields.get(name, "Set")
+        kinds = [f"frozenset[{sort.of}]", f"{kind}[{sort.of}]"]
         declared = name in m.declared.mutable_fields
-        if any(_is_set_constructor(m, x, scope) != declared for x in conditional_branches(value)):
+        if any(_is_set_or_bag_call(m, x, scope) != declared for x in conditional_branches(value)):
             found = kinds[not declared]
             error = m.make_error(Diagnostic.EXPECTED, value, expected=kinds[declared], found=found)
-            advice = f"write `{'Set' if declared else 'frozenset'}(...)`: the step reads it again"
+            advice = f"write `{kind if declared else 'frozenset'}(...)`: the step reads it again"
             m.declared.wrong_kind[at] = error.advised(advice)
 
 
-def _is_set_constructor(m: MethodContext, value: ast.expr, scope: Scope) -> bool:
-    return isinstance(value, ast.Call) and m.resolve_object(value.func, scope) is Set
+def _is_set_or_bag_call(m: MethodContext, value: ast.expr, scope: Scope) -> bool:
+    return isinstance(value, ast.Call) and m.resolve_object(value.func, scope) in (Set, Bag)
 
 
 def _refuse_field_alias(m: MethodContext, value: ast.expr, scope: Scope, name: str) -> None:

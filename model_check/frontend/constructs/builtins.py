@@ -224,6 +224,8 @@ def translate_frozenset(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     if not node.args and not node.keywords:
+        if isinstance(expect, ir.BagSort) and node in m.whole_values:  # stored like an empty bag
+            return n.SetOf((), expect, span=m.span(node))
         sort = expect if isinstance(expect, ir.SetSort) else ir.SetSort(NEVER)
         if is_mutable(sort):
             error = m.make_error(Diagnostic.EXPECTED, node, expected=sort, found="a frozenset")

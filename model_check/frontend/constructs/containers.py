@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterator
 from contextlib import suppress
+from typing import Any
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
@@ -19,9 +21,10 @@ from ..builders import (
 from ..coercion import has_unknown_element_sort, make_nonempty_test, strip_optional
 from ..context import MethodContext
 from ..dispatch import translate_expression, translate_immutable_value
-from ..python_sorts import CounterSort, DequeSort
+from ..python_sorts import CounterSort, DequeSort, DictSort, inner_sorts
 from ..scope import Scope
 from ..shared_mutation import DEEP_COPY
+from ..special_methods import find_deepcopy_obstacle
 from .builtins import translate_as_set
 from .collections import translate_iteration_source
 from .lists import translate_iterable_to_list, translate_ordered_iterable
@@ -99,8 +102,21 @@ def translate_deep_copy(m: MethodContext, node: ast.Call, scope: Scope) -> n.Exp
     e = translate_immutable_value(m, m.expect_arguments(node, 1, "deepcopy")[0], scope)
     if has_unknown_element_sort(e.sort):
         return e
+    for cls in _classes_in(m, e.sort):
+        if (name := find_deepcopy_obstacle(cls)) is not None:
+            what = f"a deep copy of {cls.__name__}, which has its own `{name}`,"
+            raise m.unsupported_error(node, what, f"remove `{name}` from the class")
     x = fresh_variable(scope, DEEP_COPY, e.sort, m.span(node))
     return n.LetIn(x.name, e, x, e.sort, span=x.span)
+
+
+def _classes_in(m: MethodContext, sort: ir.Sort) -> Iterator[type[Any]]:
+    """Yield the class of each record, member or element that a value of this sort can hold."""
+    if (cls := m.declared.annotations.python_class_of_sort(sort)) is not None:
+        yield cls
+    parts = (sort.key, sort.value) if isinstance(sort, DictSort | ir.MapSort) else inner_sorts(sort)
+    for part in parts:
+        yield from _classes_in(m, part)
 
 
 def translate_set_method(

@@ -48,13 +48,15 @@ def make_deliverable_messages_expr(
     assert isinstance(field.sort, ir.MapSort)
     assert isinstance(field.sort.key, ir.TupleSort)
     source, dest = field.sort.key.items
-    ends = (n.Var("_source", source), n.Var("_dest", dest))
+    taken = m.outermost_caller.own_names  # unlike a local, a parameter keeps its name in the IR
+    first, second = (f"each {x}" if x in taken else x for x in ("_source", "_dest"))
+    ends = (n.Var(first, source), n.Var(second, dest))
     queue = n.MapGet(field, n.Tuple(ends, field.sort.key, span=span), field.sort.value, span=span)
     head = _queue_head(queue)
     generators = (
-        n.Generator("_source", source, n.WholeSort(source, ir.SetSort(source)), None, span=span),
+        n.Generator(first, source, n.WholeSort(source, ir.SetSort(source)), None, span=span),
         n.Generator(
-            "_dest", dest, n.WholeSort(dest, ir.SetSort(dest)), make_nonempty_test(queue), span=span
+            second, dest, n.WholeSort(dest, ir.SetSort(dest)), make_nonempty_test(queue), span=span
         ),
     )
     return n.Fold(n.FoldOp.SET, head, generators, ir.SetSort(head.sort), span=span)

@@ -1,0 +1,248 @@
+"""Classes, constants, models and refinement mappings have Python's meaning, or are refused."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from enum import Enum
+from pathlib import Path
+from textwrap import indent
+
+import pytest
+
+from ballotproof.model_check.cache_keys import VerdictCacheKeys
+from ballotproof.model_check.check import check
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.spec.lang import Model
+from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.model import evaluate_assumptions
+
+from .mutants import load
+
+SOURCE = """
+import abc, typing
+from copy import deepcopy
+from dataclasses import dataclass, field
+from enum import Enum, Flag, IntEnum, StrEnum
+from ballotproof.spec.lang import *
+
+class Node(Sort): "A node."
+class Client(Sort): "A client."
+
+@record
+class Ping:
+    source: Node
+    dest: Node
+
+{module}
+
+class Once(Protocol):
+    done: bool
+    answer: bool
+{members}
+
+    def init(self) -> None:
+        self.done = False
+        self.answer = True
+        {init}
+
+    @action
+    def step(self{parameters}) -> None:
+        require(not self.done)
+        self.done = True
+        {step}
+
+    @invariant
+    def is_right(self) -> bool:
+        return self.answer
+
+MODELS = [Model(name="once", protocol=Once, sizes={{Node: 2, Client: 2}}, {model})]
+"""
+
+
+def program(
+    step: str = "",
+    module: str = "",
+    *,
+    members: str = "",
+    init: str = "",
+    parameters: str = "",
+    model: str = "",
+) -> str:
+    return SOURCE.format(**{**locals(), "members": indent(members, "    ")})
+
+
+def refinement(declared: str, value: str, mapped: str, members: str = "", model: str = "") -> str:
+    """Return a program that refines a protocol with one field, ``x``, and no other step."""
+    module = f"""
+class Abstract(Protocol):
+    {declared}
+    def init(self) -> None:
+        self.x = {value}
+    @action
+    def wait(self) -> None:
+        require(False)
+"""
+    mapping = f"@refines(Abstract)\ndef maps(self) -> Abstract:\n    return Abstract(x={mapped})"
+    return program("", module, members=f"{members}\n{mapping}", model=model)
+
+
+def model_of(text: str, folder: Path, name: str = "once") -> Model:
+    file = folder / f"{name}.py"
+    file.write_text(text)
+    (model,) = load(file).MODELS
+    return model
+
+
+ONE_FIELD = "class A:\n    x: int"
+TWO_FIELDS = f"{ONE_FIELD}\n    y: int"
+FIFO = {
+    "members": "network: Network[Ping]\ndef count(self) -> int: return len(self.network.of(Ping))",
+    "init": "self.network = Network()",
+    "model": "network=FifoNetwork()",
+}
+BAG = {"members": "bag: Bag[int]", "init": "self.bag = Bag(); self.bag.add(1)"}
+COUNT = {"members": "count: int", "init": "self.count = 1", "model": "integers=(1, 3)"}
+KEPT_ACTION = """
+class Base(Protocol):
+    done: bool
+    @action
+    def step(self) -> None:
+        require(False)
+"""
+
+REFUSED = {
+    "an abstract record": (program("a = A(1)", """
+class Base(abc.ABC):
+    @abc.abstractmethod
+    def size(self) -> int: ...
+@record
+class A(Base):
+    x: int
+"""), "BP134"),
+    "slots without a field": (
+        program("a = A(1, 2)", f"@dataclass\n{TWO_FIELDS}\n    __slots__ = ('x',)"), "BP134"
+    ),
+    "a record under a second decorator": (
+        program("a = A(1); a.x = 2", f"@dataclass\n@record\n{ONE_FIELD}"), "BP134"
+    ),
+    "a field that the first decorator does not compare": (program(
+        "self.answer = A(1) != A(2)", f"@dataclass\n@dataclass\n{ONE_FIELD} = field(compare=False)"
+    ), "BP134"),
+    "keywords that the first decorator demands": (
+        program("a = A(1)", f"@dataclass\n@dataclass(kw_only=True)\n{ONE_FIELD}"), "BP134"
+    ),
+    "a reversed order": (program(
+        "self.answer = A(1) < A(2)", f"@dataclass(order=True)\n{ONE_FIELD}\nA.__lt__ = A.__gt__"
+    ), "BP134"),
+    "a named tuple with another field's getter": (program(
+        "self.answer = A(1, 2).x == 1",
+        "class A(typing.NamedTuple):\n    x: int\n    y: int\nA.x = A.y",
+    ), "BP134"),
+    "hidden annotations": (
+        program("a = A(1)", f"@typing.no_type_check\n@record\n{ONE_FIELD}"), "BP134"
+    ),
+    "unhashable members": (program("s = {E.A}", "class E(list, Enum):\n    A = [1]"), "BP134"),
+    "a deep copy of frozen slots": (program(
+        "a = deepcopy({1: [A(1)]})", f"@record\n{ONE_FIELD}\n    __slots__ = ('x',)"
+    ), "BP301"),
+    "a frozenset without its type": (program(members="s: typing.FrozenSet"), "BP105"),
+    "a Counter without its type": (program(members="s: typing.Counter"), "BP105"),
+    "a lambda on the line of a function": (program(
+        module="def right(self, wrong=lambda self: False): return True",
+        members="is_true = invariant(right.__defaults__[0])",
+    ), "BP305"),
+    "a restart hook with a value": (program(
+        members="def on_restart(self, n: Node): return (1,)[int(self.done)]", model="restarts=1"
+    ), "BP143"),
+    "a map inside a constant": (program(
+        "self.answer = self.weights[0][n] == 1",
+        members="weights = Const[tuple[Map[Node, int], ...]]()",
+        parameters=", n: Node",
+        model="constants={'weights': [{1: 1, 2: 1}]}",
+    ), "BP610"),
+    "an abstract constant of another sort": (refinement(
+        "x: bool; c = Const[Client]()", "any(k == self.c for k in Client)", "True",
+        "c = Const[Node]()", "constants={'c': 1}",
+    ), "BP404"),
+    "a frozenset for an abstract network": (
+        refinement("x: Network[int]", "Network()", "frozenset()"), "BP404"
+    ),
+    "fairness of an overridden action under another name": (program(
+        module=KEPT_ACTION, members="old = Base.step", model="fairness=[weakly_fair(Once.old)]"
+    ).replace("Once(Protocol)", "Once(Base)"), "BP617"),
+    "a bag that is a frozenset on one branch": (program(
+        "self.bag = frozenset() if self.done else Bag(); self.bag.add(1)", **BAG
+    ), "BP404"),
+    "an int below a positive bound": (program("self.count = 0", **COUNT), "BP511"),
+}  # fmt: skip
+
+HOLDING = {
+    "a parameter has the name of a channel's end": program(
+        "self.network.send(Ping(_source, _dest)); "
+        "self.answer = self.count() == 1 and any(m.source == _source for m in self.network)",
+        parameters=", _source: Node, _dest: Node", **FIFO,
+    ),
+    "an empty frozenset for a bag": program("self.bag = frozenset()", **BAG),
+    "an empty frozenset for an abstract bag": refinement("x: Bag[int]", "Bag()", "frozenset()"),
+    "an abstract constant that is optional": refinement(
+        "x: bool; c = Const[Node | None]()", "any(k == self.c for k in Node)", "True",
+        "c = Const[Node]()", "constants={'c': 1}",
+    ),
+    "bounds that exclude zero": program("self.count = 3", **COUNT),
+    "a volatile map whose keys have one component": program(
+        members="up: Volatile[Map[tuple[Node], bool]]", init="self.up = fill((Node,), True)",
+        model="restarts=1",
+    ),
+    "deep copies of the usual classes": program(
+        "x = (A(1), E.A, F.A, G.A, H.A); self.answer = deepcopy(x) == x",
+        f"@dataclass(frozen=True, slots=True, order=True)\n{ONE_FIELD}\n"
+        "class E(Enum): A = 1\nclass F(IntEnum): A = 1\nclass G(Flag): A = 1\n"
+        "class H(StrEnum): A = 'a'",
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", REFUSED)
+def test_what_python_would_do_otherwise_is_an_error(name: str, tmp_path: Path) -> None:
+    text, code = REFUSED[name]
+    with pytest.raises(SpecError) as raised:
+        check(model_of(text, tmp_path), engine=Engine.INTERPRET)
+    assert raised.value.code == code
+
+
+@pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("name", HOLDING)
+def test_every_engine_has_the_result_of_python(name: str, engine: Engine, tmp_path: Path) -> None:
+    assert check(model_of(HOLDING[name], tmp_path), engine=engine)
+
+
+def test_a_member_that_deepcopy_would_change_is_not_copied(tmp_path: Path) -> None:
+    mixin = "class Mixin:\n    def __reduce_ex__(self, protocol): return int, ()\n"
+    text = program("self.answer = deepcopy(E.A) == E.A", f"{mixin}class E(Mixin, Enum): A = 1")
+    model = model_of(text, tmp_path)
+    if hasattr(Enum, "__deepcopy__"):  # later versions of Python never copy a member
+        assert check(model, engine=Engine.INTERPRET)
+    else:
+        with pytest.raises(SpecError, match="__reduce_ex__"):
+            check(model, engine=Engine.INTERPRET)
+
+
+def test_an_assumption_does_not_answer_for_the_intersection_of_quorums(tmp_path: Path) -> None:
+    text = program(
+        module="class Quorum(QuorumOf[Node]): ...",
+        members="@assumption\ndef Quorum_intersect(self) -> bool: return True",
+        model="quorums={Quorum: at_least(1)}",
+    )
+    model = model_of(text, tmp_path)
+    assert evaluate_assumptions(model.protocol, model.universe()) == {"Quorum_intersect": False}
+
+
+def test_elements_that_are_shown_alike_have_different_cache_keys(tmp_path: Path) -> None:
+    text = program(
+        module="Node.__repr__ = lambda self: 'node'",
+        members="leader = Const[Node]()",
+        model="constants={'leader': 1}",
+    )
+    first = model_of(text, tmp_path)
+    second = replace(first, constants={"leader": 2})
+    assert VerdictCacheKeys().compute_key(first) != VerdictCacheKeys().compute_key(second)
