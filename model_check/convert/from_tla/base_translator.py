@@ -12,6 +12,7 @@ from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses, has_forward_reference
+from ...tla.evaluate.order_dependence import model_values_in
 from ...tla.evaluate.values import ModelValue, Value, show, sort_values
 from ...tla.model import Formula, unfold_application
 from ...tla.names import (
@@ -129,6 +130,7 @@ class BaseTranslator(OperandTracker):
         self.asserts: dict[Span, None] = {}  # assertions that are left out
         self.spelled: s.Expr | None = None
         self.first_elements: dict[Sort, Thing] = {}
+        self.folded_elements: set[ModelValue] = set()  # of sorts, in the values of constants
         self.notes: set[str] = set()
 
     def record_constant_dependence(self, *codes: TypedCode) -> None:
@@ -245,7 +247,19 @@ class BaseTranslator(OperandTracker):
             if is_first and sort and self.narrowing.aliased_constant(over, around) == sort.name:
                 return sort
         self.narrowing.record_fixed_constants(e, scope)
+        for member in model_values_in(value):
+            if sort := self.types.sort_containing_model_value(member):
+                # The ``Const`` for this value also stands for a constant that is given as `a = a`.
+                self.narrowing.record_fixed_namesake(member)
+                self.folded_elements.add(member)
+                self.fix_sort_if_first_element_is_folded(sort)
         return None
+
+    def fix_sort_if_first_element_is_folded(self, sort: Sort) -> None:
+        """A folded value can share its ``Const`` with the first element of its sort, which is
+        another value in another set."""
+        if sort in self.first_elements and sort.members[0] in self.folded_elements:
+            self.narrowing.record_fixed_constants(*self.narrowing.sort_sources[sort])
 
     def translate_arbitrary_choose(self, sort: Sort, make_constant: Callable[[], Thing]) -> Thing:
         r"""Translate ``CHOOSE x \in S : TRUE`` of a sort. It is one constant wherever it occurs,
@@ -258,6 +272,7 @@ class BaseTranslator(OperandTracker):
             return TypedCode(f"min({x.text} {loop})", x.type)
         if sort not in self.first_elements:
             self.first_elements[sort] = make_constant()
+            self.fix_sort_if_first_element_is_folded(sort)
         return self.first_elements[sort]
 
     def try_fold_to_literal(self, e: s.Expr, scope: Scope) -> Thing | None:
@@ -426,6 +441,8 @@ class BaseTranslator(OperandTracker):
         else:
             over, *more = f.domains
             covered = not more and over.how[:1] == ("all",) and key.type <= self.element_type(over)
+            # The conversion of a number to an enumeration can fail, and the entry may not read it.
+            covered &= key.value is not None or not self.types.has_enum_with_integers(key.type)
             is_total = f.how[:1] == ("field",) and all(x.how[:1] == ("all",) for x in f.domains)
             unchecked = not is_total and not covered
         if unchecked:

@@ -8,6 +8,8 @@ from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import ENABLES, PRIMED
+from ...tla.evaluate.order_dependence import model_values_in
+from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import ModelValue, Value
 from ...tla.names import (
     BuiltInOperator,
@@ -222,8 +224,10 @@ class ExpressionTranslator(BaseTranslator):
         return sort
 
     def record_sort_assumptions(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
-        """Record what is assumed when a definition becomes a sort: that it is not empty, and that
-        it equals the definitions of that name in other instances."""
+        """Record what is assumed when a definition becomes a sort: that it is not empty, that it
+        equals the definitions of that name in other instances, and where its elements are from."""
+        if sort.base and self.may_have_elements_outside(sort.base, e, scope):
+            self.narrowing.record_assumption(f"{e.name} is a set of subsets of {sort.base.name}")
         body, inside = self.expand_aliases(e, scope)
         first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
         if first_body is not body or first_inside is not inside:
@@ -239,6 +243,17 @@ class ExpressionTranslator(BaseTranslator):
                 pass
             case _:
                 self.narrowing.record_assumption(f"{e.name} is not empty")
+
+    def may_have_elements_outside(self, sort: Sort, e: s.Expr, scope: Scope) -> bool:
+        """Whether an expression uses a constant that can hold a model value from outside a sort."""
+        names, root = self.narrowing.constants_in(e, scope), self.narrowing.root
+        values = (self.constant_value(s.Apply(name), root.scope) for name in names)
+        return any(
+            isinstance(value, LazySet)
+            or {*map(self.types.sort_containing_model_value, model_values_in(value))} != {sort}
+            for value in values
+            if not isinstance(value, int | str | None)
+        )
 
     def declare_constant_for_name(
         self, e: s.Apply, scope: Scope, type_: Type, value: Value

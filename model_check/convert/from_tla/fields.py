@@ -201,7 +201,7 @@ class FieldWriter:
                     )
                     for x in domains
                 ]
-                inside += map(t.make_membership, parts, domains)
+                inside += map(t.make_loop_variable_membership, parts, domains)
                 names += parts
                 keys.append(t.join_key(parts))
                 t.evaluated.update(value.pending)

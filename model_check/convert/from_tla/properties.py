@@ -402,7 +402,7 @@ class PropertyTranslator:
             raise QuantifierNeedsExpansion
         else:
             meant = make_junction(
-                "and", [*(t.make_membership(*x) for x in around.loops), *around.fixed]
+                "and", [*(t.make_loop_variable_membership(*x) for x in around.loops), *around.fixed]
             )
             goal = make_junction("or", [make_not(meant), t.translate_condition(e, scope)]).text
             if around.premises:

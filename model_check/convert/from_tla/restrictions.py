@@ -67,6 +67,12 @@ class Restrictions:
         parts = self.reachable_expressions([(e, scope)])
         self.evaluated_names.update(x.name for x, _, _ in parts if isinstance(x, s.Apply))
 
+    def record_fixed_namesake(self, value: ModelValue) -> None:
+        """Record as fixed the constant that has this model value as its name and its value."""
+        if (constant := self.root.constants.get(value.name)) and not constant.arity:
+            if self.machine.evaluate_constant(s.Apply(value.name), self.root.scope) == value:
+                self.fixed.add(value.name)
+
     def record_fixed_constants_in_text(self, text: str) -> None:
         """Call :meth:`record_fixed_constants` for every expression that was translated to this
         text, or to a part of it."""

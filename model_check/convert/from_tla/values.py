@@ -37,6 +37,7 @@ from .types import (
     NEVER,
     Record,
     RetryTranslation,
+    Type,
     UnionMember,
     UnreachableCode,
     cannot_import_error,
@@ -50,6 +51,11 @@ __all__ = ["ValueCodeBuilder"]
 
 TAGS = ("type", "mtype", "kind", "tag", "t", "op")
 MOST_LISTED = 130
+
+
+def make_listed_set(items: Sequence[TypedCode], of: Type) -> TypedCode:
+    text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
+    return TypedCode(f"frozenset({text})", make_type("set", of), how=("set", *items))
 
 
 class ValueCodeBuilder(TranslationContext):
@@ -208,8 +214,7 @@ class ValueCodeBuilder(TranslationContext):
         is_whole = value and len(value) > 1 and value == set(self.types.values_of_type(of) or ())
         if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
             return self.make_set_of_all_values(of)
-        text = f"{{{', '.join(x.text for x in items)}}}" if items else ""
-        return TypedCode(f"frozenset({text})", make_type("set", of), ATOM, value, ("set", *items))
+        return replace(make_listed_set(items, of), value=value)
 
     def make_tuple(self, things: Sequence[Thing]) -> TypedCode:
         items = [self.to_storable(x) for x in things]
@@ -565,12 +570,23 @@ class ValueCodeBuilder(TranslationContext):
             else make_comparison(a, "==", b)
         )
 
+    def make_loop_variable_membership(self, x: TypedCode, over: TypedCode) -> TypedCode:
+        """Build the test that a name, which ranges over the element type of a set, is in it."""
+        return TRUE if over.how[:1] == ("all",) else self.make_membership(x, over)
+
     def make_membership(self, thing: Thing, over: TypedCode) -> TypedCode:
         """Build the test that a value is in a set; TRUE if its type implies that."""
         x, of = self.to_code(thing), self.element_type(over)
         self.types.note_incomparable_types(x.type, of)
         if not of:
             return FALSE
+        if over.how[:1] == ("all",) and self.types.has_enum_with_integers(of):
+            # Any number can be converted to this type, so only its value shows that it is a member.
+            if x.type == INT:
+                items = [*map(int_literal, self.types.integers_in_enum(only_alternative(of)))]
+            else:
+                items = [*map(self.make_enum_member, self.types.values_of_type(of) or ())]
+            return self.make_membership(x, make_listed_set(items, items[0].type))
         if over.how[:1] == ("all",) and self.types.join(x.type) == of and x.how[:1] != ("tag",):
             return TRUE
         if over.how[:1] == ("keys",):
