@@ -8,8 +8,6 @@ from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import ENABLES, PRIMED
-from ...tla.evaluate.order_dependence import model_values_in
-from ...tla.evaluate.sets import LazySet
 from ...tla.evaluate.values import ModelValue, Value
 from ...tla.names import (
     BuiltInOperator,
@@ -22,6 +20,7 @@ from ...tla.names import (
 from . import choose, definitions, operators, sets
 from .base_translator import BaseTranslator
 from .context import unused_name
+from .defined_sorts import type_condition_of_defined_sort
 from .except_clauses import translate_except
 from .identifiers import attribute_name
 from .lost_evaluation_errors import untranslated_part_may_be_undefined
@@ -225,9 +224,9 @@ class ExpressionTranslator(BaseTranslator):
 
     def record_sort_assumptions(self, sort: Sort, e: s.Apply, scope: Scope) -> None:
         """Record what is assumed when a definition becomes a sort: that it is not empty, that it
-        equals the definitions of that name in other instances, and where its elements are from."""
-        if sort.base and self.may_have_elements_outside(sort.base, e, scope):
-            self.narrowing.record_assumption(f"{e.name} is a set of subsets of {sort.base.name}")
+        equals the definitions of that name in other instances, and that it keeps its type."""
+        if condition := type_condition_of_defined_sort(self, sort, e, scope):
+            self.narrowing.record_assumption(condition)
         body, inside = self.expand_aliases(e, scope)
         first_body, first_inside = self.narrowing.definitions.setdefault(sort, (body, inside))
         if first_body is not body or first_inside is not inside:
@@ -243,17 +242,6 @@ class ExpressionTranslator(BaseTranslator):
                 pass
             case _:
                 self.narrowing.record_assumption(f"{e.name} is not empty")
-
-    def may_have_elements_outside(self, sort: Sort, e: s.Expr, scope: Scope) -> bool:
-        """Whether an expression uses a constant that can hold a model value from outside a sort."""
-        names, root = self.narrowing.constants_in(e, scope), self.narrowing.root
-        values = (self.constant_value(s.Apply(name), root.scope) for name in names)
-        return any(
-            isinstance(value, LazySet)
-            or {*map(self.types.sort_containing_model_value, model_values_in(value))} != {sort}
-            for value in values
-            if not isinstance(value, int | str | None)
-        )
 
     def declare_constant_for_name(
         self, e: s.Apply, scope: Scope, type_: Type, value: Value

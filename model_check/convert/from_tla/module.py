@@ -411,7 +411,7 @@ class _ModuleTranslator:
             for x in (*sorts, *labels, *types.records.values(), *unions, self)
             if x in blocks
         ]
-        general = {*(x.name for x in sorts), *constants}
+        general = t.narrowing.constants_represented_by(sorts, constants)
         classes += self.format_restrict_call(general, is_searched=bool(expected))
         text = "\n\n\n".join(
             [*classes, "\n".join(self.format_models_list(settings, expected, compared))]

@@ -21,7 +21,7 @@ from ...tla.model import Formula
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from .types import Sort
 
-__all__ = ["Restrictions", "format_location"]
+__all__ = ["Restrictions", "describe_value", "format_location"]
 
 LONGEST = 40
 """A value is shown if it has at most this many characters."""
@@ -88,12 +88,16 @@ class Restrictions:
     def aliased_constants(self, e: s.Expr, scope: Scope) -> Iterator[str]:
         """Yield the root module's constants on the way from a name to what it stands for."""
         while isinstance(e, s.Apply) and not e.args:
-            meaning, inside = self.levels.resolve_name(e, scope)
-            if name := self.names.get(id(inside.find(e.name))):
-                yield name
-            if (inner := definition_body_and_scope(meaning)) is None:
+            yield from self.constants_named_by(e, scope)
+            if (inner := definition_body_and_scope(self.levels.resolve_name(e, scope)[0])) is None:
                 break
             e, scope = inner
+
+    def constants_named_by(self, e: s.Apply, scope: Scope) -> list[str]:
+        """List the root module's constant of this name, and the one that replaces the name."""
+        meaning, inside = self.levels.resolve_name(e, scope)
+        found = dict.fromkeys((id(inside.find(e.name)), id(meaning)))
+        return [self.names[x] for x in found if x in self.names]
 
     def record_expanded_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that a rule used the form of the expression that a name stands for. A constant
@@ -105,9 +109,7 @@ class Restrictions:
         for part, around, _ in self.reachable_expressions([(e, scope)]):
             if isinstance(part, s.Apply):
                 with suppress(TlaError):  # a name that is bound inside the expression
-                    inside = self.levels.resolve_name(part, around)[1]
-                    if name := self.names.get(id(inside.find(part.name))):
-                        yield name
+                    yield from self.constants_named_by(part, around)
 
     def reachable_expressions(self, roots: Iterable[Formula]) -> list[tuple[s.Expr, Scope, bool]]:
         """List the subexpressions of formulas and of the definitions that they use, each with
@@ -135,10 +137,16 @@ class Restrictions:
             found += [(x, inner, False) for x, _ in children(part)]
         return found
 
+    def constants_represented_by(self, sorts: Iterable[Sort], consts: Iterable[str]) -> set[str]:
+        """Return the root module's constants that became these sorts and ``Const``s."""
+        sources = [*map(self.sort_sources.get, sorts), *map(self.constant_sources.get, consts)]
+        return {name for x in sources if x and (name := self.aliased_constant(*x))}
+
     def collect_fixed_sizes_and_conditions(
         self, general: set[str]
     ) -> tuple[dict[str, int], list[str]]:
-        """Return the fixed sizes and the conditions. ``general`` names the sorts and ``Const``s."""
+        """Return the fixed sizes and the conditions. The ``general`` constants became sorts or
+        ``Const``s."""
         model, sizes, conditions = self.machine.model, dict[str, int](), list[str]()
         claims = (*model.invariants, *model.properties, *model.action_constraints)
         formulas = [*model.initial, *filter(None, [model.next])]
@@ -177,7 +185,7 @@ class Restrictions:
         strings = {e.value for e, _, _ in parts if isinstance(e, s.String)}
         for name, members in sets.items():
             if name not in replaced and (
-                members & strings or not is_determined_by_size(name, values)
+                members & strings or not is_determined_by_size(name, values, self.sort_sources)
             ):
                 conditions.append(f"{name} is {describe_value(members)}")
         if distinct:
@@ -218,12 +226,13 @@ def only_excludes_values(e: s.Expr) -> bool:
             return False
 
 
-def is_determined_by_size(name: str, values: Mapping[str, Value]) -> bool:
-    """Whether a set has only names, none of which is in another of the ``values``."""
+def is_determined_by_size(name: str, values: Mapping[str, Value], sorts: Iterable[Sort]) -> bool:
+    """Whether a set has only names, none of which can be in another of the ``values``."""
     others = [value for other, value in values.items() if other != name]
     for value in others:  # grows while it is read
         others += value if isinstance(value, frozenset) else ()
     names = {x for x in others if isinstance(x, ModelValue | str)}
+    names.update(x for sort in sorts if names & {*sort.members} for x in sort.members)
     return all(isinstance(x, ModelValue | str) and x not in names for x in values[name])
 
 
