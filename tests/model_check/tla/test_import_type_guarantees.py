@@ -12,7 +12,6 @@ from .test_native import put
 
 MIXED = r"[p \in {1, 2, Null} |-> 0]"
 NUMBER_OR_NAME = "(IF x > 0 THEN x ELSE Null)"
-FIRST = r"CHOOSE s \in S : TRUE"
 
 
 def write_module(folder, claim, definitions="", last=22222):
@@ -57,9 +56,6 @@ CONDITIONS = {
         "each use of the function at", "", f"{MIXED}[{NUMBER_OR_NAME}] = 0", "N = 1"),
     "a folded value with the name of a constant": (
         "S is {a, b}", "", r"(CHOOSE s \in S : Cardinality({s}) = 1) = a", "a = b"),
-    "the first element and a folded definition of its name": (
-        "S is {a, b}", "",
-        f"(LET d == {FIRST} IN d) = (LET d == IF N > 0 THEN One ELSE One IN d)", "S = {b}"),
     "subsets of a sort and of an empty constant": (
         "Qs is a set of subsets of S", r"Qs == {Q \in SUBSET (S \cup Extra) : Q # {}}",
         r"\A Q \in Qs : Q \subseteq S", "Extra = {e}"),
@@ -78,3 +74,14 @@ def test_subsets_of_one_sort_need_no_condition(tmp_path):
     definitions = r"Qs == {Q \in SUBSET S : Cardinality(Q) > N /\ a \in Q}"
     text = imported(write_module(tmp_path, r"\A Q \in Qs : Q \subseteq S", definitions, last=3))
     assert "is a set of subsets" not in text
+
+
+def test_a_folded_value_fixes_the_sort_whose_first_element_it_is(tmp_path):
+    text = r"""CONSTANTS S, One, Flag  VARIABLE x
+Init == x = LET d == CHOOSE s \in S : TRUE IN d
+Next == x' = x
+Inv == x = LET d == IF Flag THEN One ELSE One IN d"""
+    constants = "S = {s1, s2} One = s1 Flag = TRUE"
+    path = put(tmp_path, text, f"INIT Init NEXT Next INVARIANT Inv CONSTANTS {constants}")
+    assert run("check", str(path), "--const", "S = {s2}").exit_code == 12
+    assert "S is {s1, s2}" in imported(path)
