@@ -53,7 +53,7 @@ def find_order_dependence(
         if len(forms) != 1 or None in forms:
             return local or f"each iteration gives self.{field} a new value"
         (form,) = forms
-        own = _read_modify_write_ids(field, writes)
+        own = _read_modify_write_ids(field, writes) | _existence_test_ids(body)
         if field in _fields_read_by_effect_calls(body, function):
             return f"an iteration reads self.{field}, which other iterations change"
         for e in subexpressions(body):
@@ -189,6 +189,13 @@ def _read_modify_write_ids(field: str, writes: list[n.Assign]) -> set[int]:
     return found
 
 
+def _existence_test_ids(body: tuple[n.Stmt, ...]) -> set[int]:
+    """Return the ids of the reads in ``self.f == self.f``. The translation of ``init`` requires a
+    field to exist in this way, and the value does not matter."""
+    tests = (e for e in subexpressions(body) if isinstance(e, n.Eq) and e.left == e.right)
+    return {id(x) for e in tests for x in (e.left, e.right) if isinstance(x, n.Field)}
+
+
 def _reads_only_own_entry(
     field: str, writes: list[n.Assign], body: tuple[n.Stmt, ...], form: str | None
 ) -> bool:
@@ -196,7 +203,7 @@ def _reads_only_own_entry(
     if form is None or not form.startswith("entry"):
         return False
     keys = [w.value.key for w in writes if isinstance(w.value, n.MapPut)]
-    own = _read_modify_write_ids(field, writes)
+    own = _read_modify_write_ids(field, writes) | _existence_test_ids(body)
     entries = {
         id(x.of)
         for x in subexpressions(body)
