@@ -36,8 +36,8 @@ LOOPS = [
     ("set[Node]", "set()", "self.field.add(node)"),
     ("frozenset[Node]", "frozenset()", "self.field |= {node}"),
     ("int", "0", "self.field += 1"),
-    ("Map[Node, int]", "Map(0)", "self.field[node] = 1"),
-    ("Map[Node, int]", "Map(0)", "self.field[node] += 1"),
+    ("Map[Node, int]", "Map({x: 0 for x in Node})", "self.field[node] = 1"),
+    ("Map[Node, int]", "Map({x: 0 for x in Node})", "self.field[node] += 1"),
     ("dict[Node, int]", "{}", "self.field[node] = 1"),
 ]
 
