@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import sys
+from collections import ChainMap
 from collections.abc import Iterator
 from types import CodeType, FunctionType
 from typing import Any, TypeGuard
@@ -55,17 +56,19 @@ def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
 
 
 def named_objects(function: FunctionType) -> Iterator[Any]:
-    """Yield the globals and closure variables that a function names, also as ``module.name``."""
+    """Yield the globals, builtins and closure variables that a function names, also as
+    ``module.name``, and the members of each type alias among them."""
     names = list(_names_in(function.__code__))
-    work = [function.__globals__[x] for x in names if x in function.__globals__]
+    visible = ChainMap(function.__globals__, getattr(function, "__builtins__", {}))
+    work = [visible[x] for x in names if x in visible]
     work += closure_of(function).values()
     modules: set[int] = set()
     for value in work:  # the list grows during iteration
         if not inspect.ismodule(value):
-            yield value
+            yield from nested_types(value)
         elif id(value) not in modules:
             modules.add(id(value))
-            work += [vars(value)[x] for x in names if x in vars(value)]
+            work += [getattr(value, x) for x in names if hasattr(value, x)]
 
 
 def _names_in(code: CodeType) -> Iterator[str]:

@@ -206,7 +206,8 @@ def instrument_statements(body: list[ast.stmt], method: Callable[..., Any]) -> l
 
 def _aliases_of_implies(method: Callable[..., Any]) -> frozenset[str]:
     """Return the names that denote ``implies`` in a method."""
-    aliases = [name for name, value in method.__globals__.items() if value is implies]
+    visible = getattr(method, "__builtins__", {}) | method.__globals__
+    aliases = [name for name, value in visible.items() if value is implies]
     names = (*aliases, *method.__code__.co_freevars)
     return frozenset(name for name in names if resolve_name(method, name) is implies)
 
