@@ -295,6 +295,8 @@ class ConstantBinder:
                 given.at,
                 "TLA111",
             )
+        if isinstance(old, BuiltInOperator):
+            replacements.built_in[old.name] = given.at
         if origin is not None and given.module is not None:
             replacements.bodies[origin.bodies[0]] = meaning
         elif origin is not None:

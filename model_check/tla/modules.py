@@ -317,6 +317,8 @@ class RootModule:
         if id(meaning) not in self.replaced:
             found = self.replacements.find_replacement(meaning)
             if found is None:
+                if isinstance(meaning, BuiltInOperator):
+                    self.replacements.refuse_user_of_replaced_operator(meaning)
                 return meaning
             self.replaced[id(meaning)] = self.definition_under_instance_substitutions(*found)
         return self.replaced[id(meaning)]

@@ -154,6 +154,17 @@ class Scope:
         return self if self.module is not None or self.outer is None else self.outer.module_scope
 
     @property
+    def enclosing_modules(self) -> list[Scope]:
+        """The scope of the enclosing module, after those of the modules in which it is nested."""
+        home = self.module_scope
+        return [home] if home.outer is None else [*home.outer.enclosing_modules, home]
+
+    @property
+    def variable_owners(self) -> dict[str, Scope]:
+        """The variables of the enclosing modules, each with the scope of its module."""
+        return {name: home for home in self.enclosing_modules for name in sorted(home.variables)}
+
+    @property
     def has_local_bindings(self) -> bool:
         """Whether a visible name is bound in the enclosing generated code. If so, a definition in
         this scope cannot be compiled as a top-level function."""

@@ -16,7 +16,10 @@ from collections.abc import Collection, Hashable, Mapping
 from copy import copy
 
 from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import Span
 from . import syntax as s
+from .errors import TlaError
+from .evaluate.community.dependencies import operators_used_by
 from .names import BuiltInOperator, DefinedOperator, Meaning, Scope
 
 __all__ = ["Context", "DefinitionOrigin", "Replacements"]
@@ -53,6 +56,7 @@ class Replacements:
         self.kept: list[Meaning] = []  # keeps the copies alive, so that no id is reused
         self.nodes: dict[Hashable, Meaning] = {}
         self.bodies: dict[Hashable, Meaning] = {}
+        self.built_in: dict[str, Span] = {}  # the replaced built-in operators, and where
 
     def find_definition_origin(self, meaning: Meaning) -> DefinitionOrigin | None:
         """Return where a definition comes from, or None for any other kind of meaning."""
@@ -101,3 +105,15 @@ class Replacements:
         found = self.nodes.get(origin.node)
         found = found or next((self.bodies[x] for x in origin.bodies if x in self.bodies), None)
         return None if found is None else (found, origin.context)
+
+    def refuse_user_of_replaced_operator(self, operator: BuiltInOperator) -> None:
+        """**Errors** TlaError if a replacement may change the TLA+ definition of this operator."""
+        for name in operators_used_by(operator.name) if self.built_in else ():
+            if name in self.built_in:
+                raise TlaError(
+                    f"{name} is replaced, and {operator.name} is defined by it in TLC, "
+                    "but built in here",
+                    f"replace {operator.name} too, or copy its module beside the file",
+                    self.built_in[name],
+                    "TLA111",
+                )

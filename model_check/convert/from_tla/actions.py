@@ -11,7 +11,10 @@ from functools import partial
 from itertools import takewhile
 
 from ...tla import syntax as s
-from ...tla.evaluate.enabled_in_instances import enabled_depends_on_substitutions
+from ...tla.evaluate.enabled_in_instances import (
+    enabled_depends_on_substitutions,
+    resolve_module_variables,
+)
 from ...tla.evaluate.levels import NEXT, NOW, count_uses
 from ...tla.names import BuiltInOperator, DefinedOperator, Scope
 from .base_translator import BaseTranslator
@@ -510,8 +513,8 @@ def is_never_empty(over: TypedCode) -> bool:
 def translate_enabled(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     if t.state != "self":
         raise cannot_import_error("ENABLED in the next state")
-    home, as_variable = scope.module_scope, t.machine.steps_of.as_variable
-    targets = {n: as_variable(s.Apply(n), home, primed=False) for n in sorted(home.variables)}
+    home = scope.module_scope
+    targets = resolve_module_variables(home, t.machine.steps_of.as_variable)
     if home is not t.machine.model.root.scope and enabled_depends_on_substitutions(
         t.levels, e, scope, targets
     ):

@@ -12,7 +12,11 @@ from .. import syntax as s
 from ..errors import TlaError
 from ..names import DefinedOperator, Meaning, Scope, Substitution, Variable
 from .action_context import ActionContext, CompileMode, Continuation
-from .enabled_in_instances import ambiguous_enabled_error, common_value_of_enabled_readings
+from .enabled_in_instances import (
+    ambiguous_enabled_error,
+    common_value_of_enabled_readings,
+    resolve_module_variables,
+)
 from .frames import Frame, PartialState, WholeState
 from .recursive_actions import ActionCompilerInterface
 
@@ -59,8 +63,7 @@ class EnabledCompiler:
             None,
         )
         if home is not self.x.root.scope:
-            names = sorted(home.variables)
-            targets = {n: self.actions.as_variable(s.Apply(n), home, primed=False) for n in names}
+            targets = resolve_module_variables(home, self.actions.as_variable)
             error = ambiguous_enabled_error(self.x.levels, e, scope, targets)
         if error is None:
             return self.compile_enabled_in_scope(e, scope, frame, seen)
@@ -68,7 +71,7 @@ class EnabledCompiler:
             raise error
         # Evaluate it as TLA+ defines it, and in each way in which TLC may read the arguments.
         readings = [self.compile_enabled_in_scope(e, scope, frame, seen)]
-        own = self.elaborate_with_fresh_variables(home, home.module, also_renamed=True)
+        own = self.elaborate_with_fresh_variables(home, also_renamed=True)
         assert own is not None
         apart = copy_scope_with_new_parent(scope, {home: own[0]}, arguments=False), own[1]
         try:
@@ -154,25 +157,31 @@ class EnabledCompiler:
             return None
         key = at, len(self.x.variables)  # fresh variables follow those of an enclosing ENABLED
         if key not in self.seen:
-            self.seen[key] = self.elaborate_with_fresh_variables(at, at.module)
+            self.seen[key] = self.elaborate_with_fresh_variables(at)
         made = self.seen[key]
         return None if made is None else (copy_scope_with_new_parent(scope, {at: made[0]}), made[1])
 
     def elaborate_with_fresh_variables(
-        self, scope: Scope, module: s.Module, *, also_renamed: bool = False
+        self, home: Scope, *, also_renamed: bool = False
     ) -> OwnVariables | None:
-        given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}
+        """Elaborate a module again so that its variables, and those of the modules around it, are
+        distinct. Return None if they already are."""
+        owners = home.variable_owners
+        targets = resolve_module_variables(home, self.actions.as_variable)
         found: list[tuple[Variable, Substitution]] = []
         taken: list[Variable | None] = [None]
-        for name, meaning in sorted(given.items()):
-            if isinstance(meaning, Substitution) and name in scope.variables:
-                variable = self.actions.as_variable(s.Apply(name), scope, primed=False)
-                if variable in taken or (also_renamed and variable and variable.name != name):
+        made: Scope | None = None
+        for scope in home.enclosing_modules:
+            assert scope.module is not None
+            given: dict[str, Meaning] = {name: scope.names[name] for name in scope.declared}
+            for name in sorted(name for name, owner in owners.items() if owner is scope):
+                meaning, variable = given[name], targets[name]
+                is_renamed = also_renamed and variable and variable.name != name
+                if isinstance(meaning, Substitution) and (variable in taken or is_renamed):
                     index = len(self.x.variables) + len(found)
-                    found.append((Variable(name, index, module.at), meaning))
+                    given[name] = fresh = Variable(name, index, scope.module.at)
+                    found.append((fresh, meaning))
                 taken.append(variable)
-        if not found:
-            return None
-        given.update({v.name: v for v, _ in found})
-        root = self.x.root
-        return root.elaborate(module, given, {}, scope.outer, dict(scope.context)), found
+            context = dict(scope.context)
+            made = self.x.root.elaborate(scope.module, given, {}, made, context) if found else scope
+        return (made, found) if made and found else None

@@ -9,7 +9,7 @@ ENABLED. There it reads the substituted expression, and identifies variables by 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 
 from .. import syntax as s
 from ..errors import TlaError
@@ -28,7 +28,18 @@ __all__ = [
     "ambiguous_enabled_error",
     "common_value_of_enabled_readings",
     "enabled_depends_on_substitutions",
+    "resolve_module_variables",
 ]
+
+
+def resolve_module_variables(
+    scope: Scope, as_variable: Callable[..., Variable | None]
+) -> dict[str, Variable | None]:
+    """Return what each variable of the enclosing modules stands for; None for an expression."""
+    return {
+        name: as_variable(s.Apply(name), home, primed=False)
+        for name, home in scope.variable_owners.items()
+    }
 
 
 def ambiguous_enabled_error(
@@ -36,7 +47,7 @@ def ambiguous_enabled_error(
 ) -> TlaError | None:
     """Return an error if ``ENABLED e`` primes a substituted variable through a parameter or a LET.
 
-    ``targets`` has what each variable of the module stands for; None for an expression.
+    ``targets`` is the result of :func:`resolve_module_variables`.
     """
     home = scope.module_scope
     separate = independently_assignable_variables(home, targets)
@@ -70,7 +81,9 @@ def independently_assignable_variables(
     known = [target for target in targets.values() if target is not None]
     has_aliases = len(set(known)) < len(known)
     return {
-        home.names[name]: name for name, target in targets.items() if has_aliases or target is None
+        owner.names[name]: name
+        for name, owner in home.variable_owners.items()
+        if has_aliases or targets[name] is None
     }
 
 
@@ -93,7 +106,9 @@ def common_value_of_enabled_readings(error: TlaError, *readings: bool) -> bool:
 
 
 def is_parameter_or_let_binding(name: str, meaning: Meaning, home: Scope) -> bool:
-    return isinstance(meaning, Substitution | CachedExpression) and name not in home.declared
+    return isinstance(meaning, Substitution | CachedExpression) and not any(
+        module.names.get(name) is meaning for module in home.enclosing_modules
+    )
 
 
 def primed_arguments(
@@ -149,8 +164,7 @@ def transitively_referenced_meanings(start: Meaning) -> set[Meaning]:
                 used = [meaning for _, meaning in used_names_with_meanings(e, scope)]
             case DefinedOperator(s.Definition(_, _, body), scope):
                 if isinstance(body, s.Instance):  # it may substitute any variable implicitly
-                    home = scope.module_scope
-                    used = [home.names[name] for name in home.variables]
+                    used = [home.names[name] for name, home in scope.variable_owners.items()]
                 else:
                     used = [meaning for _, meaning in used_names_with_meanings(body, scope)]
             case _:

@@ -163,8 +163,7 @@ class LevelAnalysis:
                     hidden = level & ~(NEXT | PRIMED | PARAMETER) | (
                         SHIFTS if level & PRIMED else 0
                     )
-                    home = scope.module_scope
-                    for name in home.variables:  # it evaluates what an instance substitutes
+                    for name, home in scope.variable_owners.items():  # it evaluates substitutes
                         hidden |= self.level_of_resolved_name(home.names[name]) & LOCAL
                     return (
                         hidden | NOW | ENABLES | (PARAMETER if level & (PRIMED | PARAMETER) else 0)

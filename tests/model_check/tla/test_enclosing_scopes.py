@@ -14,12 +14,17 @@ LIBRARY = {
     "One": "K == 1",
     "Guarded": "EXTENDS Integers\nVARIABLE v\nOn == ENABLED (v > 5 /\\ v' = 1)\n"
     "With(a) == ENABLED (a /\\ v' = 1)",
+    "Outer": "VARIABLES a, b\nBoth == a' = 0 /\\ b' = 1\n"
+    "---- MODULE In ----\nOn == ENABLED Both\n====\nINSTANCE In\n"
+    "---- MODULE Own ----\nVARIABLE u\nOn2 == ENABLED (a' = 0 /\\ u' = 1)\n====\n"
+    "INSTANCE Own WITH u <- a",
 }
 INSTANCES = """EXTENDS Integers
 VARIABLE x
 High == INSTANCE Guarded WITH v <- x + 10
 Low == INSTANCE Guarded WITH v <- x - 10
 On == High!On"""
+ALIASED = "I == INSTANCE In WITH u <- x"
 
 
 def answer(folder, text, formula, engine=Engine.AUTO):
@@ -50,6 +55,14 @@ def with_inner_module(before, inside, after="I == INSTANCE In"):
         (INSTANCES, "Low!With(High!On) /\\ High!On"),
         (INSTANCES, "On /\\ Low!With(On)"),
         (INSTANCES, "Low!With(On) /\\ On"),
+        (with_inner_module("", "VARIABLE u\nG == ENABLED (u' = 0 /\\ x' = 1)", ALIASED), "I!G"),
+        (
+            with_inner_module("A == x' = 1", "VARIABLE u\nG == ENABLED (A /\\ u' = 0)", ALIASED),
+            "I!G",
+        ),
+        ("VARIABLE x\nI == INSTANCE Outer WITH a <- x, b <- x", "I!On"),
+        ("VARIABLE x\nI == INSTANCE Outer WITH a <- x, b <- {x}", "I!On /\\ I!On2"),
+        ("VARIABLE x\nI(k) == INSTANCE Outer WITH a <- x, b <- k", "\\A k \\in {x} : I(k)!On"),
     ],
 )
 def test_a_formula_is_true_as_in_tlc(text, formula, tmp_path):

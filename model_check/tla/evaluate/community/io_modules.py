@@ -146,7 +146,7 @@ def read_lines(file: str) -> list[str]:
 
 def count_csv_records(file: str) -> int:
     if Path(file).exists():
-        return len(read_lines(file))
+        return len(read_lines(file)) or len(read_and_record(file)[:1])  # a byte-order mark counts
     FILES_READ.setdefault(file, "")
     return 0
 
