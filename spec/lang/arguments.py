@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Iterator, Mapping
 from numbers import Real
 from typing import Any, get_args
@@ -9,7 +10,7 @@ from typing import Any, get_args
 from .diagnostics import Diagnostic
 from .network import BagNetwork, FifoNetwork, NetworkModel
 
-__all__ = ["check_arguments"]
+__all__ = ["check_arguments", "round_interval_inwards"]
 
 COUNT = "an int of 0 or more"
 
@@ -24,6 +25,18 @@ def check_arguments(model: Any) -> None:
             wanted=wanted,
             example=f"{argument}={example}",
         )
+
+
+def round_interval_inwards(least: Any, greatest: Any) -> tuple[Any, Any]:
+    """Return the least and the greatest int of an interval. An infinite end stays as it is.
+
+    >>> round_interval_inwards(0.5, 1e3)
+    (1, 1000)
+    """
+    return (
+        least if abs(least) == math.inf else math.ceil(least),
+        greatest if abs(greatest) == math.inf else math.floor(greatest),
+    )
 
 
 def _find_invalid_arguments(model: Any) -> Iterator[tuple[str, object, str, str]]:
@@ -71,7 +84,8 @@ def _is_count(given: object) -> bool:
 
 def _is_interval(given: object) -> bool:
     match given:
-        case [Real() as least, Real() as greatest]:  # as in (0, 1e6)
-            return bool(least <= greatest)
+        case [Real() as least, Real() as greatest] if least <= greatest:  # as in (0, 1e6)
+            low, high = round_interval_inwards(least, greatest)
+            return bool(low <= high)
         case _:
             return False

@@ -8,7 +8,7 @@ from enum import Enum
 from types import UnionType
 from typing import Any, TypeGuard, TypeVar, Union, get_args, get_origin
 
-from .arguments import check_arguments
+from .arguments import check_arguments, round_interval_inwards
 from .callees import is_user_function, named_objects, reachable_functions
 from .classes import dataclass
 from .diagnostics import Diagnostic
@@ -133,6 +133,8 @@ class Model:
         if isinstance(self.properties, Iterator):  # an iterator could be read only once
             object.__setattr__(self, "properties", tuple(self.properties))
         check_arguments(self)
+        if self.integers is not None:  # native code has no fractions
+            object.__setattr__(self, "integers", round_interval_inwards(*self.integers))
 
     def at(self, argument: str, key: str | None = None) -> Span | None:
         """Return the span of an argument of the model, or of one entry of a dict argument."""
@@ -417,7 +419,7 @@ def _convert_constant(
     if isinstance(annotation, type) and issubclass(annotation, Sort):
         pool = universe.elements[annotation]
         if isinstance(value, Sort) and value in pool:
-            return value
+            return pool[pool.index(value)]  # an equal quorum of another instance has another index
         if type(value) is not int or not 0 <= value - annotation.origin < len(pool):
             raise wrong()
         return pool[value - annotation.origin]
