@@ -418,9 +418,8 @@ class ActionTranslator:
     ) -> None:
         """Record what is assumed when ``init`` has the choice ``made`` in all its cases, for
         the ``choice`` of one. ``is_needed`` says that every case has it anyway."""
-        if choice.over.text != made.over.text and (
-            choice.over.value is None
-            or not self.t.assume_equal_constant_sets([choice.over], [made.over])
+        if choice.over.text != made.over.text and not self.t.assume_equal_constant_sets(
+            [choice.over], [made.over]
         ):
             raise cannot_import_error("cases of an initial predicate with one name for two sets")
         if not is_needed and not is_never_empty(choice.over):
@@ -505,7 +504,7 @@ def is_never_empty(over: TypedCode) -> bool:
         case ("all",) | ("set", _, *_):
             return True
         case ("range", low, high):
-            return bool(low.how == high.how == ("number",) and over.value)
+            return bool(low.how == high.how == ("number",) and low.value <= high.value)
         case _:
             return False
 

@@ -13,7 +13,7 @@ from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import ENABLES, NEXT, NOW, children, count_uses, has_forward_reference
 from ...tla.evaluate.order_dependence import model_values_in
-from ...tla.evaluate.values import ModelValue, Value, show, sort_values
+from ...tla.evaluate.values import ModelValue, Value, sort_values
 from ...tla.model import Formula, unfold_application
 from ...tla.names import (
     BuiltInOperator,
@@ -149,21 +149,6 @@ class BaseTranslator(OperandTracker):
                 self.narrowing.record_fixed_constants(*source)
         return made
 
-    def assume_equal_constant_sets(
-        self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
-    ) -> bool:
-        """Whether constant sets are equal in this model, which the translation then relies on."""
-        if any(x.value is None for x in ours):
-            return False
-        if [x.value for x in ours] != [x.value for x in theirs]:
-            return False
-        if [show(x.value) for x in ours] != [show(x.value) for x in theirs]:  # 0 == False in Python
-            return False
-        for a, b in zip(ours, theirs, strict=True):
-            if a.text != b.text:
-                self.record_constant_dependence(a, b)
-        return True
-
     @contextmanager
     def reading_variables_from_state(self, state: str) -> Iterator[None]:
         before, self.state = self.state, state
@@ -243,7 +228,8 @@ class BaseTranslator(OperandTracker):
             if over is None:
                 return None
             # Elements with one name become one constant, which is right only for equal expressions.
-            is_first = inner.body == s.Apply("TRUE") and not around.find(value.name)
+            is_named = any(x.find(value.name) for x in (around, self.narrowing.root.scope))
+            is_first = inner.body == s.Apply("TRUE") and not is_named
             if is_first and sort and self.narrowing.aliased_constant(over, around) == sort.name:
                 return sort
         self.narrowing.record_fixed_constants(e, scope)
@@ -334,11 +320,9 @@ class BaseTranslator(OperandTracker):
                 raise cannot_import_error("an expression that is very long when it is written out")
             if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
-            # Rules compare labels by their values without recording a dependence on constants.
-            may_have_value = made.type != BOOL and all(x.kind != "label" for x in made.type)
-            if made.value is None and may_have_value and not self.levels.level_of(e, scope):
-                value = self.constant_value(e, scope)
-                return replace(made, value=value) if isinstance(value, int | frozenset) else made
+                value = None if made.is_constant else self.constant_value(e, scope)
+                if isinstance(value, int | frozenset):
+                    return replace(made, configured_value=value)
             return made
 
     def record_ill_typed_operand(self, e: s.Expr) -> bool:
@@ -483,7 +467,7 @@ class BaseTranslator(OperandTracker):
         elif (
             tables
             and isinstance(made, SymbolicFunction)
-            and any(x.value is None for x in made.domains)
+            and not all(x.is_constant for x in made.domains)
         ):
             made = self.to_code(made)
         lines = render_return_statements(made) if isinstance(made, TypedCode) else []

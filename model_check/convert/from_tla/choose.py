@@ -12,7 +12,6 @@ from dataclasses import replace
 from functools import partial
 
 from ...tla import syntax as s
-from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import ModelValue
 from ...tla.names import Scope
 from .base_translator import BaseTranslator
@@ -63,7 +62,7 @@ def translate_choose(t: BaseTranslator, e: s.Choose, scope: Scope, field: str = 
         if form.kind == "label":
             members = t.types.values_of_type(made.type) or []
             order = t.types.to_annotation(made.type)
-            if (ordered := [*in_tlc_order(members)]) != members:
+            if (ordered := t.narrowing.sort_as_configured(members)) != members:
                 order = t.make_tuple([t.make_enum_member(m) for m in ordered]).text
             among = f"{x} for {x} in {order} if any({made.text} == {x} {loops})"
             return TypedCode(f"tuple({among})[0]", made.type)
@@ -112,7 +111,7 @@ def make_choose_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> Typ
         case "bool":
             return make_junction("and", [make_not(a), b])
         case "label":
-            members = [*in_tlc_order(t.types.values_of_type(a.type) or [])]
+            members = t.narrowing.sort_as_configured(t.types.values_of_type(a.type) or [])
             earlier = [
                 f"({t.make_enum_member(x).text}, {t.make_enum_member(y).text})"
                 for i, y in enumerate(members)
@@ -197,7 +196,7 @@ def make_record_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> Typ
     """Order records by their number of fields, then by field names, then by values."""
     groups: dict[tuple[str, ...], Type] = {}
     for record in t.record_classes_of(a):
-        names = tuple(in_tlc_order([*record.fields, *(record.tag or ())[:1]]))
+        names = tuple(t.narrowing.sort_as_configured([*record.fields, *(record.tag or ())[:1]]))
         groups[names] = groups.get(names, NEVER) | make_type("record", record)
 
     def compare_fields(names: tuple[str, ...]) -> TypedCode:
@@ -207,7 +206,7 @@ def make_record_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> Typ
         )
 
     ways, later = [], a.type
-    for names in in_tlc_order(groups):
+    for names in t.narrowing.sort_as_configured(groups):
         later -= groups[names]
         first = t.make_type_test(a, groups[names])
         with t.nested_scope(first.yes):
@@ -225,7 +224,9 @@ def make_optional_order_test(t: BaseTranslator, a: TypedCode, b: TypedCode) -> T
     nothing = only_alternative(frozenset(f for f in a.type if f.kind == "none"))
     rest = a.type - {nothing}
     others = t.types.values_of_type(rest) or [SAMPLES.get(only_alternative(rest).kind, (0,))]
-    ordered = [*in_tlc_order([nothing.of, *others])] if nothing.kind == "none" else []
+    ordered = (
+        t.narrowing.sort_as_configured([nothing.of, *others]) if nothing.kind == "none" else []
+    )
     place = ordered.index(nothing.of) if ordered else -1
     if place not in (0, len(others)):
         raise cannot_import_error("CHOOSE among values of several kinds")

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 
-from ...tla.evaluate.values import Value
+from ...tla.evaluate.values import Value, show
 from .identifiers import safe_identifier
 from .typed_code import (
     ATOM,
@@ -18,8 +18,10 @@ from .typed_code import (
     TRUE,
     TypedCode,
     add_integer_offset,
+    int_literal,
     make_comparison,
     make_junction,
+    make_literal,
 )
 from .types import (
     BOOL,
@@ -88,6 +90,29 @@ class TranslationContext(ABC):
         self.is_ill_typed |= bool(code.type)
         return UnreachableCode(is_explained=True)
 
+    # ------------------------------------------------------------------- configured values
+    def assume_configured_value(self, code: TypedCode, accept: Callable[[Value], bool]) -> Value:
+        """Return the value of a constant expression in this model, and declare that the translation
+        depends on it. Return None for other expressions, or unless the rule can ``accept`` it."""
+        if not (code.is_constant and accept(code.configured_value)):
+            return None
+        self.record_constant_dependence(code)
+        return code.configured_value
+
+    def assume_equal_constant_sets(
+        self, ours: Sequence[TypedCode], theirs: Sequence[TypedCode]
+    ) -> bool:
+        """Whether constant sets are equal in this model, which the translation then relies on."""
+        first, second = ([x.configured_value for x in codes] for codes in (ours, theirs))
+        if None in first or first != second:
+            return False
+        if [*map(show, first)] != [*map(show, second)]:  # 0 == False in Python
+            return False
+        for a, b in zip(ours, theirs, strict=True):
+            if a.text != b.text:
+                self.record_constant_dependence(a, b)
+        return True
+
     # ------------------------------------------------------------------------------- names
     @contextmanager
     def nested_scope(self, facts: Mapping[str, Type] | None = None) -> Iterator[None]:
@@ -123,7 +148,7 @@ class TranslationContext(ABC):
         key = f"{name} = {value} from {origin or name}"
         if key not in self.constants:
             self.constants[key] = TypedCode(
-                f"self.{self.reserve_member_name(name)}", type_, value=value
+                f"self.{self.reserve_member_name(name)}", type_, configured_value=value
             )
         return self.constants[key]
 
@@ -141,11 +166,8 @@ class TranslationContext(ABC):
 
     def make_enum_member(self, value: Value) -> TypedCode:
         type_ = self.types.join(make_type("label", value))
-        return TypedCode(
-            f"{self.types.to_annotation(type_)}.{self.types.unique_member_name(value)}",
-            type_,
-            value=value,
-        )
+        text = f"{self.types.to_annotation(type_)}.{self.types.unique_member_name(value)}"
+        return make_literal(text, type_, value)
 
     # --------------------------------------------------------------------------- narrowing
     def apply_narrowing(self, code: TypedCode) -> TypedCode:
@@ -325,10 +347,7 @@ class TranslationContext(ABC):
                     raise self.types.retry_without_bags()
                 return "Bag()"
             case _, "fun" if items is not None:
-                pairs = [
-                    convert_entry(TypedCode(str(i), INT, value=i), x)
-                    for i, x in enumerate(items, 1)
-                ]
+                pairs = [convert_entry(int_literal(i), x) for i, x in enumerate(items, 1)]
                 return f"frozenset({{{', '.join(pairs)}}})" if pairs else "frozenset()"
             case _, "tuple" | "seq" | "set" if items is not None:
                 types = to.of if to.kind == "tuple" else [to.of] * len(items)
@@ -363,9 +382,9 @@ class TranslationContext(ABC):
         """Convert between a number and a member of an enumeration of names and numbers."""
         labels = code.type if to == INT else to
         numbers = self.types.integers_in_enum(only_alternative(labels))
-        if code.value in numbers and to != INT:
-            self.record_constant_dependence(code)
-            return self.make_enum_member(code.value)
+        number = None if to == INT else self.assume_configured_value(code, lambda x: x in numbers)
+        if number is not None:
+            return self.make_enum_member(number)
         self.risks += 1
         if (key := ("numbered", code.type, to)) not in self.helpers:
             pairs = ", ".join(f"({n}, {self.make_enum_member(n).text})" for n in numbers)

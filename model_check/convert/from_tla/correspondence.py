@@ -123,7 +123,11 @@ class ImportedInstance:
         for code in self._t.constants.values():
             if (name := code.text.removeprefix("self.")) in constants:
                 source = self._t.narrowing.constant_sources.get(name)
-                value = code.value if source is None else self._evaluate_constant_formula(source)
+                value = (
+                    code.configured_value
+                    if source is None
+                    else self._evaluate_constant_formula(source)
+                )
                 constants[name] = self._to_model_constant(value, code.type)
         return replace(self._template, sizes=sizes, quorums=quorums, constants=constants)
 

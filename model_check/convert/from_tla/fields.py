@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from functools import partial, reduce
+from itertools import zip_longest
 
 from . import bags
 from .base_translator import BaseTranslator, FieldTypes
@@ -39,18 +40,7 @@ class FieldWriter:
         if self.first:
             shape = self.nested_function_domains(value)[: self.t.types.lessons.maps.get(name)]
             before = self.fields.keys.get(name, shape)
-            for depth in range(max(len(shape), len(before))):
-                if (
-                    len(
-                        {
-                            tuple(x.value for xs in keys[depth : depth + 1] for x in xs)
-                            for keys in (shape, before)
-                        }
-                    )
-                    > 1
-                ):
-                    raise self.limit_map_depth_and_retry(name, depth)
-            for depth, (ours, theirs) in enumerate(zip(shape, before, strict=False)):
+            for depth, (ours, theirs) in enumerate(zip_longest(shape, before, fillvalue=())):
                 if not self.t.assume_equal_constant_sets(ours, theirs):
                     raise self.limit_map_depth_and_retry(name, depth)
             self.fields.keys[name] = shape
@@ -69,7 +59,8 @@ class FieldWriter:
         if not isinstance(value, SymbolicFunction) or t.domain_as_range(value) is not None:
             return []
         if not all(
-            over.value and t.types.values_of_type(t.element_type(over)) for over in value.domains
+            over.has_configured_elements and t.types.values_of_type(t.element_type(over))
+            for over in value.domains
         ):
             return []
         with t.nested_scope(), t.isolating_undefined_operands():

@@ -345,9 +345,7 @@ def make_function_set_membership_test(
         if len(overs) != len(f.domains):
             pairs = [(t.make_domain(f), t.translate_to_code(e.domain, scope))]
         same = [
-            t.make_equality(a, b)
-            for a, b in pairs
-            if a.value is None or not t.assume_equal_constant_sets([a], [b])
+            t.make_equality(a, b) for a, b in pairs if not t.assume_equal_constant_sets([a], [b])
         ]
         if pairs[1:] and any(x is not TRUE for x in same):  # all empty products are equal
             same = [t.make_equality(t.make_domain(f), t.translate_to_code(e.domain, scope))]

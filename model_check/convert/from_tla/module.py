@@ -403,7 +403,8 @@ class _ModuleTranslator:
                 if x.base
             ],
             "constants": [
-                f'"{name}": {self.format_constant(c.value)}' for name, c in constants.items()
+                f'"{name}": {self.format_constant(c.configured_value)}'
+                for name, c in constants.items()
             ],
         }
         classes = [

@@ -150,7 +150,7 @@ class ProtocolWriter:
         for name in filter(fields.types.__contains__, fields.names):
             keys = [
                 types.to_annotation(
-                    self.t.element_type(x), self.name_of_constant_with_value(x.value)
+                    self.t.element_type(x), self.name_of_constant_with_value(x.configured_value)
                 )
                 for xs in fields.keys[name]
                 for x in xs

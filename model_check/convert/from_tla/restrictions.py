@@ -13,18 +13,25 @@ from pathlib import Path
 
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
+from ...tla.config import ConstantAssignment
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children
-from ...tla.evaluate.values import ModelValue, Value, show
+from ...tla.evaluate.tlc_order import in_tlc_order
+from ...tla.evaluate.values import Function, ModelValue, Value, show
 from ...tla.model import Formula
-from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
+from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Meaning, Scope, Substitution
 from .types import Sort
 
 __all__ = ["Restrictions", "describe_value", "format_location"]
 
 LONGEST = 40
 """A value is shown if it has at most this many characters."""
+IGNORING_NAMES = frozenset({
+    "+", "-", "-.", "*", "\\div", "%", "^", "<", "<=", ">", ">=", "..", "Nat", "Int", "Cardinality",
+    "IsFiniteSet", "Seq", "Len", "Head", "Tail", "Append", "SubSeq", "SelectSeq", "\\o", ":>", "@@",
+})  # fmt: skip
+"""Operators of the standard modules to which the spelling and order of names make no difference."""
 
 
 def format_location(at: Span) -> str:
@@ -42,6 +49,7 @@ class Restrictions:
         self.partial: set[str] = set()  # operators that have a value where TLC reports an error
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
         self.evaluated_names: set[str] = set()  # names in expressions whose value was used
+        self.ordered_names: set[ModelValue | str] = set()  # their order or spelling was used
         # The sources of each translated constant expression.
         self.sources: dict[str, list[Formula]] = {}
         self.definitions: dict[Sort, Formula] = {}  # the first definition that became each sort
@@ -66,6 +74,44 @@ class Restrictions:
         self.fixed.update(self.constants_in(e, scope))
         parts = self.reachable_expressions([(e, scope)])
         self.evaluated_names.update(x.name for x, _, _ in parts if isinstance(x, s.Apply))
+        meanings = [self.meaning_of_part(x, around) for x, around, _ in parts]
+        if any(isinstance(x, s.Choose) and x.bound.domain for x, _, _ in parts) or any(
+            isinstance(x, BuiltInOperator) and x.name not in IGNORING_NAMES for x in meanings
+        ):
+            self.ordered_names.update(
+                *[names_in(x.value) for x in meanings if isinstance(x, Constant)]
+            )
+
+    def meaning_of_part(self, e: s.Expr, scope: Scope) -> Meaning | None:
+        with suppress(TlaError):  # a name that is bound inside the expression
+            return self.levels.resolve_name(e, scope)[0] if isinstance(e, s.Apply) else None
+        return None
+
+    def sort_as_configured(self, values: Iterable[Value]) -> list[Value]:
+        """Sort values as TLC does. It orders names by their first occurrence, which may be in the
+        configuration, so record those of which there are several of one kind."""
+        ordered = [*in_tlc_order(values)]
+        for kind in (ModelValue, str):
+            names = [x for x in ordered if isinstance(x, kind)]
+            self.ordered_names.update(names if names[1:] else ())
+        return ordered
+
+    def depends_on_configured_names(self, values: Mapping[str, Value]) -> bool:
+        """Whether the order or spelling of names in the ``values`` of the fixed constants was used.
+        The model values of one set are interchangeable, so its size says enough."""
+        used = [x for x in values.values() if self.ordered_names & names_in(x)]
+        model_values = {x for x in self.ordered_names if isinstance(x, ModelValue)}
+        return used != [model_values] if used else bool(model_values)
+
+    def describe_assignment(self, given: ConstantAssignment) -> str:
+        """Return the condition that a name is what the configuration says."""
+        text = " ".join(given.text.split())
+        entries = [x for x in self.machine.model.configuration.constants if x.name == given.name]
+        if given.arguments is not None:
+            text = "as configured"
+        elif given.name not in self.evaluated_names and not entries[1:]:
+            text = self.bounded.get(given.name, text)
+        return f"{given.name} is {text}" + (f" in {given.module}" if given.module else "")
 
     def record_fixed_namesake(self, value: ModelValue) -> None:
         """Record as fixed the constant that has this model value as its name and its value."""
@@ -157,16 +203,14 @@ class Restrictions:
         for given in model.configuration.constants:
             declared = given.module is None and given.name in self.root.constants
             is_general = given.name in general - self.expanded
-            if declared and given.replaces and given.name in used and not is_general:
+            is_replaced = given.replaces or given.arguments is not None
+            if declared and is_replaced and given.name in used and not is_general:
                 replaced.add(given.name)
             if given.name in replaced or not (
                 declared or self.is_unbounded_choose_model_value(given.name)
             ):
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
-                    text = " ".join(given.text.split())
-                    if given.name not in self.evaluated_names:
-                        text = self.bounded.get(given.name, text)
-                    conditions.append(f"{given.name} is {text}")
+                    conditions.append(self.describe_assignment(given))
         distinct = []
         values = {
             name: self.machine.evaluate_constant(s.Apply(name), self.root.scope)
@@ -178,7 +222,10 @@ class Restrictions:
             if name in sets:
                 sizes[name] = len(value)
             elif isinstance(value, ModelValue) and value.name == name:
-                distinct += [name] * (not any(value in members for members in sets.values()))
+                if any(value in members for members in sets.values()):
+                    conditions.append(f"{name} is the model value {name}")
+                else:
+                    distinct.append(name)
             elif name not in replaced:
                 conditions.append(f"{name} is {describe_value(value)}")
         parts = self.reachable_expressions(formulas)
@@ -191,6 +238,8 @@ class Restrictions:
         if distinct:
             verb = "differ" if distinct[1:] else "differs"
             conditions.append(f"{', '.join(distinct)} {verb} from all other values")
+        if self.depends_on_configured_names(values):
+            conditions.append("names keep their configured spelling and order")
         conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
         if self.partial:
             self.assumes_values = True
@@ -213,6 +262,16 @@ class Restrictions:
         word = rf"\b{re.escape(known[0].name)}\b"
         others = (x for x in self.machine.model.configuration.constants if x.name != name)
         return not any(re.search(word, x.text) for x in others)
+
+
+def names_in(value: Value) -> set[ModelValue | str]:
+    """Return the model values and strings in a configured value."""
+    if isinstance(value, ModelValue | str):
+        return {value}
+    if isinstance(value, Function):
+        return names_in(tuple(value.items()))
+    parts = value if isinstance(value, frozenset | tuple) else ()
+    return {name for part in parts for name in names_in(part)}
 
 
 def only_excludes_values(e: s.Expr) -> bool:

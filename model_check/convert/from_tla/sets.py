@@ -219,11 +219,12 @@ class ComprehensionBuilder:
             form.of.members[0]
         ) is int:
             raise t.types.retry_without_sort(form.of)
-        if form.kind == "label" and over.value and len(over.value) <= MOST_CHOICES:
-            t.record_constant_dependence(over)
+        if form.kind == "label" and (
+            labels := t.assume_configured_value(over, lambda x: 0 < len(x) <= MOST_CHOICES)
+        ):
             entries = {
                 k: self.add_loops_over_set(f"{name}_{k}", e.range, scope)
-                for k in sort_values(over.value)
+                for k in sort_values(labels)
             }
             return SymbolicFunction(overs, t.function_from_entries(entries).entry)
         values = self.convert_elements_to_storable(t.translate_set_or_condition(e.range, scope))

@@ -27,10 +27,12 @@ __all__ = [
     "Thing",
     "TypedCode",
     "add_integer_offset",
+    "derive_configured_value",
     "format_index_expression",
     "int_literal",
     "make_comparison",
     "make_junction",
+    "make_literal",
     "make_not",
     "mentions_name",
 ]  # fmt: skip
@@ -44,19 +46,38 @@ OPPOSITE |= {b: a for a, b in OPPOSITE.items()}
 class TypedCode:
     """A Python expression as text, with its type.
 
-    ``level`` is its precedence. ``value`` is its value in this model, if it is constant. ``how``
-    records the operator and operands that it was built from. A ``loose`` set can only be iterated
-    over. ``yes`` and ``no`` are the narrowed types of names when the expression is true or false.
+    ``level`` is its precedence. ``how`` records the operator and operands that it was built from. A
+    ``loose`` set can only be iterated over. ``yes`` and ``no`` are the narrowed types of names when
+    the expression is true or false.
+
+    A constant expression has a ``configured_value``, which other values of the module's constants
+    may change. Rules get it from ``assume_configured_value``, which declares that dependence.
     """
 
     text: str
     type: Type
     level: int = ATOM
-    value: Value = None
+    configured_value: Value = None
     how: tuple[Any, ...] = ()
     loose: bool = False
     yes: Mapping[str, Type] = field(default_factory=dict)
     no: Mapping[str, Type] = field(default_factory=dict)
+    is_literal: bool = False
+
+    @property
+    def value(self) -> Value:
+        """The value of a literal, which depends on no constant; None for any other expression."""
+        return self.configured_value if self.is_literal else None
+
+    @property
+    def is_constant(self) -> bool:
+        return self.configured_value is not None
+
+    @property
+    def has_configured_elements(self) -> bool:
+        """Whether this is a constant set that is not empty as configured. That may only decide
+        between translations which are both right for any set."""
+        return bool(self.configured_value)
 
     def as_operand(self, level: int) -> str:
         """Return the text, in parentheses if its precedence is below ``level``."""
@@ -91,7 +112,13 @@ class SymbolicFunction:
 
 
 Thing = TypedCode | SymbolicFunction
-TRUE, FALSE = TypedCode("True", BOOL, value=True), TypedCode("False", BOOL, value=False)
+
+
+def make_literal(text: str, type_: Type, value: Value) -> TypedCode:
+    return TypedCode(text, type_, configured_value=value, is_literal=True)
+
+
+TRUE, FALSE = make_literal("True", BOOL, value=True), make_literal("False", BOOL, value=False)
 
 
 def mentions_name(name: str, text: str) -> bool:
@@ -99,7 +126,15 @@ def mentions_name(name: str, text: str) -> bool:
 
 
 def int_literal(value: int) -> TypedCode:
-    return TypedCode(str(value), INT, ATOM if value >= 0 else TIMES, value, ("number",))
+    level = ATOM if value >= 0 else TIMES
+    return TypedCode(str(value), INT, level, value, ("number",), is_literal=True)
+
+
+def derive_configured_value(compute: Callable[..., Value], *operands: TypedCode) -> Value:
+    """Return the ``configured_value`` for an expression with these operands, if all have one."""
+    if not all(x.is_constant for x in operands):
+        return None
+    return compute(*[x.configured_value for x in operands])
 
 
 def add_integer_offset(code: TypedCode, more: int) -> TypedCode:
@@ -110,7 +145,7 @@ def add_integer_offset(code: TypedCode, more: int) -> TypedCode:
             return add_integer_offset(base, before + more)
         case _:
             text = f"{code.as_operand(ADD)} {'-' if more < 0 else '+'} {abs(more)}"
-            value = code.value + more if type(code.value) is int else None
+            value = derive_configured_value(lambda x: x + more if type(x) is int else None, code)
             return TypedCode(text, INT, ADD, value, ("plus", code, more)) if more else code
 
 

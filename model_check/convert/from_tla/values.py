@@ -24,10 +24,12 @@ from .typed_code import (
     Thing,
     TypedCode,
     add_integer_offset,
+    derive_configured_value,
     format_index_expression,
     int_literal,
     make_comparison,
     make_junction,
+    make_literal,
     make_not,
 )
 from .types import (
@@ -58,6 +60,10 @@ def make_listed_set(items: Sequence[TypedCode], of: Type) -> TypedCode:
     return TypedCode(f"frozenset({text})", make_type("set", of), how=("set", *items))
 
 
+def is_nonempty_interval(values: frozenset[Value]) -> bool:
+    return {*map(type, values)} == {int} and len(values) == max(values) - min(values) + 1
+
+
 class ValueCodeBuilder(TranslationContext):
     # --------------------------------------------------------------------------- constants
     def to_literal(self, value: Value) -> Thing:
@@ -71,7 +77,7 @@ class ValueCodeBuilder(TranslationContext):
                 if sort := types.sort_containing_model_value(value):
                     return self.declare_constant(str(value), make_type("sort", sort), value)
                 if value in types.lessons.nones:
-                    return TypedCode("None", make_type("none", value), value=value)
+                    return make_literal("None", make_type("none", value), value)
                 return self.make_enum_member(value)
             case tuple():
                 return self.make_tuple([self.to_literal(x) for x in value])
@@ -167,16 +173,12 @@ class ValueCodeBuilder(TranslationContext):
         over, *more = table.domains
         if more or self.element_type(over) != INT:
             return None
-        if over.how[:1] == ("range",) and over.how[1].value is not None:
-            self.record_constant_dependence(over.how[1])
-            return over
-        if (
-            over.value
-            and all(type(x) is int for x in over.value)
-            and len(over.value) == max(over.value) - min(over.value) + 1
-        ):
-            self.record_constant_dependence(over)
-            return self.make_range(int_literal(min(over.value)), int_literal(max(over.value)))
+        if over.how[:1] == ("range",):
+            _, low, high = over.how
+            if (first := self.assume_configured_value(low, lambda _: True)) is not None:
+                return over if low.is_literal else self.make_range(int_literal(first), high)
+        if numbers := self.assume_configured_value(over, is_nonempty_interval):
+            return self.make_range(int_literal(min(numbers)), int_literal(max(numbers)))
         return None
 
     def to_storable(self, thing: Thing) -> TypedCode:
@@ -190,13 +192,12 @@ class ValueCodeBuilder(TranslationContext):
             item = self.to_storable(x)
         inner = code.text if item.text == x.text else f"{item.text} for {x.text} in {code.text}"
         how = code.how if item.text == x.text else ()
-        return TypedCode(f"frozenset({inner})", make_type("set", item.type), ATOM, code.value, how)
+        value = derive_configured_value(lambda same: same, code)
+        return TypedCode(f"frozenset({inner})", make_type("set", item.type), ATOM, value, how)
 
     def make_range(self, low: TypedCode, high: TypedCode) -> TypedCode:
         ends = [low.text] * (low.text != "0") + [add_integer_offset(high, 1).text]
-        value = (
-            None if None in (low.value, high.value) else frozenset(range(low.value, high.value + 1))
-        )
+        value = derive_configured_value(lambda a, b: frozenset(range(a, b + 1)), low, high)
         return TypedCode(
             f"range({', '.join(ends)})",
             make_type("set", INT),
@@ -210,11 +211,11 @@ class ValueCodeBuilder(TranslationContext):
         """Build a set of these elements. That they are all elements of a sort in this model says
         nothing about other sizes, unless the set ``is_fixed`` to its configured value."""
         of, items = self.to_common_type(*map(self.to_storable, things))
-        value = None if any(x.value is None for x in items) else frozenset(x.value for x in items)
+        value = derive_configured_value(lambda *elements: frozenset(elements), *items)
         is_whole = value and len(value) > 1 and value == set(self.types.values_of_type(of) or ())
-        if is_whole and (is_fixed or only_alternative(of).kind != "sort"):
+        if is_whole and (is_fixed or all(x.is_literal for x in items)):
             return self.make_set_of_all_values(of)
-        return replace(make_listed_set(items, of), value=value)
+        return replace(make_listed_set(items, of), configured_value=value)
 
     def make_tuple(self, things: Sequence[Thing]) -> TypedCode:
         items = [self.to_storable(x) for x in things]
@@ -528,7 +529,8 @@ class ValueCodeBuilder(TranslationContext):
         if a.is_same_as(b):
             return TRUE
         for one, other in ((a, b), (b, a)):
-            if one.how[:1] == ("tag",) and other.value is not None:
+            is_sort_element = other.is_constant and only_alternative(other.type).kind == "sort"
+            if one.how[:1] == ("tag",) and (other.is_literal or is_sort_element):
                 return self.make_type_test(
                     one.how[1], [f for f, x in one.how[2].items() if x == other.value]
                 )
