@@ -148,7 +148,12 @@ Next == x' = (IF N > 4 THEN <<>> ELSE <<2>>) /\ y' = y
 Inv == y = 1 /\ x[1] \in Int""",
     ),
     "a division by a constant is dropped": ImportMutant(
-        (operators, "translate_arithmetic", 'b.how == ("number",) and b.value', "b.value"),
+        (
+            operators,
+            "translate_arithmetic",
+            'b.how == ("number",) and b.value',
+            "b.configured_value",
+        ),
         "N = 2",
         r"""CONSTANT N  VARIABLE x
 Init == x = 0
