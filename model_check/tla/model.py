@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Sequence
 from copy import copy
 from dataclasses import field, replace
 from difflib import get_close_matches
@@ -16,10 +15,10 @@ from . import syntax as s
 from .config import (
     Configuration,
     ConstantAssignment,
-    escape_backslashes,
     extract_embedded_configuration,
     read_configuration,
 )
+from .constant_binding import ConstantBinder, arity, canonical_operator_name
 from .errors import TlaError, unsupported_construct_error
 from .evaluate.community.io_modules import FILES_READ
 from .evaluate.expressions import ExpressionCompiler
@@ -29,32 +28,24 @@ from .evaluate.levels import (
     NOW,
     TEMPORAL,
     LevelAnalysis,
-    children,
     select_subexpression,
 )
-from .evaluate.strict import set_of
 from .evaluate.tlc_order import TlcOrder
-from .evaluate.values import ModelValue, Value
+from .evaluate.values import ModelValue
 from .modules import RootModule, read_file
 from .names import (
-    BuiltInOperator,
-    Constant,
     DefinedOperator,
     LocalBinding,
     Meaning,
     Scope,
     Substitution,
-    Variable,
 )
-from .parse import parse_expression
-from .spellings import OPERATORS
 from .stale_pluscal import ALGORITHM, lacks_translation
 from .tlc_intern_order import words_in_tlc_order
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
 Formula = tuple[s.Expr, Scope]
-STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,17 +142,6 @@ def load_configuration(module: Path, given: Path | None) -> Configuration:
     return read_configuration(text or "", str(file))
 
 
-def canonical_operator_name(text: str) -> str:
-    """Return the one spelling of an infix operator; any other text as it is."""
-    if not re.fullmatch(r"\\[a-z]+|[^\w\s]+", text):
-        return text
-    try:
-        applied = parse_expression(f"a {text} b")
-    except TlaError:
-        return text
-    return applied.name if isinstance(applied, s.Apply) else text
-
-
 def look_up_formula(model: Model, name: str) -> NamedFormula:
     """Look up a definition of the module by name. **Errors** TlaError if there is none."""
     return ModelBuilder(model.root, model.configuration).look_up(name)
@@ -187,282 +167,6 @@ def is_action_or_temporal(model: Model, claim: NamedFormula) -> bool:
         ExpressionCompiler(model.root).levels.level_of(claim.formula, claim.scope)
         & (NEXT | TEMPORAL)
     )
-
-
-# --------------------------------------------------------------------------------- constants
-class ConstantBinder:
-    """Binds constants to the values and replacements of the configuration."""
-
-    def __init__(self, root: RootModule) -> None:
-        self.root = root
-        self.values: dict[str, Meaning] = {}  # of definitions
-
-    def bind(self, constants: list[ConstantAssignment]) -> tuple[str, ...]:
-        """Bind all constants, and return the names that the module does not have.
-
-        TLC ignores such names. Here they are an error only on the command line, or if some constant
-        is left without a value.
-        """
-        waiting, unused = [], []
-        whole = self.root.constants.keys() <= {given.name for given in constants}
-        replacing = [given for given in constants if given.replaces]
-        for given in constants:
-            if given.replaces or given.arguments is not None:
-                continue
-            e = self.parse_value(
-                given
-            )  # even if it is unused: a misspelt keyword may follow the value
-            if whole and not (
-                given.module or given.at is s.NOWHERE or self.root.scope.find(given.name)
-            ):
-                if given.text != given.name:
-                    unused.append(given.name)
-                    continue
-            if given.at is not s.NOWHERE and is_valid_cfg_value(e):
-                self.reject_nat_like_model_value(given)
-                self.assign_value(
-                    given, value_of_literal(parse_expression(escape_backslashes(given.text)))
-                )
-            elif is_literal(e):
-                self.assign_value(given, value_of_literal(e))
-            else:
-                waiting.append((given, e))
-        for name in dict.fromkeys(x.name for x in constants if x.arguments is not None):
-            self.define_operator_by_table([x for x in constants if x.name == name])
-        for given in replacing:
-            self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
-        for given, e in waiting:
-            self.assign_value(given, self.evaluate_configured_expression(e, given))
-        for given in replacing:
-            self.require_constant_level_replacement(given)
-        return tuple(unused)
-
-    def reject_nat_like_model_value(self, given: ConstantAssignment) -> None:
-        """TLC reads ``K = Nat`` as a model value, which is rarely what was meant."""
-        name, text = given.name, given.text
-        defined = text in ("BOOLEAN", "STRING") or self.root.scope.find(text)
-        if text in STANDARD_SETS and text != name and defined:
-            raise TlaError(
-                f"TLC reads `{name} = {text}` as a model value named {text}, and not as the set",
-                f"define `Values == {text}` in the module, and write `{name} <- Values`",
-                given.at,
-                "TLA111",
-            )
-
-    def parse_value(self, given: ConstantAssignment) -> s.Expr:
-        try:
-            return parse_expression(given.text)
-        except TlaError as error:
-            raise TlaError(
-                f"`{given.text}` is no value for {given.name}",
-                "write a number, a string, a set, a name or any other constant expression",
-                given.at,
-                "TLA111",
-            ) from error
-
-    def evaluate_configured_expression(self, e: s.Expr, given: ConstantAssignment) -> Value:
-        names: dict[str, Meaning] = {}
-        for name in list_nullary_names(e):
-            found = self.root.scope.find(name)
-            if found is None or (isinstance(found, Constant) and not found.bound):
-                value = ModelValue.get_or_create(name)
-                names[name] = Constant(name, 0, given.at, value, True)
-        try:
-            return ExpressionCompiler(self.root).evaluate_constant(
-                e, self.root.scope.child_scope(names)
-            )
-        except (ArithmeticError, LookupError, TypeError) as error:
-            raise TlaError(
-                f"`{given.text}` has no value: {error}", "correct it", given.at, "TLA111"
-            ) from error
-
-    def rebind_name(self, given: ConstantAssignment, meaning: Meaning) -> None:
-        """Replace the meaning of a name in the root module, or in the module of ``given``."""
-        root, replacements = self.root, self.root.replacements
-        names = root.scope.names if given.module is None else root.names_visible_in(given.module)
-        if names is None:
-            if not given.replaces:
-                return  # as TLC does
-            what = f"the specification has no module {given.module}"
-            advice = f"it has {', '.join(root.library.read)}"
-            raise TlaError(what, advice, given.at, "TLA111")
-        old = names.get(given.name) or self.look_up_constant(given)
-        origin = replacements.find_definition_origin(old)
-        if arity(old) != arity(meaning) and given.replaces:
-            raise TlaError(
-                f"{given.name} takes {arity(old)} arguments, and what replaces it {arity(meaning)}",
-                "replace it by an operator with the same number of arguments",
-                given.at,
-                "TLA111",
-            )
-        if isinstance(old, BuiltInOperator):
-            replacements.built_in[old.name] = given.at
-        if origin is not None and given.module is not None:
-            replacements.bodies[origin.bodies[0]] = meaning
-        elif origin is not None:
-            replacements.nodes[origin.node] = meaning
-        elif isinstance(old, Constant):
-            root.replaced[id(old)] = meaning
-        else:
-            raise TlaError(
-                f"{given.name} is no definition of {given.module or root.module.name}",
-                "replace only definitions, and the constants of the root module",
-                given.at,
-                "TLA111",
-            )
-
-    def require_constant_level_replacement(self, given: ConstantAssignment) -> None:
-        """A constant without arguments must not be replaced by what depends on a state."""
-        old = self.root.constants.get(given.name)
-        if old is None or old.arity or given.module:
-            return
-        if LevelAnalysis(self.root).level_of_resolved_name(self.root.apply_replacement(old)) & (
-            NOW | NEXT | TEMPORAL
-        ):
-            raise TlaError(
-                f"the constant {given.name} is replaced by {given.text}, which uses a variable",
-                f"replace it by a constant expression, or make {given.name} a definition",
-                given.at,
-                "TLA111",
-            )
-
-    def look_up_constant(self, given: ConstantAssignment) -> Meaning:
-        found = None if given.module else self.root.scope.find(given.name)
-        if found is None:
-            names = list(self.root.constants)
-            close = get_close_matches(given.name, names, n=1)
-            raise TlaError(
-                f"{given.module or self.root.module.name} has no constant {given.name}",
-                f"did you mean {close[0]}?" if close else f"it has {', '.join(names) or 'none'}",
-                given.at,
-                "TLA111",
-            )
-        return found
-
-    def assign_value(self, given: ConstantAssignment, value: Value) -> None:
-        if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
-            return  # a model value that only the configuration mentions
-        meaning = Constant(given.name, 0, given.at, value, True)
-        if given.module is None and isinstance(target := self.look_up_constant(given), Constant):
-            target.value, target.bound = value, True
-        else:
-            self.rebind_name(given, meaning)
-            if given.module is None:
-                self.values[given.name] = meaning
-
-    def define_operator_by_table(self, entries: list[ConstantAssignment]) -> None:
-        """Define an operator by entries such as ``F(0) = 1``. Other arguments are an error."""
-        first, arms = entries[0], list[tuple[s.Expr, s.Expr]]()
-        count = arity(self.look_up_constant(first))
-        parameters = tuple(s.Parameter(f"_{i}", at=first.at) for i in range(count))
-        names: dict[str, Meaning] = {}
-        for i, given in enumerate(entries):
-            pair = self.parse_value(replace(given, text=f"<<<<{given.arguments}>>, {given.text}>>"))
-            valid = given.arguments is not None and not given.replaces and is_literal(pair)
-            if not valid or len((values := value_of_literal(pair))[0]) != count:
-                what = f"{given.name} needs {count} literal arguments and a literal value here"
-                advice = f"define an operator in the module, and write `{given.name} <- Name`"
-                raise TlaError(what, advice, given.at, "TLA111")
-            for name, value in zip((f"key {i}", f"value {i}"), values, strict=True):
-                names[name] = Constant(given.name, 0, given.at, value, True)
-            arguments = s.TupleLiteral(tuple(s.Apply(p.name) for p in parameters))
-            arms.append((s.Apply("=", (arguments, s.Apply(f"key {i}"))), s.Apply(f"value {i}")))
-        body = s.Case(tuple(arms), None, at=first.at)
-        definition = s.Definition(first.name, parameters, body, at=first.at)
-        self.rebind_name(
-            replace(first, replaces=True),
-            DefinedOperator(definition, self.root.scope.child_scope(names)),
-        )
-
-    def apply_replacement(self, given: ConstantAssignment, replaced: Collection[str]) -> None:
-        """Apply ``name <- other``. ``replaced`` are the left sides of all replacements."""
-        if (symbol := canonical_operator_name(given.text)) in OPERATORS.values():
-            left, right = s.Parameter("_0"), s.Parameter("_1")
-            body = s.Apply(symbol, (s.Apply(left.name), s.Apply(right.name)), at=given.at)
-            infix = s.Definition(given.name, (left, right), body, at=given.at)
-            if symbol not in replaced:
-                self.rebind_name(given, DefinedOperator(infix, self.root.scope))
-                return
-        e = self.parse_value(given)
-        found: Meaning | None = None
-        if isinstance(e, s.Apply) and not e.args and not e.path:
-            found = self.values.get(e.name) or self.root.scope.find(e.name)
-            if e.name in replaced or isinstance(found, Variable):
-                why = "a variable" if isinstance(found, Variable) else "replaced itself"
-                raise TlaError(
-                    f"{given.name} is to be replaced by {e.name}, which is {why}",
-                    f"write the final replacement of {given.name} as a definition of the module",
-                    given.at,
-                    "TLA111",
-                )
-            if found is None and e.name not in ("TRUE", "FALSE"):
-                close = get_close_matches(e.name, self.root.scope.visible_names(), n=1)
-                raise TlaError(
-                    f"{given.name} is to be replaced by {e.name}, which is not defined",
-                    f"did you mean {close[0]}?" if close else f"define {e.name} in the module",
-                    given.at,
-                    "TLA111",
-                )
-        if found is None:
-            found = DefinedOperator(s.Definition(given.name, (), e, at=given.at), self.root.scope)
-        self.rebind_name(given, found)
-
-
-def arity(meaning: Meaning) -> int:
-    if isinstance(meaning, DefinedOperator):
-        return len(meaning.definition.parameters)
-    return meaning.arity if isinstance(meaning, Constant | BuiltInOperator) else 0
-
-
-def is_valid_cfg_value(e: s.Expr) -> bool:
-    """Whether TLC accepts this value in a .cfg, where every name is a model value."""
-    if isinstance(e, s.SetLiteral):
-        return all(map(is_valid_cfg_value, e.items))
-    if isinstance(e, s.Apply) and e.name in STANDARD_SETS:
-        return not e.args and not e.path
-    return is_literal(e) and not isinstance(e, s.TupleLiteral)
-
-
-def is_literal(e: s.Expr) -> bool:
-    """Whether an expression is a literal value, in which names are model values."""
-    match e:
-        case s.Number() | s.String():
-            return True
-        case s.Apply(name, args, path):
-            if name == "-.":
-                return isinstance(args[0], s.Number)
-            return not args and not path and name not in STANDARD_SETS
-        case s.SetLiteral(items) | s.TupleLiteral(items):
-            return all(map(is_literal, items))
-        case _:
-            return False
-
-
-def value_of_literal(e: s.Expr) -> Value:
-    match e:
-        case s.Number(value) | s.String(value):
-            return value
-        case s.Apply("-.", (s.Number(value),)):
-            return -value
-        case s.Apply("TRUE" | "FALSE" as name):
-            return name == "TRUE"
-        case s.Apply(name):
-            return ModelValue.get_or_create(name)
-        case s.SetLiteral(items):
-            return set_of([value_of_literal(i) for i in items])
-        case s.TupleLiteral(items):
-            return tuple([value_of_literal(i) for i in items])
-        case _:
-            pass
-    raise AssertionError(e)
-
-
-def list_nullary_names(e: s.Expr) -> Iterator[str]:
-    """Yield the names without arguments, including bound ones, which their binders shadow."""
-    if isinstance(e, s.Apply) and not e.args and e.name.isidentifier():
-        yield e.name
-    for child, _ in children(e):
-        yield from list_nullary_names(child)
 
 
 # ------------------------------------------------------------------------------------ claims

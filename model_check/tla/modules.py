@@ -38,7 +38,14 @@ from .semantics.analysis import analyse
 from .semantics.symbols import exports_of_built_in_module
 from .stale_pluscal import describe_stale_translation
 
-__all__ = ["STANDARD", "ModuleLoader", "RootModule", "folders_in_tla_path", "read_file"]
+__all__ = [
+    "EVERYWHERE",
+    "STANDARD",
+    "ModuleLoader",
+    "RootModule",
+    "folders_in_tla_path",
+    "read_file",
+]
 
 STANDARD = Path(__file__).parent / "standard"
 OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")

@@ -11,8 +11,9 @@ from collections.abc import Iterator
 from ..answers.counterexample import Behaviour
 from ..convert.to_tla.pretty_printer import format_multiline, hanging_indent
 from .config import ConstantAssignment
+from .constant_binding import STANDARD_SETS
 from .evaluate.values import Function, ModelValue, Value, show
-from .model import STANDARD_SETS, Model
+from .model import Model
 from .parse import parse_expression
 from .syntax import NOWHERE
 
