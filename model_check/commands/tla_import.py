@@ -132,7 +132,7 @@ def _import_module_as_model(
         click.echo(f"warning: {warning}", err=True)
     main, *others = _load_translated_models(translation.text, source)
     view = None if source.view is None else source.view.name
-    omitted = [x.claim for x in translation.left if x.claim != view]
+    omitted = [x.claim for x in translation.left if x.reason != translator.VIEW_IS_IGNORED]
     # A property with a premise on the initial state becomes a subclass, which is not checked here.
     omitted += [other.name for other in others if other.protocol is not main.protocol]
     drop_properties(main.protocol, omitted)

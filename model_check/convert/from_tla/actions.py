@@ -40,6 +40,7 @@ from .statements import (
 from .typed_code import (
     FALSE,
     TRUE,
+    UNION,
     Thing,
     TypedCode,
     int_literal,
@@ -430,22 +431,42 @@ class ActionTranslator:
             self.t.narrowing.not_empty += sources
             self.t.narrowing.has_dependent_choice |= not sources
 
-    def dependent_choices_to_guards(
+    def possibly_empty_choices_to_guards(
         self, m: ActionMethodInProgress, ways: Sequence[ActionMethodInProgress]
     ) -> Iterator[Statement]:
-        """Yield the body of one case of ``init``. Its own choice from a part of a sort that depends
-        on another choice becomes a guard, so that an empty part disables only this case."""
+        """Yield the body of one case of ``init``. Its own choice from a set that depends on another
+        choice, or that is empty as configured, becomes a choice from a larger set and a guard. An
+        empty set then disables only this case."""
         for x in m.body:
             if (
                 isinstance(x, ParameterChoice)
-                and only_alternative(self.drawn[x.name]).kind == "sort"
-                and any(mentions_name(name, x.over.text) for name in m.parameters)
+                and (
+                    (x.over.is_constant and not x.over.has_configured_elements)
+                    or any(mentions_name(name, x.over.text) for name in m.parameters)
+                )
                 and not all(x in other.body for other in ways)
+                and (larger := self.nonempty_superset(x))
             ):
-                yield ParameterChoice(x.name, self.t.make_set_of_all_values(self.drawn[x.name]))
+                yield ParameterChoice(x.name, larger)
                 yield GuardOrLocal(TypedCode(x.text, BOOL))
             else:
                 yield x
+
+    def nonempty_superset(self, choice: ParameterChoice) -> TypedCode | None:
+        """Return a superset of a choice's set that is never empty, if one is needed and known."""
+        t, over, type_ = self.t, choice.over, self.drawn[choice.name]
+        if only_alternative(type_).kind == "sort":
+            return t.make_set_of_all_values(type_)
+        if is_never_empty(over):
+            return None
+        if over.how[:1] == ("range",):
+            _, low, high = over.how
+            made = t.make_range(low, TypedCode(f"max({low.text}, {high.text})", INT))
+            return replace(made, how=("nonempty",))
+        if (default := FieldWriter(t, t.fields, self.first).default_value_of_type(type_)) is None:
+            return None
+        text = f"{t.to_storable(over).as_operand(UNION)} | {{{t.convert_to(default, type_).text}}}"
+        return TypedCode(text, over.type, UNION, how=("nonempty",))
 
     def translate_init(
         self, e: s.Expr, scope: Scope, *, with_locals: bool = True
@@ -468,7 +489,9 @@ class ActionTranslator:
         t.types.changes += not t.fields.padded
         t.fields.padded = True
         case = t.declare_local("case", INT)
-        ways = [replace(m, body=tuple(self.dependent_choices_to_guards(m, ways))) for m in ways]
+        ways = [
+            replace(m, body=tuple(self.possibly_empty_choices_to_guards(m, ways))) for m in ways
+        ]
         everywhere = [x for x in ways[0].body if all(x in m.body for m in ways)]
         # Guards stay in order. So do the updates of a bag, and those that may be undefined.
         shared = [
@@ -501,7 +524,7 @@ def may_be_undefined(t: BaseTranslator, text: str) -> bool:
 def is_never_empty(over: TypedCode) -> bool:
     """Whether a set has an element whatever the constants are."""
     match over.how:
-        case ("all",) | ("set", _, *_):
+        case ("all" | "nonempty",) | ("set", _, *_):
             return True
         case ("range", low, high):
             return bool(low.how == high.how == ("number",) and low.value <= high.value)

@@ -11,7 +11,7 @@ from ...tla.names import Scope
 from .base_translator import BaseTranslator
 from .context import HelperMethod
 from .typed_code import SymbolicFunction, Thing, TypedCode, add_integer_offset
-from .types import EMPTY, INT, Type, make_type, only_alternative
+from .types import EMPTY, INT, Type, UnreachableCode, make_type, only_alternative
 
 __all__ = ["translate_except"]
 
@@ -26,8 +26,11 @@ def translate_except(
     if isinstance(f, TypedCode) and (f.type == EMPTY or is_record_without_field(t, f, key)):
         return f
     again = f.how[:1] == ("put",) and f.how[2].is_same_as(key)
-    old = f.how[3] if again else t.make_lookup(f, key)
-    entry = translate_except(t, old, path[1:], new, scope)
+    try:
+        old = f.how[3] if again else t.make_lookup(f, key)
+        entry = translate_except(t, old, path[1:], new, scope)
+    except UnreachableCode:  # TLC evaluates neither for a key outside the domain
+        return f
     if again and isinstance(old, TypedCode) and isinstance(entry, TypedCode):
         t.record_overwritten_operands(old, entry, new)
     made = make_except(t, f, key, entry)

@@ -23,7 +23,7 @@ from .typed_code import (
     make_junction,
     mentions_name,
 )
-from .types import RetryTranslation, Type, only_alternative
+from .types import RetryTranslation, Type, UnreachableCode, only_alternative
 
 __all__ = ["FieldWriter"]
 
@@ -99,10 +99,11 @@ class FieldWriter:
             case ("put", base, key, new) if depth < len(shape):
                 while base.how[:1] == ("put",) and base.how[2].is_same_as(key):
                     base = base.how[1]
-                before, deeper = (
-                    here(base),
-                    (*keys, *t.translate_map_key_components(key, shape[depth])),
-                )
+                before = here(base)
+                try:
+                    deeper = (*keys, *t.translate_map_key_components(key, shape[depth]))
+                except UnreachableCode:  # the key is outside the domain
+                    return before
                 if before and isinstance(new, TypedCode):  # the old value may have been overwritten
                     new = replace(new, how=())
                 elif before:

@@ -50,10 +50,11 @@ from .types import (
     short_error_message,
 )
 
-__all__ = ["ImportResult", "OmittedProperty", "import_as_text", "import_model"]
+__all__ = ["VIEW_IS_IGNORED", "ImportResult", "OmittedProperty", "import_as_text", "import_model"]
 
 MOST_ROUNDS = 25
 MOST_ATTEMPTS = 100
+VIEW_IS_IGNORED = "a VIEW: the states that it merges stay distinct"
 
 
 def import_as_text(model: Model) -> str:
@@ -263,11 +264,7 @@ class _ModuleTranslator:
             for c in model.action_constraints
         ]
         if view := model.view:
-            found.append(
-                OmittedProperty(
-                    view.name, "a VIEW: the states that it merges stay distinct", view.at
-                )
-            )
+            found.append(OmittedProperty(view.name, VIEW_IS_IGNORED, view.at))
         found += [OmittedProperty(c.name, "_POSSIBLE", c.at) for c in model.possible]
         return found + [
             OmittedProperty(c.name, "POSTCONDITION", c.at) for c in model.postconditions

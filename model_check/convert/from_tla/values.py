@@ -300,8 +300,8 @@ class ValueCodeBuilder(TranslationContext):
         """Cast a value to one of these type families, by default a Boolean or a set. The cast
         cannot fail if the family ``is_tested`` before."""
         code, kinds = self.to_code(thing), kinds or ("bool", "set")
-        if "int" in kinds and self.types.integers_in_enum(only_alternative(code.type)):
-            return self.convert_between_enum_and_int(code, INT)
+        if "int" in kinds and self.types.has_enum_with_integers(code.type):
+            return self.convert_between_enum_and_int(self.unwrap_box(code, "label"), INT)
         whole, code = code, self.unwrap_box(code, *kinds)
         if code.text != whole.text and not is_tested:
             self.record_possibly_failing_cast(code)
@@ -378,7 +378,7 @@ class ValueCodeBuilder(TranslationContext):
         code = self.to_code(thing)
         if code.how[:1] == ("record",) and name in code.how[1]:
             return self.to_code(code.how[1][name])
-        if any(form.kind == "fun" for form in code.type):
+        if any(f.kind == "fun" for f in code.type) or self.types.may_be_record_as_pairs(code.type):
             return self.to_code(self.make_lookup(code, self.to_code(self.to_literal(name))))
         records = self.record_classes_of(code)
         tags = {UnionMember("record", r): r.tag[1] for r in records if r.tag and r.tag[0] == name}
@@ -467,6 +467,8 @@ class ValueCodeBuilder(TranslationContext):
             return self.dispatch_on_record_class(
                 f, lambda _, xs: self.to_literal(frozenset(xs)), self.make_domain
             )
+        if self.types.find_wrapper_record(f.type, "seq"):
+            f = self.cast_to_family(f, "seq")
         if f.type == EMPTY:
             return self.make_set([])
         if any(form.kind == "fun" for form in f.type):
@@ -520,9 +522,10 @@ class ValueCodeBuilder(TranslationContext):
             same = [self.make_equality(x, y) for x, y in zip(a.domains, b.domains, strict=False)]
             if same[1:] and any(x is not TRUE for x in same):  # all empty products are equal
                 same = [self.make_equality(self.make_domain(a), self.make_domain(b))]
-            return make_junction(
-                "and",
-                [*same, self.make_forall(a.domains, lambda k: self.make_equality(f(k), g(k)))],
+            # If no key of one function can be a key of the other, the domains decide.
+            entries = partial(self.make_forall, a.domains, lambda k: self.make_equality(f(k), g(k)))
+            return self.make_short_circuit_junction(
+                "and", [partial(make_junction, "and", same), entries]
             )
         a, b = self.to_code(a), self.to_code(b)
         self.types.note_incomparable_types(a.type, b.type)
