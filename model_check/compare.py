@@ -28,6 +28,7 @@ from .frontend.read import read
 from .ir import nodes as n
 from .languages.python_search import search_natively
 from .passes.inline import inline
+from .passes.strict_quantifiers import order_dependent_spans, strict_quantifiers
 from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusionChecker
 from .validation.inclusion import validate_trace_inclusion
 
@@ -113,6 +114,15 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
                     self.narrowing.append(f"{p.kind.value} {p.name}")
                 elif p.name in before:
                     self.reworded.append(p.name)
+
+    def may_skip_runtime_errors(self) -> bool:
+        """Whether code that only the second protocol has may raise an error that the comparison
+        misses: it takes each set in one order, and only one state of each orbit."""
+        spec = self.mine.inlined_spec
+        changed = tuple(a for a in spec.actions if a.name not in self.shared)
+        own = replace(spec, actions=changed, properties=(), refinements=())
+        strict = strict_quantifiers(own, symmetric=self.symmetric)
+        return strict is not None or bool(order_dependent_spans(own))  # the latter covers `init`
 
     def project_onto_base_state(self, state: State) -> State:
         """Project a state of the second protocol onto the fields of the first."""

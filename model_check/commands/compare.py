@@ -245,7 +245,8 @@ def compare_protocols_in_instance(
     orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options)
     # `each` names a parameter, which may have another position in the variant's action.
-    if found.identical and fairness_assumptions(ours) == fairness_assumptions(theirs):
+    is_same = found.identical and fairness_assumptions(ours) == fairness_assumptions(theirs)
+    if is_same and not pair.may_skip_runtime_errors():
         # Their translations are identical, so that of the variant is validated all the same.
         raise_if_interrupted(check(ours, limits=Limits(states=FEW_STATES), cache=options.cache))
     else:

@@ -492,7 +492,7 @@ class WholeSort(Expr):
 
     of: Sort
     sort: Sort
-    as_set: bool = field(default=False, compare=False)
+    as_set: bool = False
     """Whether Python has put them into a frozenset, which loses their order."""
 
 
@@ -511,7 +511,7 @@ class SubsetMembers(Expr):
 
     of: Expr
     sort: Sort
-    as_set: bool = field(default=False, compare=False)
+    as_set: bool = False
     """As for :class:`WholeSort`."""
 
 
