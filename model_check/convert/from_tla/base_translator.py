@@ -318,7 +318,8 @@ class BaseTranslator(OperandTracker):
                     self.risks, self.operand_risks = risks, sibling_risks
             if len(made.text) > LONGEST:
                 raise cannot_import_error("an expression that is very long when it is written out")
-            if made.type != BOOL and not self.levels.level_of(e, scope) and made.how != ("number",):
+            has_source = made.type != BOOL or (made.is_constant and not made.is_literal)
+            if has_source and not self.levels.level_of(e, scope) and made.how != ("number",):
                 self.narrowing.sources.setdefault(made.text, []).append((e, scope))
                 value = None if made.is_constant else self.constant_value(e, scope)
                 if isinstance(value, int | frozenset):

@@ -281,7 +281,7 @@ class ExpressionTranslator(BaseTranslator):
             if replaced and made.how[:1] == ("range",) and made.how[2].how == ("number",):
                 # The configuration has bounded a set of numbers: a proof is for every such bound.
                 name = unused_name(f"Max{e.name}", {"", *self.narrowing.root.constants})
-                self.narrowing.bounded[e.name] = f"{made.how[1].text}..{name}"
+                self.narrowing.bounded[e.name] = f"{made.how[1].text.replace('self.', '')}..{name}"
                 return self.make_range(
                     made.how[1], self.declare_constant(name, INT, made.how[2].value)
                 )

@@ -445,7 +445,7 @@ class _ModuleTranslator:
             self.t.narrowing.record_assumption(
                 "no error depends on the order of a quantifier's elements"
             )
-        sizes, conditions = self.t.narrowing.collect_fixed_sizes_and_conditions(general)
+        sizes, conditions = self.t.narrowing.collect_fixed_sizes_and_conditions(general, self.types)
         model = self.model
         checked = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
         claims = {"Assert", *(c.name for c in checked)}

@@ -10,6 +10,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
+from typing import TypeGuard
 
 from ....spec.lang.errors import Span
 from ...tla import syntax as s
@@ -21,7 +22,7 @@ from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import Function, ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Meaning, Scope, Substitution
-from .types import Sort
+from .types import Sort, TypeInference
 
 __all__ = ["Restrictions", "describe_value", "format_location"]
 
@@ -49,6 +50,7 @@ class Restrictions:
         self.partial: set[str] = set()  # operators that have a value where TLC reports an error
         self.bounded: dict[str, str] = {}  # the range that stands for each replaced set of numbers
         self.evaluated_names: set[str] = set()  # names in expressions whose value was used
+        self.inspected: set[str] = set()  # fixed constants that were part of a larger expression
         self.ordered_names: set[ModelValue | str] = set()  # their order or spelling was used
         # The sources of each translated constant expression.
         self.sources: dict[str, list[Formula]] = {}
@@ -71,7 +73,9 @@ class Restrictions:
 
     def record_fixed_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that this expression's value in the configured model was used."""
-        self.fixed.update(self.constants_in(e, scope))
+        constants = {*self.constants_in(e, scope)}
+        self.fixed |= constants
+        self.inspected |= constants - {*self.aliased_constants(e, scope)}
         parts = self.reachable_expressions([(e, scope)])
         self.evaluated_names.update(x.name for x, _, _ in parts if isinstance(x, s.Apply))
         meanings = [self.meaning_of_part(x, around) for x, around, _ in parts]
@@ -189,7 +193,7 @@ class Restrictions:
         return {name for x in sources if x and (name := self.aliased_constant(*x))}
 
     def collect_fixed_sizes_and_conditions(
-        self, general: set[str]
+        self, general: set[str], types: TypeInference
     ) -> tuple[dict[str, int], list[str]]:
         """Return the fixed sizes and the conditions. The ``general`` constants became sorts or
         ``Const``s."""
@@ -229,10 +233,12 @@ class Restrictions:
             elif name not in replaced:
                 conditions.append(f"{name} is {describe_value(value)}")
         parts = self.reachable_expressions(formulas)
-        strings = {e.value for e, _, _ in parts if isinstance(e, s.String)}
+        named: list[Value] = [x for e, _, _ in parts for x in strings_written_in(e)]
+        named += [x.value for x in self.root.replaced.values() if self.is_given_to_definition(x)]
         for name, members in sets.items():
-            if name not in replaced and (
-                members & strings or not is_determined_by_size(name, values, self.sort_sources)
+            others = (*named, *(value for other, value in values.items() if other != name))
+            if name not in replaced and not self.is_determined_by_size(
+                name, members, names_in(others), types
             ):
                 conditions.append(f"{name} is {describe_value(members)}")
         if distinct:
@@ -245,6 +251,27 @@ class Restrictions:
             self.assumes_values = True
             conditions.append(f"each use of {', '.join(sorted(self.partial))} has a value")
         return sizes, list(dict.fromkeys([*conditions, *self.conditions]))
+
+    def is_given_to_definition(self, meaning: Meaning) -> TypeGuard[Constant]:
+        """Whether this is a value by which the configuration overrides a definition."""
+        return isinstance(meaning, Constant) and meaning.bound and id(meaning) not in self.names
+
+    def is_determined_by_size(
+        self, name: str, members: frozenset[Value], named: set[Value], types: TypeInference
+    ) -> bool:
+        """Whether a fixed set stands for every set of its type and size: its members are names of
+        one kind, which nothing tells apart. The ``named`` values occur elsewhere."""
+        if members & named:
+            return False
+        if all(isinstance(x, ModelValue) for x in members):
+            sort, *others = {types.sort_containing_model_value(x) for x in members}
+            return not others and not (sort and named.intersection(sort.members))
+        # In another set, a string could be any of those with which it is compared.
+        return (
+            name not in self.inspected
+            and all(isinstance(x, str) and types.groups.get(x) == members for x in members)
+            and not any(isinstance(x, str) for x in types.lessons.nones)
+        )
 
     def is_unbounded_choose_model_value(self, name: str) -> bool:
         """Whether a definition is ``CHOOSE x : x \\notin S``, and is given a model value that no
@@ -285,14 +312,15 @@ def only_excludes_values(e: s.Expr) -> bool:
             return False
 
 
-def is_determined_by_size(name: str, values: Mapping[str, Value], sorts: Iterable[Sort]) -> bool:
-    """Whether a set has only names, none of which can be in another of the ``values``."""
-    others = [value for other, value in values.items() if other != name]
-    for value in others:  # grows while it is read
-        others += value if isinstance(value, frozenset) else ()
-    names = {x for x in others if isinstance(x, ModelValue | str)}
-    names.update(x for sort in sorts if names & {*sort.members} for x in sort.members)
-    return all(isinstance(x, ModelValue | str) and x not in names for x in values[name])
+def strings_written_in(e: s.Expr) -> list[str]:
+    """List the strings and field names of one node."""
+    match e:
+        case s.String(text) | s.FieldAccess(_, text):
+            return [text]
+        case s.RecordLiteral(fields) | s.RecordSet(fields):
+            return [name for name, _ in fields]
+        case _:
+            return []
 
 
 def definition_body_and_scope(meaning: Meaning | None) -> Formula | None:

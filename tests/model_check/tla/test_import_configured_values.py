@@ -50,6 +50,38 @@ Init == x = 0  Inv == x = 0 /\ (L!Has(x) \/ ~L!Has(x)) /\ ~R!Has(x)""",
         "Set <- [Left] One Set <- [Right] Other", "Set <- [Left] One Set <- [Right] One",
         "Set is Other in Right",
     ),
+    "strings in an evaluated definition": (
+        r"""CONSTANT S  D == IF "c" \in S THEN "x" ELSE "y"  Init == x = D  Inv == x = "y" """,
+        'S = {"a", "b"}', 'S = {"a", "c"}', 'S is {"a", "b"}',
+    ),
+    "strings that are field names": (
+        r"CONSTANT S  Init == x = 0  Inv == x = 0 /\ DOMAIN [a |-> x, b |-> 2] = S",
+        'S = {"a", "b"}', 'S = {"p", "q"}', 'S is {"a", "b"}',
+    ),
+    "strings beside the one that stands for None": (
+        r"""CONSTANT S  Init == x = 0  F(y) == IF y = 0 THEN "nil" ELSE y
+Inv == x = 0 /\ \A v \in S : v # F(x)""",
+        'S = {"a", "b"}', 'S = {"a", "nil"}', 'S is {"a", "b"}',
+    ),
+    "a set that is partly in a sort": (
+        r"CONSTANTS A, B  Init == x = 0  Inv == x = 0 /\ ~(B \subseteq A)",
+        "A = {a, b, d} B = {b, c}", "A = {a, b, d} B = {a, b}", "B is {b, c}",
+    ),
+    "a set with elements of two sorts": (
+        r"CONSTANTS A, B, C  D == CHOOSE v \in B : TRUE  Init == x = 0  Inv == x = 0 /\ D \in A",
+        "A = {a, b, d} C = {e, f, g} B = {a, e}", "A = {a, b, d} C = {e, f, g} B = {e, f}",
+        "B is {a, e}",
+    ),
+    "an element that overrides a definition": (
+        r"""CONSTANT S  D == 1  E == IF D \in S THEN "x" ELSE "y"
+Init == x = E  Inv == x = "x" """,
+        "S = {a, b} D = a", "S = {b, c} D = a", "S is {a, b}",
+    ),
+    "a Boolean in the domain of a function": (
+        r"""CONSTANT Flag  Init == x = 0
+Inv == x = 0 /\ [b \in BOOLEAN |-> [k \in {b} |-> x] \in [{TRUE} -> Nat]][Flag]""",
+        "Flag = TRUE", "Flag = FALSE", "Flag is TRUE",
+    ),
 }  # fmt: skip
 
 
