@@ -13,6 +13,7 @@ import pytest
 
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import (
+    admissible_configurations,
     cross_check,
     definitions,
     except_clauses,
@@ -147,7 +148,10 @@ def test_validation_finds_the_rare_constant(name, tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", MUTANTS)
 def test_if_the_constant_is_not_found_the_guarded_line_is_named(name, tmp_path):
-    with mutated(name, tmp_path) as path, patch.object(cross_check, "DIRECTED_CHANGES", 0):
+    with (
+        mutated(name, tmp_path) as path,
+        patch.object(admissible_configurations, "DIRECTED_CHANGES", 0),
+    ):
         assert any(re.fullmatch(r"It\.tla:(\d-)?7", x) for x in uncovered(path))
 
 

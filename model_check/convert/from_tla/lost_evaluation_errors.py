@@ -67,6 +67,8 @@ class NameResolver(Protocol):
 
     def may_be_undefined(self, e: s.Expr, scope: Scope) -> bool: ...
 
+    def is_operator(self, e: s.Expr, scope: Scope) -> bool: ...
+
 
 class Laziness(Enum):
     """The guards that a text may add to those of an operand."""
@@ -168,7 +170,9 @@ def untranslated_part_may_be_undefined(
     match e:
         case _ if is_translated((e, scope)):
             return False
-        case s.Number() | s.String() | s.Lambda() | s.Choose(s.QuantifierBound(_, None)):
+        case s.Number() | s.String() | s.Choose(s.QuantifierBound(_, None)):
+            return False
+        case s.Lambda() | s.Apply() if t.is_operator(e, scope):  # it is checked where it is applied
             return False
         case s.Let(definitions, body):
             return untranslated_part_may_be_undefined(

@@ -51,6 +51,7 @@ class OperandTracker(ValueCodeBuilder, ABC):
     def __init__(self, machine: Evaluator, types: TypeInference, members: Iterable[str]) -> None:
         super().__init__(types, members)
         self.levels, self.narrowing = machine.x.levels, Restrictions(machine)
+        self.operator_arity = machine.x.operator_arity
         self.work = 0
         self.risky: list[PossiblyUndefinedOperand] = []
         self.operand_risks = 0  # the part of ``risks`` that the current rule's operands have added
@@ -69,6 +70,10 @@ class OperandTracker(ValueCodeBuilder, ABC):
     @abstractmethod
     def expand_call(self, e: s.Apply, scope: Scope) -> Formula | None:
         """Expand one operator application to its body."""
+
+    def is_operator(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether an expression still takes arguments, as the ``+`` of ``FoldSet(+, 0, S)``."""
+        return self.operator_arity(e, scope) != 0
 
     @contextmanager
     def isolating_undefined_operands(self) -> Iterator[None]:

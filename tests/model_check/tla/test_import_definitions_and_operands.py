@@ -40,6 +40,12 @@ VALUES = {
         "Holds(states=8,", 'y # "A"', 'x = 0 /\\ y \\in {"\uff21", "\u00bd"}'),
     "infix operators of an instance of Naturals": (
         'Violated("Inv", steps=2)', "N!>(4, N!*(x, 2))", START, COUNT, "N == INSTANCE Naturals"),
+    "a built-in operator is the argument of a library operator": (
+        "Holds(states=4,", "FoldFunction(+, 0, <<x, 1>>) = x + 1", START, COUNT,
+        "INSTANCE Functions"),
+    "a defined operator is the argument of a library operator": (
+        "Holds(states=4,", "FoldFunction(Add, 0, <<x, 1>>) = x + 1", START, COUNT,
+        "INSTANCE Functions  Add(a, b) == a + b"),
     "a recursive call is primed": (
         "Inv is left out", "ENABLED (x' = x + 1 /\\ y' = y /\\ F(1) = x)", START, COUNT,
         "RECURSIVE F(_)  F(k) == IF k = 0 THEN x ELSE F(0)'"),
