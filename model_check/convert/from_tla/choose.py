@@ -260,7 +260,10 @@ def translate_extremum(
     if only_alternative(of).kind not in ("int", "sort"):
         with t.nested_scope():
             x, loop = t.product_loops([over], "x")
-            inner, of, over = f"{t.cast_to_int(x).text} {loop}", INT, replace(over, how=())
+            try:
+                inner, of, over = f"{t.cast_to_int(x).text} {loop}", INT, replace(over, how=())
+            except UnreachableCode:  # no element is a number, so the set is empty
+                return translate_extremum(t, t.make_set([]), word, default)
     if default is not None:
         text = f"{word}(({inner}), default={default})"
         return TypedCode(f"{word}({default}, {text})" if counts else text, t.types.join(of, INT))

@@ -10,6 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
+from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED
@@ -26,6 +27,7 @@ from .idioms import (
     recognise_min_or_max_definition,
     recognise_sum,
 )
+from .restrictions import format_location
 from .sets import ComprehensionBuilder
 from .statements import StatementScheduler
 from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode, mentions_name
@@ -213,6 +215,7 @@ def translate_recursive_helper_call(
     definition, outer = defined.definition, t.recursions.get(defined)
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
     level = t.levels.definition_level(defined)
+    translate_argument = partial(translate_argument_of_recursion, t, e, scope)
     t.risks += 1
     if outer and (
         (level & (NOW | NEXT) and t.state != outer.state)
@@ -222,7 +225,7 @@ def translate_recursive_helper_call(
     if outer and all(
         given[n] == s.Apply(n) and scope.find(n) is meaning for n, meaning in outer.fixed.items()
     ):
-        args = {n: t.to_storable(t.translate(given[n], scope)) for n in outer.types}
+        args = {n: t.to_storable(translate_argument(given[n])) for n in outer.types}
         outer.types = {n: t.types.join(outer.types[n], x.type) for n, x in args.items()}
         if not outer.result:
             raise UnreachableCode(is_explained=True)
@@ -239,11 +242,11 @@ def translate_recursive_helper_call(
         for i, p in enumerate(definition.parameters)
         if calls
         and all(x.args[i] == s.Apply(p.name) for x in calls)
-        and (p.arity or isinstance(t.translate(given[p.name], scope), SymbolicFunction))
+        and (p.arity or isinstance(translate_argument(given[p.name]), SymbolicFunction))
     }
     if any(p.arity and p.name not in fixed for p in definition.parameters):
         raise cannot_import_error("recursion with ever new operators")
-    args = {n: t.to_storable(t.translate(x, scope)) for n, x in given.items() if n not in fixed}
+    args = {n: t.to_storable(translate_argument(x)) for n, x in given.items() if n not in fixed}
     t.clock += 1
     types, before = {n: x.type for n, x in args.items()}, t.recursions
     frame = PendingRecursiveHelper(fixed, types, t.clock, t.state, t.nexts)
@@ -268,6 +271,19 @@ def translate_recursive_helper_call(
     )
 
 
+def translate_argument_of_recursion(
+    t: BaseTranslator, call: s.Apply, scope: Scope, argument: s.Expr
+) -> Thing:
+    """An argument that has no value drops the call. That is declared, because TLC evaluates an
+    argument only where it is used."""
+    try:
+        return t.translate(argument, scope)
+    except UnreachableCode:
+        if all(x.result for x in t.recursions.values()):  # otherwise it is translated again
+            t.narrowing.partial.add(f"the arguments at {format_location(call.at)}")
+        raise
+
+
 def build_recursive_helper_to_fixpoint(
     t: BaseTranslator,
     defined: DefinedOperator,
@@ -283,7 +299,13 @@ def build_recursive_helper_to_fixpoint(
             t.used, t.facts = around, {n: x for n, x in t.facts.items() if n in around}
             given = {n: t.declare_local(n, type_) for n, type_ in frame.types.items()}
             inside = t.bind_in_child_scope(defined.scope.child_scope(frame.fixed), given)
-            lines, made = t.translate_to_method_body(definition.body, inside, frame.result)
+            try:
+                lines, made = t.translate_to_method_body(definition.body, inside, frame.result)
+            except UnreachableCode:
+                if frame.types == before[0]:
+                    raise
+                t.helpers, t.members = known  # a base case may have a value for the wider types
+                continue
         frame.result = t.types.join(frame.result, t.to_code(made).type)
         if (frame.types, frame.result) == before:
             depth = t.types.lessons.depths.setdefault(definition.name, FIRST_DEPTH)

@@ -100,10 +100,10 @@ class ExpressionTranslator(BaseTranslator):
                     made = translate_except(self, made, update.path, update.value, scope)
                 return made
             case s.SubscriptedAction(action, subscript, angle):
-                stays = operators.translate_unchanged(self, subscript, scope)
+                stays = partial(operators.translate_unchanged, self, subscript, scope)
                 parts = [
                     lambda: self.translate_set_or_condition(action, scope),
-                    lambda: make_not(stays) if angle else stays,
+                    partial(make_not, stays()) if angle else stays,
                 ]
                 return self.make_short_circuit_junction("and" if angle else "or", parts)
             case _:

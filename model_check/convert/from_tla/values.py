@@ -490,7 +490,8 @@ class ValueCodeBuilder(TranslationContext):
             return TRUE
         with self.nested_scope():
             key, loops = self.product_loops(overs, "x")
-            body = test(key)
+            # If the test has no value, the sets are empty.
+            body = self.make_short_circuit_junction("and", [partial(test, key)])
         return body if body is TRUE else TypedCode(f"all({body.text} {loops})", BOOL)
 
     def are_domains_whole_types(self, f: Thing) -> bool:
