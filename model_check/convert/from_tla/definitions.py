@@ -74,6 +74,9 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             raise cannot_import_error(
                 "recursion with ENABLED and an argument that reads a variable"
             )
+        # SANY rejects this, unless the prime comes from an operator argument or a replacement.
+        if level & PRIMED and any(may_read_variable(t, a, scope) for a in e.args):
+            raise cannot_import_error("recursion with a primed argument that reads a variable")
         if terms := recognise_sum(definition):
             if made := translate_fold_as_sum(t, terms[0], s.Number(0), terms[1], body[1]):
                 return made
@@ -111,6 +114,14 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
             body = body[0], t.bind_in_child_scope(body[1], dict(zip(names, things, strict=True)))
             t.partial_arguments.update(body[1].names.values() if is_risky else ())
     return t.translate(*body)
+
+
+def may_read_variable(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
+    """Whether an expression may read a variable, also through a LET that became a local."""
+    return bool(t.levels.level_of(e, scope) & (NOW | NEXT)) or any(
+        t.narrowing.meaning_of_part(part, around) in t.locals_of_state
+        for part, around, _ in t.narrowing.reachable_expressions([(e, scope)])
+    )
 
 
 def may_read_bound_names(t: BaseTranslator, defined: DefinedOperator) -> bool:

@@ -288,3 +288,28 @@ Inv == y = a"""
     configuration = 'INIT Init NEXT Next INVARIANT Inv CONSTANTS Name = "b" Node = {a, b} a = a'
     model = load(put(tmp_path, text, configuration + " CHECK_DEADLOCK FALSE"))
     assert 'Violated("Inv", steps=3)' in run_on_large_stack(lambda: import_as_text(model))
+
+
+APPLY_RECURSIVELY = """
+Ap(F(_), p) == LET RECURSIVE R(_, _)
+                   R(q, n) == IF n = 0 THEN F(q) ELSE R(q, n - 1)
+               IN R(p, 1)
+Same(p) == TRUE
+Kept(p) == p' = p
+RECURSIVE Repeat(_, _)
+Repeat(p, n) == IF n = 0 THEN Same(p) ELSE Repeat(p, n - 1)"""
+
+
+@pytest.mark.parametrize(("claim", "step"), [
+    ("[][Far => Ap(Kept, x)]_x", "y' = y"),
+    ("[][Far => Repeat(x, 1)]_x", "y' = y"),
+    ("y = 0", "LET v == x + x IN y' = IF Far THEN Ap(LAMBDA z : z' - z, v) ELSE 0"),
+])  # fmt: skip
+def test_a_recursion_does_not_take_a_primed_argument_by_value(claim, step, tmp_path):
+    path = write(tmp_path, claim, "0", step, APPLY_RECURSIVELY)
+    configuration = path.with_suffix(".cfg")
+    configuration.write_text(configuration.read_text("utf-8") + " Same <- Kept", "utf-8")
+    assert check_far(path) == 12
+    code, said = prove(path)
+    assert code in (14, 65), said
+    assert "recursion with a primed argument" in said
