@@ -9,6 +9,8 @@ The implementations here cannot follow. Operators that TLC always computes in Ja
 
 from __future__ import annotations
 
+import re
+
 __all__ = ["operators_used_by"]
 
 DIRECT_USES = r"""
@@ -58,7 +60,7 @@ DIRECT_USES = r"""
 
 def operators_used_by(name: str) -> list[str]:
     """List the operators that the definition of a built-in operator uses, directly or not."""
-    direct = dict(entry.removesuffix(")").split("(") for entry in DIRECT_USES.split())
+    direct: dict[str, str] = dict(re.findall(r"(\w+)\((.*?)\)", DIRECT_USES))
     found = [name]
     for user in found:  # grows while it is read
         found += [x for x in direct.get(user, "").split(",") if x and x not in found]
