@@ -208,7 +208,15 @@ Inv == x >= 0"""
         ),
         (r"\E a \in S : y = a /\ (x = a \/ x \in S \ {a})", r"x = y \/ S # {y}", 0, "every size;"),
         (r"\E a \in S : y = a /\ (x = a \/ x \in S \ {a})", "x = y", 12, "violates Inv"),
-        (r"\E a \in 1..N : y = a /\ (x = 7 \/ x \in a..2)", "x > 0", 65, "may be empty"),
+        (r"\E a \in 1..N : y = a /\ (x = 7 \/ x \in a..2)", "x > 0", 0, "every size;"),
+        # Only the initial state in which ``a..2`` is empty violates it.
+        (r"\E a \in 1..N : y = a /\ (x = 7 \/ x \in a..2)", "y < 3", 12, "N = 3"),
+        (
+            r"\E a \in 1..N : y = a /\ (x = <<7, 7>> \/ x \in {<<i, i>> : i \in a..2})",
+            "x[1] > 0",
+            65,
+            "may be empty",
+        ),
     ],
 )
 def test_empty_sets_are_no_internal_error(tmp_path, initial, invariant, code, said):
