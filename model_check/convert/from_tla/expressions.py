@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -101,7 +101,7 @@ class ExpressionTranslator(BaseTranslator):
                 return made
             case s.SubscriptedAction(action, subscript, angle):
                 stays = partial(operators.translate_unchanged, self, subscript, scope)
-                parts = [
+                parts: list[Callable[[], TypedCode]] = [
                     lambda: self.translate_set_or_condition(action, scope),
                     partial(make_not, stays()) if angle else stays,
                 ]
