@@ -45,7 +45,8 @@ SEARCH = {"languages.python.LoadedProtocol.cross_check": 1}
 TIMED = {
     "check": SEARCH
     | {
-        "native.search.validation_probes.EnablingStateFinder.search_newly_expanded_levels": 1,
+        "native.search.covering_states.CoveringStateFinder.search_newly_expanded_levels": 1,
+        "native.search.covering_states.CoveringStateFinder.note_taken_branches": 1,
         "native.search.liveness._StateGraph.compare_with_interpreter": 1,
         # Validation asks for it first, but check needs it anyway, for the lines never reached.
         "languages.python.LoadedProtocol.measure_coverage": -1,

@@ -20,6 +20,7 @@ from ..spec.lang.protocol import Protocol, fields_of, methods_of
 from .answers.counterexample import behaviour_from_path
 from .backends.codec import all_record_sorts
 from .backends.interpret import Interpreter
+from .coverage import measure_coverage_of_run
 from .explore.property_checks import PropertyChecker
 from .explore.resources import NO_RESOURCES
 from .explore.search import Limits, RuntimeErrorFound, StopReason
@@ -192,7 +193,9 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
             raise KeyboardInterrupt
         if found.findings and (path := found.findings[0].path) is not None:
             return InclusionResult(behaviour_from_path(system, path))
-        cross_checked = validate_trace_inclusion(system, (one, other), found, symmetry)
+        coverage = measure_coverage_of_run(one, system, found)
+        witnesses = {} if coverage is None else coverage.witnesses
+        cross_checked = validate_trace_inclusion(system, (one, other), found, witnesses, symmetry)
         return InclusionResult(None, found.complete, max(0, found.depth - 2), cross_checked)
 
 

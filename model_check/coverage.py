@@ -11,11 +11,12 @@ import time
 from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
-from itertools import combinations_with_replacement
+from itertools import chain, combinations_with_replacement
 from typing import cast
 
 from ..spec.lang.classes import dataclass
-from ..spec.lang.errors import BallotproofError, Span, shown_path
+from ..spec.lang.diagnostics import Diagnostic
+from ..spec.lang.errors import BallotproofError, Span, SpecError, shown_path
 from ..spec.lang.execute import Snapshot
 from ..spec.lang.mistakes import none_used
 from ..spec.lang.model import Model, constants_of
@@ -26,6 +27,7 @@ from .backends.coverage_interpreter import CoveragePoint, InstrumentedInterprete
 from .backends.interpret import Interpreter
 from .backends.prelude import UnexpectedNoneError
 from .explore.reachable import ReachableStates
+from .explore.search import Exploration
 from .explore.system import State, System, UnusedCodeWarning
 from .system_loading import Engine, build_transition_system
 
@@ -33,6 +35,7 @@ __all__ = [
     "LineCoverage",
     "find_smallest_covering_instance",
     "format_coverage_table",
+    "measure_coverage_of_run",
     "measure_exhaustive_line_coverage",
     "measure_sampled_line_coverage",
     "uncovered_locations_in_protocol_file",
@@ -87,18 +90,34 @@ def _convert_unexpected_none_to_spec_error() -> Generator[None, None, None]:
         raise none_used(Span(*error.args)) from None
 
 
+def measure_coverage_of_run(
+    model: Model, system: System, found: Exploration, *, search: bool = False
+) -> LineCoverage | None:
+    """Return the lines that a run reaches; None if the instrumented text nests too deeply."""
+    try:
+        return measure_sampled_line_coverage(
+            model, system, found.expanded, rare=found.covering, total=found.states, search=search
+        )
+    except (RecursionError, SpecError) as error:
+        if isinstance(error, SpecError) and error.code != Diagnostic.TOO_DEEP.code:
+            raise
+    return None
+
+
 @_convert_unexpected_none_to_spec_error()
 def measure_sampled_line_coverage(
     model: Model,
     system: System | None = None,
     states: Sequence[State] = (),
     *,
+    rare: Sequence[State] = (),
     total: int | None = None,
     search: bool = True,
 ) -> LineCoverage:
-    """Measure coverage from a sample of ``states``, out of ``total`` reachable ones. If the sample
-    leaves a line uncovered, ``search`` is set and the model is small, every state is examined. The
-    counts only tell whether a location was reached."""
+    """Measure coverage from a sample of ``states``, out of ``total`` reachable ones, and from
+    ``rare`` states that the sample may lack. If they leave a line uncovered, ``search`` is set and
+    the model is small, every state is examined. The counts only tell whether a location was
+    reached."""
     if not isinstance(system, Interpreter):  # plain Python, whose states are snapshots
         system = build_transition_system(model, Engine.INTERPRET)
         assert isinstance(system, Interpreter)
@@ -106,7 +125,7 @@ def measure_sampled_line_coverage(
     marked = InstrumentedInterpreter(system)
     marked.initial()
     strided = (state for first in range(STRIDE) for state in states[first::STRIDE])
-    for number, state in enumerate(strided, 1):
+    for number, state in enumerate(chain(strided, rare), 1):
         marked.run_uncovered_actions(state)
         if marked.is_covered():
             return LineCoverage(tuple(marked.coverage_points()), number, True, marked.witnesses)

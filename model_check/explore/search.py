@@ -165,7 +165,8 @@ class Exploration:
 
     **Translation validation** ``deepest`` has expanded states at the greatest depth, where these
     are not the last of ``expanded``. ``reachable_states`` satisfy the ``@reachable`` properties.
-    ``enabling`` has a state in which each action is enabled, where ``expanded`` is only a sample.
+    Where ``expanded`` is only a sample, ``enabling`` has a state in which each action is enabled,
+    and ``covering`` also one for each branch that was taken.
     ``probe`` runs the native code of the search, if it used any. A search that validates itself
     reports the number of compared states in ``cross_checked``, and the formulas that it left out in
     ``not_cross_checked``.
@@ -207,6 +208,7 @@ class Exploration:
     deepest: Sequence[State] = ()
     reachable_states: Sequence[State] = ()
     enabling: dict[str, State] = field(default_factory=dict)
+    covering: Sequence[State] = ()
     probe: NativeCodeProbe | None = None
     cross_checked: int = 0
     not_cross_checked: Sequence[str] = ()

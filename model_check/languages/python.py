@@ -9,7 +9,7 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError, Unsupported
+from ...spec.lang.errors import Unsupported
 from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.network import BagNetwork
 from ...spec.lang.protocol import methods_of
@@ -138,18 +138,11 @@ class LoadedProtocol(SearchableProtocolModel):
 
     def measure_coverage(self, system: PythonSystem, found: Exploration) -> LineCoverage | None:
         """Return the lines that the run reaches; None if the instrumented text nests too deeply."""
-        from ..coverage import measure_sampled_line_coverage  # noqa: PLC0415  # loads the interpreter
+        from ..coverage import measure_coverage_of_run  # noqa: PLC0415  # loads the interpreter
 
         if self._coverage is None:
-            states = _sample_states_evenly(found.expanded, STATES_FOR_GUARDS)
             whole = self.plan.coverage and found.complete and found.states > 0
-            try:
-                self._coverage = measure_sampled_line_coverage(
-                    self.model, system, states, total=found.states, search=whole
-                )
-            except (RecursionError, SpecError) as error:
-                if isinstance(error, SpecError) and error.code != Diagnostic.TOO_DEEP.code:
-                    raise
+            self._coverage = measure_coverage_of_run(self.model, system, found, search=whole)
         return self._coverage
 
     # ---------------------------------------------------------------------------------- report

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from ...spec.lang.model import Model
 from ..backends.codec import Codec, State
@@ -10,6 +10,7 @@ from ..backends.interpret import Interpreter
 from ..backends.symmetry import SymmetryGroup
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import Exploration
+from ..explore.system import State as Cells
 from .reference import PROPERTY_CALLS, PythonReference
 from .search import validate_search
 
@@ -20,15 +21,17 @@ def validate_trace_inclusion(
     system: Interpreter,
     models: tuple[Model, Model],
     found: Exploration,
+    witnesses: Mapping[Cells, Sequence[str]],
     symmetry: SymmetryGroup | None,
 ) -> int:
     """Compare a search that found every step of the first model allowed by the second with plain
     Python; return the number of states compared. **Errors** Disagreement; SpecError.
 
     ``system`` is the first model with one refinement, which maps fields to those of the same name.
+    ``witnesses`` has the states in which actions first reach a branch.
     """
     reference = _InclusionReference(system, *models)
-    return validate_search(system, PropertyChecker(system), found, {}, symmetry, reference)
+    return validate_search(system, PropertyChecker(system), found, witnesses, symmetry, reference)
 
 
 class _InclusionReference(PythonReference):

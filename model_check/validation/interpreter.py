@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
-from functools import partial
+from functools import cached_property, partial
 from typing import cast
 
 from ...spec.lang.errors import InternalError, SpecError
@@ -21,6 +21,8 @@ from ..backends.interpret import Interpreter
 from ..explore.property_checks import PropertyChecker
 from ..explore.system import State
 from ..ir import nodes as n
+from ..passes.strict_quantifiers import order_dependent_spans
+from .boundary_states import boundary_states
 from .reference import Arguments, Outcome, PythonReference, evaluate_or_error
 
 __all__ = ["InterpreterValidator"]
@@ -188,20 +190,63 @@ class InterpreterValidator:
 
     def compare_on_arbitrary_states(self, state: State, target: State) -> None:
         """Compare the invariants and constraints in any state, and the step invariants on the way
-        to any other. They may be false there, and where one raises an error it is not compared."""
-        fields, after = self.field_values(state), self.field_values(target)
-        for name in (*self.claims.invariants, *self._constraints, *self.claims.step_invariants):
-            of_step = name in self.claims.step_invariants
-            expected = self.reference.holds(name, fields, after if of_step else None)
-            if isinstance(expected, SpecError):
+        to any other. They may be false there."""
+        for name in (*self.claims.invariants, *self._constraints):
+            self._compare_value_or_error(name, state, None)
+        for name in self.claims.step_invariants:
+            self._compare_value_or_error(name, state, target)
+
+    def compare_at_boundaries(self, samples: Sequence[State]) -> None:
+        """Compare the properties and steps of the samples' boundary states. These need not be
+        reachable, so a property may be false there, and both sides may raise an error."""
+        system, claims = self.system, self.claims
+        sources = [*map(self.field_values, samples)]
+        for fields in boundary_states(system.codec, sources, lambda: self.reference.calls):
+            state = system.cells.fields_to_cells(fields)
+            if state in self.states:
                 continue
+            for name in (*claims.invariants, *self._constraints, *claims.reachables):
+                self._compare_value_or_error(name, state, None)
             try:
-                found = self._evaluate_property(name, state, target if of_step else None)
-            except (SpecError, InternalError):  # it took the elements of a set in another order
+                triples = system.successor_tuples(state)
+            except (SpecError, InternalError):
                 continue
-            if found != expected:
-                where = self._describe_step(state, target) if of_step else ""
-                self._require_agreement(name, expected, found, state, where)
+            for action in self._actions.values():
+                steps = {x: self.field_values(to) for name, x, to in triples if name == action.name}
+                try:
+                    self.reference.compare_steps(action, fields, steps, ENGINE)
+                except SpecError as error:
+                    self._reject_lost_error(error, state)
+            for _, _, target in self.random.sample(triples, min(len(triples), STEPS_PER_STATE)):
+                for name in claims.step_invariants:
+                    self._compare_value_or_error(name, state, target)
+
+    def _compare_value_or_error(self, name: str, state: State, target: State | None) -> None:
+        """Compare a property in any state. An error of the translation is no disagreement, because
+        it cannot lead to a green result."""
+        try:
+            found = self._evaluate_property(name, state, target)
+        except (SpecError, InternalError):
+            return
+        after = None if target is None else self.field_values(target)
+        expected = self.reference.holds(name, self.field_values(state), after)
+        if isinstance(expected, SpecError):
+            self._reject_lost_error(expected, state)
+        elif found != expected:
+            where = "" if target is None else self._describe_step(state, target)
+            self._require_agreement(name, expected, found, state, where)
+
+    def _reject_lost_error(self, error: SpecError, state: State) -> None:
+        """Raise Disagreement for an error of plain Python alone, unless the two may have taken the
+        elements of a set in different orders."""
+        if not self._has_order_dependent_errors:
+            raise self.reference.python_only_error(
+                error, ENGINE, self.field_values(state)
+            ) from None
+
+    @cached_property
+    def _has_order_dependent_errors(self) -> bool:
+        return bool(order_dependent_spans(self.system.inlined_spec))
 
     def _evaluate_property(self, name: str, state: State, target: State | None = None) -> bool:
         """Return the interpreter's value of a property, by the function that a search calls."""

@@ -51,7 +51,7 @@ def validate_search(
     Always compared are the set of initial states, an initial and the deepest state, the states that
     satisfy reachability properties, and a step for each action. ``witnesses`` adds the states in
     which some actions first reach a branch. Random states follow while the budget lasts, and
-    then recombined ones, which are not counted.
+    then recombined and boundary states, which are not counted.
     ``reference`` is for a system that is not simply the translation of its model.
 
     **Errors** Disagreement; SpecError for an error of the specification that the search may miss.
@@ -112,6 +112,7 @@ def validate_search(
         )
     if not found.findings and not (every_step and len(validator.states) >= found.states > 0):
         compare_on_recombined_states(validator, list(validator.states), budget // CROSSOVER_SHARE)
+        validator.compare_at_boundaries(list(whole)[::-1])
     if found.probe is not None and holding:
         compare_native_on_recombined_states(validator, found.probe, list(probed))
     return len(validator.states)

@@ -16,6 +16,7 @@ from .network import NetworkModel
 from .protocol import Protocol, methods_of
 from .ranking import Ranking
 from .source import called_from, part_of_call
+from .values import Universe
 
 __all__ = ["Method", "Proof", "properties_except"]
 
@@ -155,9 +156,11 @@ class Proof:
         yield "rankings", _is_list_of(Ranking), "a list of rankings", example
         yield "timing", _is_list_of(str), "a list of strings", 'timing=["timeouts settle"]'
 
-    def evaluate_assumptions(self, model: Model) -> dict[str, bool]:
-        """Evaluate the assumptions of this proof in an instance."""
-        found = evaluate_assumptions(model.protocol, model.universe())
+    def evaluate_assumptions(
+        self, model: Model, universe: Universe | None = None
+    ) -> dict[str, bool]:
+        """Evaluate the assumptions of this proof in an instance, whose universe may be given."""
+        found = evaluate_assumptions(model.protocol, universe or model.universe())
         declared = methods_of(model.protocol, "assumption")
         return {x: true for x, true in found.items() if self.quorums_intersect or x in declared}
 

@@ -349,11 +349,13 @@ class SuccessorWriter(ExpressionWriter):
         self, s: n.Branch, rest: tuple[n.Stmt, ...], done: Callable[[], None]
     ) -> None:
         test = self.lower_condition(s.test)
+        test = self.assign_to_local(test, "b") if t.term_size(test) > 3 else test
+        self.write_branch_flag(s, test)
         if isinstance(test, Const):
             self.write_statements((*(s.then if test.value else s.orelse), *rest), done)
             return
         self.write_branches_and_merge(
-            self.assign_to_local(test, "b") if t.term_size(test) > 3 else test,
+            test,
             partial(self.write_statements, s.then),
             partial(self.write_statements, s.orelse),
             self.may_block_or_fork(s),

@@ -150,12 +150,14 @@ class ProgramWriter:
     """The program being generated: its constant tables, functions and scratch memory.
 
     With ``checked``, the program tests that every number fits where it is packed.
+    ``branch_flags`` numbers the branches whose outcomes it records (:mod:`.branch_flags`).
     """
 
     bounds: Bounds
     checked: bool = False
     functions: list[GeneratedFunction] = field(default_factory=list)
     helpers: dict[Hashable, GeneratedFunction] = field(default_factory=dict)
+    branch_flags: dict[int, int] = field(default_factory=dict)
     scratch_words: int = 0
     lines: int = 0
     compact: bool = False

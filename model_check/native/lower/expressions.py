@@ -348,6 +348,7 @@ def lower_unwrap(f: StateFunctionWriter, e: n.Unwrap) -> Val:
 
 def lower_conditional(f: StateFunctionWriter, e: n.If) -> Val:
     test = f.assign_to_local_if_large(f.lower_condition(e.test), 4)
+    f.write_branch_flag(e, test)
     if isinstance(test, Const):
         return f.lower_expression(e.then if test.value else e.orelse)
     then_lines, then = f.capture_lines(partial(f.lower_expression, e.then), test)

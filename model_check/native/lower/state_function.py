@@ -112,6 +112,12 @@ class StateFunctionWriter(FunctionWriter, ABC):
             stored = t.subtract(x, Const(lane.low)) if lane.low else x
             self.add_line(f"check_fits({t.to_source(stored)}, {most})")
 
+    def write_branch_flag(self, node: n.Branch | n.If, test: Term) -> None:
+        """Write the store that records the outcome of a test, if the program has flags for it."""
+        if (first := self.program.branch_flags.get(id(node))) is not None:
+            flag = t.add(t.bitwise_and(test, Const(1)), Const(first))
+            self.add_line(f"sto(tmp, {t.to_source(flag)}, 1)")
+
     def try_evaluate_statically(self, e: n.Expr) -> StaticValue | None:
         """Evaluate an expression at compile time, or return None if that is not possible."""
         free = self.static.free_variables_if_static(e)

@@ -29,6 +29,7 @@ from ...passes.premise import extract_vacuity_premise
 from ..kernels import join_kernel_sources
 from ..lower import fingerprints
 from ..lower.adaptive_bounds import USE_INTERPRETER, Bounds
+from ..lower.branch_flags import number_branch_flags
 from ..lower.canonical import generate_canonicaliser
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
@@ -133,7 +134,7 @@ class _ProgramBuilder:
         return [p for p in found if self.selected is None or p.name in self.selected]
 
     def build(self) -> Source:
-        acts = [self.lowering.generate_action(i) for i in range(len(self.spec.actions))]
+        acts, branch_flags = self.generate_actions()
         successors = max(1, sum(a.successors for a in acts))
         if len(acts) > MOST_ACTIONS:
             raise Unsupported(
@@ -223,10 +224,21 @@ class _ProgramBuilder:
             factors,
             self.mark,
             counted,
+            branch_flags,
             property_memo.to_packed_key_mask(self.memoised, packing),
         )
 
     # -------------------------------------------------------------------------- the model
+    def generate_actions(self) -> tuple[list[GeneratedFunction], int]:
+        """Return the functions of the actions, and the number of branch flags with which scratch
+        memory begins."""
+        flags = self.out.branch_flags = {} if self.walks else number_branch_flags(self.spec.actions)
+        start = self.out.allocate_scratch((2 * len(flags) + 7) // 8 * 8)  # whole cache lines
+        assert start == 0
+        acts = [self.lowering.generate_action(i) for i in range(len(self.spec.actions))]
+        self.out.branch_flags = {}  # a property may share nodes with an action
+        return acts, 2 * len(flags)
+
     def add_action_dispatch(self, acts: list[GeneratedFunction]) -> None:
         """Add ``apply_action(a, st, s, out, o, tmp)``, which calls action number ``a``."""
         lines = ["def apply_action(a, st, s, out, o, tmp):"]

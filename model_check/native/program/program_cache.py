@@ -94,6 +94,7 @@ class CachedProgram(msgspec.Struct):
     factors: int | None
     mark: int
     counted: tuple[int, ...]
+    branch_flags: int
 
 
 class ProgramCache:
@@ -163,6 +164,7 @@ class ProgramCache:
             entry.factors,
             entry.mark,
             entry.counted,
+            entry.branch_flags,
         )
 
     def _cache_key(self, *parts: str) -> str:
@@ -186,6 +188,7 @@ def _make_cache_entry(source: Source) -> CachedProgram:
         source.hash_multiplier_offset,
         source.mark,
         source.counted,
+        source.branch_flags,
     )
 
 

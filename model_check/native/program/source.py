@@ -41,6 +41,8 @@ class Source:
     """Bytes of a fingerprint, if fingerprints are stored."""
     counted: tuple[int, ...] = ()
     """The bits of each word that make up a state's rank (:mod:`.sweep_line`), if it has one."""
+    branch_flags: int = 0
+    """The number of branch flags (:mod:`..lower.branch_flags`) at the start of scratch memory."""
     remembered: int = 0
     """The bits of a key by which properties are memoised (:mod:`.property_memo`)."""
 

@@ -374,6 +374,9 @@ class DistributedSearch(GeneratedProgramSearch):
     def _partition_among_threads(self) -> None:
         pass
 
+    def _after_round(self) -> None:
+        self.confirmation.confirm_witnesses()
+
     def _after_level(self) -> None:
         """Do nothing: the states are on other machines, so validation uses only the sample."""
 

@@ -35,6 +35,7 @@ from .checkpoint_matching import (
     program_digest,
     verify_loaded_states,
 )
+from .covering_states import CoveringStateFinder
 from .decoded_states import StoredStateDecoder
 from .interpreter_checks import InterpreterChecks
 from .level_loop import LevelSearch
@@ -44,7 +45,7 @@ from .repartitioning import repartition_shards
 from .sharding import create_shards
 from .store import Shard
 from .thread_pool import ShardThreads
-from .validation_probes import EnablingStateFinder, SearchValidationProbe
+from .validation_probes import SearchValidationProbe
 from .widening_transfer import KeyWidener, SearchSnapshotForWidening
 
 __all__ = ["GeneratedProgramSearch"]
@@ -100,7 +101,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         self.reached: SearchSnapshotForWidening | None = None
         self.confirmation = InterpreterChecks(weakref.proxy(self), system, stored)
         self._some: Sequence[State] = ()
-        self._witnesses = EnablingStateFinder(stored)
+        self._covering = CoveringStateFinder(stored)
 
     def widen_for_last_states(self) -> None:
         self.confirmation.widen_for_last_states()
@@ -134,7 +135,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
 
     def _capture_search_snapshot(self) -> None:
         self.reached = SearchSnapshotForWidening.capture(
-            self.stored, self.disk, self.result.levels, self.confirmation.seen
+            self.stored, self.disk, self.result.levels, self.confirmation.seen, self._covering
         )
 
     def _prepare_level_or_raise_unroll_limit(self) -> None:
@@ -167,10 +168,11 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
 
     def _after_round(self) -> None:
         self.confirmation.confirm_witnesses()
+        self._covering.note_taken_branches()
 
     def _after_level(self) -> None:
         with self.disk.stop_on_os_error():
-            self._witnesses.search_newly_expanded_levels()
+            self._covering.search_newly_expanded_levels()
 
     def _adopt_states_of_earlier_attempt(self) -> bool:
         """Take over the states of a search with narrower bounds, if they can be re-encoded."""
@@ -201,6 +203,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         self.confirmation.recheck_earlier_witness_states(
             [reached.stored.decode_words(words) for words in reached.witnesses]
         )
+        self._covering.continue_from(reached.covering)
         self.team.run_each(Shard.rebuild_table, self.shards)
         self._resume_partly_expanded_level(reached.levels)
         return True
@@ -351,5 +354,6 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         super().finish()
         result, actions = self.result, self.system.actions
         result.expanded = self._some
-        result.enabling = {actions[i]: state for i, state in self._witnesses.found.items()}
+        result.enabling = {actions[i]: x for i, x in self._covering.enabling_states.items()}
+        result.covering = self._covering.states
         result.probe = SearchValidationProbe(self.stored, self.marks, actions)

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import cache, cached_property, partial
-from typing import Any
 
 from ...backends.interpret import Interpreter
 from ...explore.native_probe import NativeExpansion
@@ -18,7 +17,7 @@ from .bound_estimation import as_cell_tuple
 from .decoded_states import StoredStateDecoder
 from .store import Shard
 
-__all__ = ["EnablingStateFinder", "SearchValidationProbe", "WalkValidationProbe"]
+__all__ = ["SearchValidationProbe", "WalkValidationProbe"]
 
 
 class SearchValidationProbe:
@@ -118,70 +117,3 @@ class WalkValidationProbe:
 
     def representative(self, state: State) -> State | None:
         return state
-
-
-class EnablingStateFinder:
-    """For each action, a stored state in which it is enabled, however rare these are.
-
-    The search counts the steps of each action. After a level in which a count has left zero, native
-    code bisects that level for the first state that adds to it.
-    """
-
-    def __init__(self, stored: StoredStateDecoder) -> None:
-        self._stored = stored
-        self.found: dict[int, State] = {}
-        """By the number of the action."""
-        self._level = 0
-
-    def search_newly_expanded_levels(self) -> None:
-        """Look for the missing ones in the levels that were expanded since the last call."""
-        stored = self._stored
-        missing = (a for a in range(stored.source.action_count) if a not in self.found)
-        wanted = [a for a in missing if any(shard.counts[a] for shard in stored.shards)]
-        for shard, first in zip(stored.shards, stored.starts[self._level], strict=True):
-            if wanted:
-                self._find_enabling_states(shard, wanted, first)
-        self._level = len(stored.starts) - 1
-
-    def _find_enabling_states(self, shard: Shard, wanted: list[int], first: int) -> None:
-        stored, code = self._stored, self._stored.code
-        meta, scratch = code.allocate(Meta.WITNESS), code.allocate(stored.source.scratch_words)
-        counts, recount = (
-            code.allocate(5 * stored.source.action_count),
-            code.function("recount_steps"),
-        )
-
-        def first_enabling(action: int, keys: Any, parents: Any, low: int, high: int) -> int:
-            while high - low > 1:
-                middle = (low + high) // 2
-                meta[Meta.NEXT], counts[action] = low, 0
-                recount(keys, parents, meta, counts, scratch, middle)
-                low, high = (low, middle) if counts[action] else (middle, high)
-            return low
-
-        for number, keys, parents, start, end in _read_expanded_state_chunks(shard, first):
-            before = [counts[action] for action in wanted]
-            meta[Meta.NEXT] = start
-            recount(keys, parents, meta, counts, scratch, end)
-            for action in [a for a, old in zip(wanted, before, strict=True) if counts[a] > old]:
-                offset = first_enabling(action, keys, parents, start, end) - start
-                self.found[action] = stored.state(shard, number + offset)
-                wanted.remove(action)
-            if not wanted:
-                return
-
-
-CHUNK = 1024
-
-
-def _read_expanded_state_chunks(
-    shard: Shard, first: int
-) -> Iterator[tuple[int, Any, Any, int, int]]:
-    """The expanded states from a number on: the number of a chunk's first state, the memories of
-    its keys and parents, and its range there. A chunk is valid until the next is asked for."""
-    while first < shard.expanded_count:
-        keys, parents, start, end = shard.read_chunk_with_full_keys(
-            first, min(first + CHUNK, shard.expanded_count)
-        )
-        yield first, keys, parents, start, end
-        first += end - start

@@ -14,6 +14,7 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ..machine.interface import Meta
 from ..machine.runtime import Code
 from .bound_estimation import BoundExceeded
+from .covering_states import CoveringStateFinder
 from .decoded_states import StoredStateDecoder
 from .disk_store import DiskStore
 from .memory_budget import MemoryBudget
@@ -46,6 +47,7 @@ class SearchSnapshotForWidening:
     acts: list[bytes]
     counts: list[int]
     witnesses: list[list[int]]
+    covering: CoveringStateFinder
 
     @classmethod
     def capture(
@@ -54,6 +56,7 @@ class SearchSnapshotForWidening:
         disk: DiskStore,
         levels: list[int],
         seen: list[list[int]],
+        covering: CoveringStateFinder,
     ) -> SearchSnapshotForWidening | None:
         """Capture the search; None if it has too few states to be worth keeping."""
         shards, view = stored.shards, stored.code.view
@@ -70,6 +73,7 @@ class SearchSnapshotForWidening:
             [bytes(view(s.acts, 0, s.count - s.first - s.size)) for s in shards],
             [sum(s.counts[i] for s in shards) for i in range(3 * stored.source.action_count)],
             list(seen),
+            covering,
         )
 
     @property

@@ -98,7 +98,7 @@ class FormulaValidator:
         """Check that assumptions have Python's values and, if all are true, that the axioms
         hold."""
         reference, value = self.reference, self.structure.evaluate
-        laws = self.conditions.proof.evaluate_assumptions(reference.model)
+        laws = self.conditions.proof.evaluate_assumptions(reference.model, reference.codec.universe)
         for p, formula in zip(self.conditions.assumptions, self.lowering.assumptions, strict=True):
             with self._handle_evaluation_errors(p.span):
                 self._require_agreement(p, laws[p.name], value(formula, {}), "")

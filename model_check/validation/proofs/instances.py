@@ -21,6 +21,7 @@ from ...induction.proof_obligations import VerificationConditions
 from ...induction.queries import QueryEncoder
 from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...ir import nodes as n
+from ..boundary_states import boundary_states
 from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
 from .random_states import RandomStateGenerator, random_walks
@@ -59,7 +60,7 @@ def validate_proof(
 
     The sample has a step of each action in the proof's own instances, and the initial and deepest
     states of walks in an instance that is larger than all of them. Arbitrary states near these
-    follow while the budget lasts. **Errors** Disagreement.
+    follow while the budget lasts, and then boundary states. **Errors** Disagreement.
     """
     chance = random.Random(0)
     instances: dict[int, _InstanceValidator] = {}
@@ -94,6 +95,10 @@ def validate_proof(
         )
         if total_work() + turn >= budget:
             break
+    if reachable:
+        instance, state = reachable[-1]
+        for boundary in boundary_states(instance.codec, [state], total_work):
+            instance.compare_formulas_in_state(boundary, styles[0], reachable=False)
     sizes = {} if larger is None else larger.model.sizes
     return ValidationSummary(
         sum(len(instance.states) for instance in instances.values()),
@@ -150,7 +155,8 @@ class _InstanceValidator:
         self.arbitrary = RandomStateGenerator(self.codec, chance)
         self.validators: dict[EncodingOptions, FormulaValidator] = {}
         self.states: set[State] = set()
-        self._lawful = all(conditions.proof.evaluate_assumptions(self.model).values())
+        assumptions = conditions.proof.evaluate_assumptions(self.model, self.codec.universe)
+        self._lawful = all(assumptions.values())
         self._original = self._reference_without_ghosts()
 
     @property

@@ -17,36 +17,36 @@ BUCKET = 12
 APART = 16
 NEVER = 4611686018427387903
 DUPLICATE = -1
-SAVED = 8194
-OLD = 8195
-NEW = 8196
-KEY = 8197
-HOME = 8198
-HASHES = 8200
-NUMBERS = 8232
+SAVED = 8202
+OLD = 8203
+NEW = 8204
+KEY = 8205
+HOME = 8206
+HASHES = 8208
+NUMBERS = 8240
 GROUP = 64
 THIN = 1000
 GROUP_STEPS = 384
 INVERSE_W = 4294967296
 INVERSE_R = 1431655766
 RECEIVE_BATCH = 256
-RECEIVED = 8264
-MAYBE_NEW = 9032
-QUEUE = 9417
-REDISCOVERED = 9802
-GROUP_STATES = 10572
-GROUP_PLACES = 10636
-RECORD_COUNTS = 10700
-CHECK_FULLY = 10765
-STEP_SOURCES = 10829
-ENABLED = 11214
-MOVES = 11215
-RECORD_SOURCES = 11599
-RECORDS = 11983
-OUTGOING = 13135
-OWNERS = 14287
-OUTGOING_COUNT = 14671
-OUT = 14672
+RECEIVED = 8272
+MAYBE_NEW = 9040
+QUEUE = 9425
+REDISCOVERED = 9810
+GROUP_STATES = 10580
+GROUP_PLACES = 10644
+RECORD_COUNTS = 10708
+CHECK_FULLY = 10773
+STEP_SOURCES = 10837
+ENABLED = 11222
+MOVES = 11223
+RECORD_SOURCES = 11607
+RECORDS = 11991
+OUTGOING = 13143
+OWNERS = 14295
+OUTGOING_COUNT = 14679
+OUT = 14680
 NEXT = 0
 END = 1
 FROM = 2
@@ -146,15 +146,19 @@ def act_4(st, s, out, o, tmp):
 def act_5(st, s, out, o, tmp):
     w0 = ld(st, s)
     if w0 & 0x400 != 0:
+        sto(tmp, 1, 1)
         sto(out, o, (w0 & 0x7ffffffffffffffc) | 2)
         o = o + 1
     if w0 & 0x800 != 0:
+        sto(tmp, 0, 1)
         sto(out, o, (w0 & 0x7ffffffffffffffc) | 3)
         o = o + 1
     if w0 & 0x400 != 0:
+        sto(tmp, 1, 1)
         sto(out, o, (w0 & 0x7ffffffffffffff3) | 8)
         o = o + 1
     if w0 & 0x800 != 0:
+        sto(tmp, 0, 1)
         sto(out, o, (w0 & 0x7ffffffffffffff3) | 12)
         o = o + 1
     return o
@@ -243,15 +247,15 @@ def refine_transaction_commit(st, s, out, t, tmp):
     x2 = (v0 & 3) | (((v0 >> 2) & 3) << 2)
     if x1 == x2:
         return 1
-    sto(tmp, 4096, x1)
-    sto(tmp, 4097, x2)
-    r = arrives_transaction_commit_0(tmp, 4096, tmp, 4097, tmp)
+    sto(tmp, 4104, x1)
+    sto(tmp, 4105, x2)
+    r = arrives_transaction_commit_0(tmp, 4104, tmp, 4105, tmp)
     if r != 0:
         return r
-    r = arrives_transaction_commit_1(tmp, 4096, tmp, 4097, tmp)
+    r = arrives_transaction_commit_1(tmp, 4104, tmp, 4105, tmp)
     if r != 0:
         return r
-    r = arrives_transaction_commit_2(tmp, 4096, tmp, 4097, tmp)
+    r = arrives_transaction_commit_2(tmp, 4104, tmp, 4105, tmp)
     if r != 0:
         return r
     return 0
@@ -286,7 +290,7 @@ def check_invariants(st, s, a, tmp):
         return 1
     if a == 3 or a == 4:
         k0 = ~(gather(ld(st, s), 0xf30) << 0)
-        p = 0 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
+        p = 8 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
         if ld(tmp, p + 0) ^ k0:
             r = inv_commit_validity_0(st, s, tmp)
             if r != 1:
@@ -324,7 +328,7 @@ def update_pending(st, s, left, tmp):
 def check_step(st, s, out, t, a, tmp):
     if a == 0 or a == 1 or a == 5:
         k0 = ~(gather(ld(out, t), 0xf) << 0 | gather(ld(st, s), 0xf) << 4)
-        p = 4098 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
+        p = 4106 + 1 * lshr(wmul(0 ^ k0, -7046029254386353131), 52)
         if ld(tmp, p + 0) ^ k0:
             r = step_irrevocability_1(st, s, out, t, tmp)
             if r != 1:

@@ -21,6 +21,8 @@ from ballotproof.model_check.languages import python_search
 from ballotproof.model_check.languages.python import LoadedProtocol
 from ballotproof.model_check.native.kernels import read_kernel_sources
 from ballotproof.model_check.native.program import builder, liveness
+from ballotproof.model_check.native.search import widening_transfer
+from ballotproof.model_check.native.search.covering_states import CoveringStateFinder
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.validation import search
 from ballotproof.model_check.validation.disagreement import Disagreement
@@ -114,9 +116,45 @@ def test_the_sample_has_both_ends_and_every_branch(order):
     [Resources(), Resources(threads=2), Resources(fingerprint=1, fingerprint_bits=32)],
     ids=["one thread", "two threads", "fingerprints"],
 )
-def test_the_sample_of_a_native_search_has_a_step_of_a_rare_action(resources):
+def test_the_sample_of_a_native_search_has_a_step_of_a_rare_action_and_branch(resources):
     seen = compared(grid(300), engine=Engine.NATIVE, resources=resources)
-    assert seen >= {(0, 0), (300, 300), (37, 11)}
+    assert seen >= {(0, 0), (300, 300), (37, 11), (23, 5)}
+
+
+class Jumps(Grid):
+    """One rare branch is taken before ``far`` needs a wider layout, and another one after."""
+
+    far: int
+
+    def init(self) -> None:
+        super().init()
+        self.far = 0
+
+    def rise(self) -> int:
+        return 2 if self.x * 1000 + self.y == 411_433 else 1
+
+    @action
+    def right(self) -> None:
+        require(self.x < self.side and self.far == 0)
+        if self.x * 1000 + self.y == 301_297:
+            self.far = 1_000_000
+        self.x += self.rise()
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_rare_branches_are_found_in_helpers_and_across_a_wider_layout(threads, monkeypatch):
+    monkeypatch.setattr(widening_transfer, "WORTH", 100)
+    model = replace(grid(450), protocol=Jumps)
+    adopt = CoveringStateFinder.continue_from
+    with patch.object(CoveringStateFinder, "continue_from", autospec=True) as adopted:
+        adopted.side_effect = adopt
+        seen = compared(model, engine=Engine.NATIVE, resources=Resources(threads=threads))
+    assert adopted.called
+    assert seen >= {(23, 5), (37, 11), (301, 297), (411, 433)}
+
+
+def test_a_long_search_of_the_interpreter_has_every_branch():
+    assert (23, 5) in compared(grid(200), engine=Engine.INTERPRET)
 
 
 def test_a_small_model_is_compared_whole_and_python_is_not_compared_with_itself():
@@ -344,6 +382,7 @@ def test_a_property_that_is_translated_too_weakly_and_is_true_in_the_whole_sampl
     with (
         patch.object(read, "translate_property", always_true),
         patch.object(LoadedProtocol, "measure_coverage", return_value=None),
+        patch.object(InterpreterValidator, "compare_at_boundaries"),
     ):
         with patch.object(search, "compare_on_recombined_states"):
             assert check(model, engine=Engine.INTERPRET)
