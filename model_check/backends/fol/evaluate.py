@@ -21,6 +21,7 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir.sorts import (
     INT,
+    BagSort,
     EnumSort,
     MapSort,
     OptionSort,
@@ -418,6 +419,8 @@ class SymbolicEvaluator:
         env: SymbolicEnvironment,
     ) -> Value:  # fmt: skip
         match e:
+            case n.WithElement(sort=BagSort()) | n.WithoutElement(sort=BagSort()):
+                self.raise_unsupported(e, "a change of a bag")  # only an empty bag is like a set
             case n.WithElement():
                 old = self.evaluate_set(e.collection, env)
                 return SetValue(old.root, (*old.added, (t.TRUE, self.evaluate(e.element, env))))

@@ -98,7 +98,7 @@ def _fresh_parameter(
 ) -> Value:
     """Return an arbitrary value of a sort as a fresh constant, and record its tag."""
     if isinstance(sort, OptionSort):
-        some = evaluator.signature.fresh_constant(f"{name}.some", t.BOOL)
+        some = evaluator.signature.fresh_constant(f"{name}/some", t.BOOL)
         constants.append(some)
         return OptionValue(some, _fresh_parameter(evaluator, name, sort.of, facts, constants))
     result = evaluator.signature.fresh_constant(name, evaluator.signature.sort_name(sort))
