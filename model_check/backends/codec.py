@@ -52,6 +52,7 @@ from ..ir.sorts import (
     TupleSort,
     UnionSort,
     enum_member_name_for_string,
+    sort_name_of_class,
     string_for_enum_member,
 )
 
@@ -98,7 +99,7 @@ class Codec:
 
     @cached_property
     def _classes_by_name(self) -> dict[str, type[Any]]:
-        return {c.__name__: c for c in referenced_record_and_enum_classes(self.protocol)}
+        return {sort_name_of_class(c): c for c in referenced_record_and_enum_classes(self.protocol)}
 
     @cached_property
     def _enums_by_name(self) -> dict[str, type[Enum]]:

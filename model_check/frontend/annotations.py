@@ -221,7 +221,7 @@ class AnnotationTranslator:
     def translate_enum_class(self, cls: type[Enum]) -> ir.EnumSort:
         if cls not in self.enums:
             self._register_class(cls)
-            self.enums[cls] = ir.EnumSort(cls.__name__, tuple(m.name for m in cls))
+            self.enums[cls] = ir.EnumSort(ir.sort_name_of_class(cls), tuple(m.name for m in cls))
         return self.enums[cls]
 
     def translate_record_class(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
@@ -254,7 +254,7 @@ class AnnotationTranslator:
         """Validate a class and register it under its name. **Errors** BP134, BP136."""
         _refuse_class_with_behaviour(cls, own_sorts=own_sorts)
         check_value_class(cls, (*self.records, *self._open))
-        other = self._named.setdefault(cls.__name__, cls)
+        other = self._named.setdefault(ir.sort_name_of_class(cls), cls)
         if other is not cls:
             raise Diagnostic.SAME_NAME.error(
                 class_span(cls), name=cls.__name__, module=other.__module__

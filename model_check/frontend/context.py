@@ -133,6 +133,7 @@ class ProtocolContext:
     network_of: dict[str, n.Network] = field(default_factory=dict)
     messages: dict[str, ir.Sort] = field(default_factory=dict)  # the message sort of each network
     constants: dict[str, ir.Sort] = field(default_factory=dict)
+    constants_of_model: dict[str, ir.Sort] = field(default_factory=dict)  # if this one is refined
     functions: dict[str, n.Function] = field(default_factory=dict)
     drawn: dict[str, set[str]] = field(default_factory=dict)  # drawn parameters by action
     open: list[str] = field(default_factory=list)  # the stack of methods being translated

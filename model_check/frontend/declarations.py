@@ -31,6 +31,7 @@ from ..ir import nodes as n
 from ..ir import sorts as ir
 from .advice import advise_on_decorator
 from .annotations import error_factory
+from .coercion import strip_optional
 from .context import ProtocolContext
 from .duplicates import check_duplicate_definitions
 from .python_sorts import DictSort
@@ -46,6 +47,8 @@ DECORATORS = (
 
 # ------------------------------------------------------------------------------------ fields
 def read_constants(d: ProtocolContext) -> None:
+    """Declare the constants. A model binds one value to each name, so in a refined protocol a
+    constant has the type of that value, unless its own type includes it."""
     for name, const in constants_of(d.protocol).items():
         fail = error_factory(member_span(d.protocol, name))
         try:
@@ -55,7 +58,10 @@ def read_constants(d: ProtocolContext) -> None:
                 if is_map
                 else d.annotations.translate_value_type
             )
-            d.constants[name] = sort_of(const.annotation(), fail)
+            own = sort_of(const.annotation(), fail)
+            bound = d.constants_of_model.get(name, own)
+            fits = ir.is_subsort(bound, own) or ir.is_subsort(bound, strip_optional(own))
+            d.constants[name] = own if fits else bound
         except SpecError as error:
             d.errors.add(error)
             d.unknown_names.add(name)

@@ -29,8 +29,8 @@ from .constructs.networks import (
     make_message_removal_statements,
     translate_send,
 )
-from .context import MethodContext, ProtocolContext
-from .functions import translate_helper
+from .context import Callee, MethodContext, ProtocolContext
+from .functions import has_effects, translate_helper
 from .scope import NameAllocator, Scope
 
 __all__ = ["RESTARTS", "make_network_fault_actions", "make_restart_action", "remove_restart_limit"]
@@ -99,10 +99,15 @@ def make_restart_action(
         n.Assign("restarts", n.Add(counter, one, span=span), span=span),
     )
     if (hook := restart_hook(d.protocol)) is not None:
+        at = span_of(hook)
+        if has_effects(d, Callee(hook), at):  # as well as a value
+            raise Diagnostic.RESTART_HOOK_SIGNATURE.error(at, sort=sort.name)
         function = translate_helper(d, hook)
-        if function.result is not None:  # it has no annotation, and returns a value
-            raise Diagnostic.RESTART_HOOK_SIGNATURE.error(span_of(hook), sort=sort.name)
-        body += (n.EffectCall(function.name, (node,), span=span_of(hook)),)
+        if function.result is None:
+            body += (n.EffectCall(function.name, (node,), span=at),)
+        else:  # it changes nothing and its value is ignored, but it may raise an error
+            call = n.Call(function.name, (node,), function.result, span=at)
+            body += (n.Let("ignored", call, span=at),)
     d.declarations.append(n.FieldDecl("restarts", ir.INT))
     start = replace(
         init, body=_add_statement_on_every_path(init.body, n.Assign("restarts", zero, span=span))

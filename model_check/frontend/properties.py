@@ -10,14 +10,13 @@ from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
-from ...spec.lang.model import constants_of, is_class
+from ...spec.lang.model import is_class
 from ...spec.lang.protocol import Protocol
-from ...spec.lang.source import member_span, show_type, span_of
+from ...spec.lang.source import show_type, span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import subexpressions
 from ..ir.wellformed import always_returns
-from .coercion import strip_optional
 from .constructs.networks import resolve_network_field
 from .context import MethodContext, ProtocolContext
 from .dispatch import conditional_branches, translate_block, translate_expression
@@ -101,9 +100,9 @@ def translate_refinement(
         )
     restarts = d.model.restarts if getattr(method, "__restarts__", False) else 0
     other = ProtocolContext(abstract, replace(d.model, restarts=restarts), d.annotations)
+    other.constants_of_model = d.constants_of_model or d.constants
     spec = remove_restart_limit(read(other)) if restarts else read(other)
     check_protocol_class(abstract, constructed=True)
-    _check_shared_constants(d, other)
     *before, last = m.node.body
     for statement in before:
         if any(isinstance(x, ast.Return) for x in ast.walk(statement)):
@@ -134,20 +133,6 @@ def translate_refinement(
         raise
     doc = inspect.getdoc(method) or ""
     return n.Refinement(name, spec, lets, mapping, doc=doc, span=span_of(method))
-
-
-def _check_shared_constants(d: ProtocolContext, abstract: ProtocolContext) -> None:
-    """Check that the one value which a model binds to a name has the type that the abstract
-    protocol declares for that constant. **Errors** BP404."""
-    for name, sort in abstract.constants.items():
-        bound = d.constants.get(name, sort)
-        if not (ir.is_subsort(bound, sort) or ir.is_subsort(bound, strip_optional(sort))):
-            const = constants_of(d.protocol)[name]
-            expected = f"{sort}, as {abstract.protocol.__name__} declares {name}"
-            error = Diagnostic.EXPECTED.error(
-                member_span(const.owner, name), expected=expected, found=bound
-            )
-            raise error.advised("both constants get one value: give them one type, or rename one")
 
 
 def _translate_abstract_field(

@@ -175,7 +175,8 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         init, crash = make_restart_action(d, init, actions)
         check_reads_of_wrong_collection_kind(d, crash)
         actions.append(crash)
-        steps.append(tuple(s for s in crash.body if isinstance(s, n.EffectCall)))  # on_restart
+        on_restart = (s for s in crash.body if isinstance(s, n.EffectCall | n.Let))
+        steps.append(tuple(on_restart))
     if not d.errors:
         mappings = [
             (*r.bindings, *(n.Let("", e, span=e.span) for _, e in r.mapping)) for r in refinements

@@ -20,6 +20,7 @@ from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.instance_bounds import instance_bounds_of
 from ..answers.phrases import pluralise
 from ..backends.z3.solver import SolverName
+from ..passes.strict_quantifiers import order_dependent_spans
 from .cti import Cti, replay_cti, shrink_counterexample
 from .cti_reachability import (
     InstanceSearchSummary,
@@ -28,8 +29,9 @@ from .cti_reachability import (
     ReachabilityLimits,
 )
 from .finite_instance import FiniteInstance, ObligationStatus
+from .ghosts import check_only_ghost_state_added
 from .obligation_matrix import LEGEND, ObligationMatrix, check_obligations
-from .proof_obligations import ProofObligation, VerificationConditions
+from .proof_obligations import ProofObligation, VerificationConditions, read_inlined_protocol_ir
 from .vacuity import VacuityReport, check_vacuity
 
 __all__ = [
@@ -262,6 +264,7 @@ def check_proof_on_instance(
     **Errors** Unsupported when the instance cannot be encoded; Disagreement when its circuit
     differs from plain Python.
     """
+    _check_iteration_orders_kept(conditions)
     finite = FiniteInstance(conditions, model, solver=solver, resources=resources)
     matrix = check_obligations(finite, cells)
     made = InstanceProofResult(finite.model, matrix, partial=cells is not None)
@@ -281,6 +284,16 @@ def check_proof_on_instance(
     if validate is not None and made.outcome is InstanceProofVerdict.INDUCTIVE:
         made.cross_checked = validate(finite)
     return made
+
+
+def _check_iteration_orders_kept(conditions: VerificationConditions) -> None:
+    """Refuse an extension that iterates over ``T`` where the protocol may raise an error for some
+    order of ``frozenset(T)``: its circuit would try one order only. **Errors** SpecError."""
+    proof, original = conditions.proof, conditions.original
+    if original is not None and proof.protocol is not proof.of:
+        if order_dependent_spans(original):
+            extended = read_inlined_protocol_ir(proof, proof.protocol)
+            check_only_ghost_state_added(proof, original, extended)
 
 
 def check_reachability_of_ctis(

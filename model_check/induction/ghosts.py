@@ -21,6 +21,7 @@ from ..ir import walk
 __all__ = [
     "check_only_ghost_state_added",
     "erase_ghosts",
+    "forget_iteration_orders",
     "ghost_fields",
     "is_alpha_equivalent_property",
 ]
@@ -32,6 +33,19 @@ Stays = Callable[[n.Stmt], bool]
 def ghost_fields(of: n.Spec, extended: n.Spec) -> frozenset[str]:
     """Return the names of the fields that the extension adds."""
     return frozenset(f.name for f in extended.fields) - {f.name for f in of.fields}
+
+
+def forget_iteration_orders(spec: n.Spec) -> n.Spec:
+    """Replace ``frozenset(T)`` by ``T``. They differ only in which elements a quantifier or a loop
+    may skip, and the first-order encoding proves that no element raises an error."""
+
+    def forget(e: n.Expr) -> n.Expr:
+        e = walk.map_children(forget, e)
+        if isinstance(e, n.WholeSort | n.SubsetMembers) and e.as_set:
+            return replace(e, as_set=False)
+        return e
+
+    return walk.map_spec_expressions(forget, spec)
 
 
 def check_only_ghost_state_added(proof: Proof, of: n.Spec, extended: n.Spec) -> None:

@@ -45,7 +45,7 @@ from ..passes.abstract_records import RecordAbstraction, find_abstractable_recor
 from ..passes.inline import inline
 from ..passes.inline_effects import inline_effects
 from ..passes.substitute_sort import substitute_sort
-from .ghosts import check_only_ghost_state_added
+from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
@@ -387,7 +387,7 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
             proof.at("protocol"), name=proof.protocol.__name__, of=proof.of.__name__
         )
     if proof.protocol is not proof.of:
-        check_only_ghost_state_added(proof, original, extended)
+        check_only_ghost_state_added(proof, *map(forget_iteration_orders, (original, extended)))
     candidates = _candidate_invariants(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)

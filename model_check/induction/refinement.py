@@ -21,11 +21,15 @@ can make a premise false, but never true.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported
+from ...spec.lang.model import constants_of
+from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import methods_of
 from ..frontend.faults import RESTARTS
+from ..frontend.read import refinement_targets
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.sorts import Sort, TupleSort
@@ -106,7 +110,8 @@ def _find_refinement_mapping(conditions: VerificationConditions, name: str) -> n
     if name in methods_of(proof.of, "refines"):
         if found not in read_inlined_protocol_ir(proof, proof.of).refinements:
             raise Diagnostic.PROOF_CLAIM.error(found.span, name=name, protocol=proof.of.__name__)
-    foreign = [x for x, sort in found.abstract.constants if (x, sort) not in spec.constants]
+    declared = _declared_constants(proof, found)
+    foreign = [x for x, sort in declared if (x, sort) not in spec.constants]
     foreign += [sort.name for sort in found.abstract.sorts if sort not in spec.sorts]
     if foreign:
         raise Unsupported(
@@ -114,6 +119,15 @@ def _find_refinement_mapping(conditions: VerificationConditions, name: str) -> n
             f"{proof.protocol.__name__} does not; declare it there in the same way"
         )
     return found
+
+
+def _declared_constants(proof: Proof, r: n.Refinement) -> Sequence[tuple[str, Sort]]:
+    """Return the constants of an abstract protocol with its own types. In the refinement's IR they
+    may have the concrete types, which include values for which it has no instance."""
+    abstract, own = refinement_targets(proof.protocol)[r.name], constants_of(proof.protocol)
+    if all(c.annotation() == own[x].annotation() for x, c in constants_of(abstract).items()):
+        return r.abstract.constants
+    return read_inlined_protocol_ir(replace(proof, restarts=False), abstract).constants
 
 
 class _ForwardSimulation:

@@ -6,6 +6,7 @@ A record sort is a subsort of every union that lists it, and needs no conversion
 
 from __future__ import annotations
 
+from enum import Enum
 from typing import Any
 
 from ...spec.lang.classes import dataclass
@@ -15,6 +16,7 @@ __all__ = [
     "INT",
     "NEVER",
     "STRINGS",
+    "sort_name_of_class",
     "BagSort",
     "BoolSort",
     "ElementSort",
@@ -183,6 +185,11 @@ INT = IntSort()
 
 STRINGS = "str"
 """The name of the enumeration whose members stand for the strings of a specification."""
+
+
+def sort_name_of_class(cls: type[object]) -> str:
+    """Return the name of the sort of a class, which for an enumeration is never ``STRINGS``."""
+    return cls.__name__ + "_" * (issubclass(cls, Enum) and cls.__name__.rstrip("_") == STRINGS)
 
 
 def enum_member_name_for_string(text: str) -> str:

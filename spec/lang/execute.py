@@ -631,7 +631,7 @@ def node_sort(protocol: type[Protocol]) -> type[Sort]:
         hints = hints_of(hook)
         key, *others = [hints.get(name) for name in parameter_names(hook)] or [None]
         is_node = isinstance(key, type) and issubclass(key, Sort) and found in (None, key)
-        if others or not is_node or hints.get("return", type(None)) is not type(None):
+        if others or not is_node:
             shown = "Node" if found is None else found.__name__
             raise Diagnostic.RESTART_HOOK_SIGNATURE.error(span_of(hook), sort=shown)
         found = key

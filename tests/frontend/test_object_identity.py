@@ -18,7 +18,6 @@ REFUSED = {
     f"ys: list[set[int]] = [x | {{2}} for x in {FROZENSETS}]\nys[0].add(4)",
     "a loop hides a set": f"for j in range(1):\n    for x in {FROZENSETS}:\n"
     "        y: set[int] = x | {2}\n        y.add(4)\n    x = {1}",
-    "one name twice": "x, x = 2, 3\nself.out = x",
     "frozen on one path": KEYED + "x = {1}\nif c:\n    x = frozenset(x)\nself.out = d[x]",
     "frozen in the first iteration": KEYED + "x = {1}\nx = frozenset(x)\n"
     "for j in range(2):\n    self.out = d[x]\n    x = {2}",
@@ -29,6 +28,8 @@ REFUSED = {
     "self.out = len(y)",
 }
 ACCEPTED = {
+    "one name twice": "x, x = 2, 3\nself.out = x",
+    "one name twice, from a pair": "pair = 2, 3\nx, x = pair\nself.out = x",
     "an unused name twice": "_, _, x = 1, 2, 3\nself.out = x",
     "frozen later": KEYED + "x = {1}\nx = frozenset(x)\nself.out = d[x]",
     "frozen on both paths": KEYED + "x = {1}\nif c:\n    x = frozenset(x)\nelse:\n"

@@ -6,11 +6,14 @@ from dataclasses import replace
 from enum import Enum
 from pathlib import Path
 from textwrap import indent
+from types import SimpleNamespace
 
 import pytest
+from click.testing import CliRunner, Result
 
 from ballotproof.model_check.cache_keys import VerdictCacheKeys
 from ballotproof.model_check.check import check
+from ballotproof.model_check.cli import main
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError
@@ -153,6 +156,9 @@ class A(Base):
     ), "BP305"),
     "a restart hook with a value": (program(
         members="def on_restart(self, n: Node): return (1,)[int(self.done)]", model="restarts=1"
+    ), "BP504"),
+    "a restart hook with a value and an effect": (program(
+        members="def on_restart(self, n: Node): self.done = False; return 1", model="restarts=1"
     ), "BP143"),
     "a map inside a constant": (program(
         "self.answer = self.weights[0][n] == 1",
@@ -163,7 +169,7 @@ class A(Base):
     "an abstract constant of another sort": (refinement(
         "x: bool; c = Const[Client]()", "any(k == self.c for k in Client)", "True",
         "c = Const[Node]()", "constants={'c': 1}",
-    ), "BP404"),
+    ), "BP402"),
     "a frozenset for an abstract network": (
         refinement("x: Network[int]", "Network()", "frozenset()"), "BP404"
     ),
@@ -177,6 +183,17 @@ class A(Base):
 }  # fmt: skip
 
 HOLDING = {
+    "a restart hook whose value is ignored": program(
+        members="def on_restart(self, n: Node) -> int: return 1", model="restarts=1"
+    ),
+    "a concrete constant that is optional": refinement(
+        "x: bool; c = Const[Node]()", "any(k == self.c for k in Node)", "True",
+        "c = Const[Node | None]()", "constants={'c': 1}",
+    ),
+    "an enumeration named str": program(
+        "self.e = str.B; self.answer = self.s == 'A'", "class str(Enum):\n    A = 1\n    B = 2",
+        members="e: str\ns: typing.Literal['A']", init="self.e = str.A; self.s = 'A'",
+    ),
     "a parameter has the name of a channel's end": program(
         "self.network.send(Ping(_source, _dest)); "
         "self.answer = self.count() == 1 and any(m.source == _source for m in self.network)",
@@ -246,3 +263,46 @@ def test_elements_that_are_shown_alike_have_different_cache_keys(tmp_path: Path)
     first = model_of(text, tmp_path)
     second = replace(first, constants={"leader": 2})
     assert VerdictCacheKeys().compute_key(first) != VerdictCacheKeys().compute_key(second)
+
+
+@pytest.mark.parametrize(
+    "statement", ["x, x = a, b", "x = sum(y for k in range(1) for y, y in [(a, b)])"]
+)
+def test_a_repeated_target_is_refused_only_if_python_reorders_it(
+    statement: str, tmp_path: Path
+) -> None:
+    model = model_of(program(f"a = 1; b = 2; {statement}; self.answer = x == 2"), tmp_path)
+    state = SimpleNamespace(done=False)
+    vars(model.protocol)["step"](state)
+    if state.answer:
+        assert check(model, engine=Engine.INTERPRET)
+    else:
+        with pytest.raises(SpecError, match="one name twice"):
+            check(model, engine=Engine.INTERPRET)
+
+
+def run_proof(text: str, folder: Path, *refinements: str) -> Result:
+    file = folder / f"{folder.name}.py"
+    proof = f"Proof(name='p', protocol=Once, of=Once, instances=MODELS, {refinements=})"
+    file.write_text(f"{text}PROOFS = [{proof}]")
+    return CliRunner().invoke(main, ["prove", str(file)])
+
+
+@pytest.mark.parametrize("added", [0, 2])
+def test_an_abstract_bag_is_not_encoded_as_a_set(added: int, tmp_path: Path) -> None:
+    text = refinement("x: Bag[int]", f"Bag(); {'self.x.add(1); ' * added}self.x.remove(1)", "Bag()")
+    result = run_proof(text, tmp_path, "maps")
+    assert result.exit_code == 14
+    assert "a change of a bag" in result.output
+
+
+def test_a_proof_does_not_give_none_to_an_abstract_constant(tmp_path: Path) -> None:
+    result = run_proof(HOLDING["a concrete constant that is optional"], tmp_path, "maps")
+    assert "Abstract has the constant or sort c" in result.output
+
+
+@pytest.mark.parametrize("name", ["tag", "looked", "mentioned"])
+def test_an_optional_parameter_is_not_taken_for_a_solver_hint(name: str, tmp_path: Path) -> None:
+    guard = f"require(any({name} is not None and k != {name} for k in Node))"
+    text = program(guard, parameters=f", {name}: Node | None")
+    assert run_proof(text, tmp_path).exit_code == 0

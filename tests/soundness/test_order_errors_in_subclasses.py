@@ -80,3 +80,19 @@ def test_a_proof_may_not_give_an_order_to_a_set_of_its_protocol(tmp_path):
     result = run(tmp_path, ["prove", "--bounded"], base=IN_ANY_ORDER, variant=IN_ORDER)
     assert result.exit_code == 65
     assert "tick" in result.output
+
+
+@pytest.mark.parametrize("command", [["prove"], ["prove", "--bounded"]])
+@pytest.mark.parametrize("domains", [("Turn", "frozenset(Turn)"), ("frozenset(Turn)", "Turn")])
+def test_a_proof_may_change_an_order_that_hides_no_error(tmp_path, command, domains):
+    base, variant = (f"any(t == Turn.first() for t in {x})" for x in domains)
+    assert run(tmp_path, command, base=base, variant=variant).exit_code == 0
+
+
+def test_a_first_order_proof_finds_the_errors_of_every_order(tmp_path):
+    base, variant = (
+        x.replace("self.is_late()", "(True,)[self.time]") for x in (IN_ANY_ORDER, IN_ORDER)
+    )
+    result = run(tmp_path, ["prove"], base=base, variant=variant)
+    assert result.exit_code != 0
+    assert "tick/defined" in result.output

@@ -37,6 +37,7 @@ from ..local_uses import (
 from ..places import ELEMENT, make_alias_to_place
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, Scope
+from ..store_order import reads_name, refuse_reordered_stores
 from ..truthiness import possible_result_variables
 from . import networks
 from .calls import translate_map_comprehension
@@ -443,10 +444,7 @@ def _unpack_tuple(
     m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
 ) -> list[n.Stmt]:
     """Translate tuple unpacking, ``a, self.b = pair``."""
-    names = [x.id for x in target.elts if isinstance(x, ast.Name)]
-    if twice := next((x for x in names if names.count(x) > 1 and _reads_name(m, x)), None):
-        advice = f"replace all but the last `{twice}` by `_`: Python 3.11.2 may keep the first"
-        raise m.unsupported_error(target, "assigning one name twice at once", advice)
+    refuse_reordered_stores(m, target)
     if isinstance(value, ast.Tuple) and _can_assign_sequentially(m, target.elts, value.elts, scope):
         pairs = zip(target.elts, value.elts, strict=True)
         return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
@@ -467,15 +465,9 @@ def _unpack_tuple(
         raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
     for x, item in zip(target.elts, items, strict=True):
         part = x.value if isinstance(x, ast.Starred) else x
-        if not (isinstance(part, ast.Name) and part.id == "_" and not _reads_name(m, "_")):
+        if not (isinstance(part, ast.Name) and part.id == "_" and not reads_name(m, "_")):
             result += _assign_to_target(m, part, m.wrap_ir_in_ast_node(item, part), scope, node)
     return result
-
-
-def _reads_name(m: MethodContext, name: str) -> bool:
-    names = [x for x in ast.walk(m.node) if isinstance(x, ast.Name) and x.id == name]
-    updated = (x.target for x in ast.walk(m.node) if isinstance(x, ast.AugAssign))
-    return any(isinstance(x.ctx, ast.Load) for x in names) or any(x in names for x in updated)
 
 
 def _split_sequence_for_unpacking(

@@ -54,6 +54,7 @@ from ..python_sorts import (
     reinterpret_as_sort,
 )
 from ..scope import LocalBinding, Scope
+from ..store_order import refuse_reordered_stores
 from ..strict_evaluation import force_evaluation
 from .names import make_set_of_whole_sort
 from .networks import make_deliverable_messages_expr, resolve_network_field
@@ -560,6 +561,7 @@ def bind_target_names(
     items = tuple_items(e)
     if not isinstance(node, ast.Tuple) or items is None or len(items) != len(node.elts):
         raise m.make_error(diagnostic, node)
+    refuse_reordered_stores(m, node)
     for target, item in zip(node.elts, items, strict=True):
         scope = bind_target_names(m, target, item, scope, diagnostic, statements)
     return scope
