@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, cast, get_origin
 
 from ...spec.lang.execute import Execution, Snapshot, action_parameters
@@ -27,12 +27,13 @@ def make_execution(
     protocol: type[Protocol],
     model: Model,
     universe: Universe,
-    make: Callable[[Model], Execution] = Execution,
+    make: Callable[[Model], Execution] | None = None,
     *,
     restarts: bool = False,
 ) -> Execution:
     """Build a plain Python execution in a given universe, for the model's protocol or for one that
     it refines, which has fewer constants, and restarts only if ``restarts`` is set."""
+    make = make or partial(Execution, universe=universe)
     if protocol is model.protocol:
         execution = make(model)
     else:
@@ -64,10 +65,10 @@ class PlainPythonSystem:
 
     key: Callable[[State], State] | None = None
 
-    def __init__(self, model: Model, execution: Callable[[Model], Execution] = Execution) -> None:
+    def __init__(self, model: Model, execution: Callable[[Model], Execution] | None = None) -> None:
         self.model = model
         self._make_execution = execution
-        self.execution = execution(model)
+        self.execution = (execution or Execution)(model)
         self.universe = self.execution.universe
         self.invariants = self._method_names_of_kind("invariant")
         self.step_invariants = self._method_names_of_kind("step_invariant")

@@ -190,6 +190,10 @@ HOLDING = {
         "x: bool; c = Const[Node]()", "any(k == self.c for k in Node)", "True",
         "c = Const[Node | None]()", "constants={'c': 1}",
     ),
+    "a concrete constant that is None": refinement(
+        "x: bool; c = Const[Node]()", "self.c is None", "True",
+        "c = Const[Node | None]()", "constants={'c': None}",
+    ),
     "an enumeration named str": program(
         "self.e = str.B; self.answer = self.s == 'A'", "class str(Enum):\n    A = 1\n    B = 2",
         members="e: str\ns: typing.Literal['A']", init="self.e = str.A; self.s = 'A'",
