@@ -24,9 +24,11 @@ from ballotproof.model_check.convert.from_tla import (
 from ballotproof.model_check.convert.from_tla.base_translator import BaseTranslator
 from ballotproof.model_check.convert.from_tla.context import TranslationContext
 from ballotproof.model_check.convert.from_tla.expressions import ExpressionTranslator
+from ballotproof.model_check.convert.from_tla.restrictions import Restrictions
 from ballotproof.model_check.convert.from_tla.types import TypeInference
 from ballotproof.model_check.convert.from_tla.values import ValueCodeBuilder
 from ballotproof.model_check.tla_model import DiscoveredTlaModel, TlaModel
+from ballotproof.model_check.validation import boundary_states
 
 from ..model_check.tla.test_command import run
 from ..model_check.tla.test_import_rare_constants import (
@@ -241,5 +243,36 @@ Inv == r >= 0"""
     path = write(tmp_path, text, "")
     with patch.object(tla_import, "_load_translated_models", import_wrongly):
         assert run("prove", path, "--jobs", "1").exit_code == 70
-        with patch.object(cross_check, "DIRECTED_CALLS", 0):
-            assert len(uncovered(path)) == 1
+        with patch.object(boundary_states, "MOST_STATES", 0):
+            assert run("prove", path, "--jobs", "1").exit_code == 70
+            with patch.object(cross_check, "DIRECTED_CALLS", 0):
+                assert len(uncovered(path)) == 1
+
+
+def test_a_wrong_value_at_a_threshold_is_found_although_every_line_is_covered(tmp_path):
+    text = r"""VARIABLE x
+Init == x = 0
+Next == x' = x + 1
+Inv == (x < 54321) = (x <= 54321)"""
+
+    def import_wrongly(text, source, load=tla_import._load_translated_models):
+        assert text.count("<= 54321") == 1
+        return load(text.replace("<= 54321", "< 54321"), source)
+
+    words = "prove", write(tmp_path, text, ""), "--jobs", "1"
+    with patch.object(tla_import, "_load_translated_models", import_wrongly):
+        assert run(*words).exit_code == 70
+        with patch.object(boundary_states, "MOST_STATES", 0):
+            assert run(*words).exit_code == 0
+
+
+def test_a_constant_is_in_the_headline_even_if_no_rule_records_its_use(tmp_path):
+    text = r"""CONSTANTS Faulty, Mode  VARIABLE x
+Init == x = 0
+Next == x' = x \/ (\E f \in Faulty : x' = 1) \/ (Mode = "fast" /\ x' = 2)
+Inv == x = 0"""
+    with patch.object(Restrictions, "record_fixed_constants"):
+        done = run("prove", write(tmp_path, text, 'Faulty = {} Mode = "slow"'), "--jobs", "1")
+    assert done.exit_code == 0
+    assert "Faulty is empty" in done.output
+    assert 'Mode is "slow"' in done.output

@@ -7,6 +7,7 @@ import pytest
 
 from ballotproof.model_check.commands import tla_import
 from ballotproof.model_check.convert.from_tla import cross_check
+from ballotproof.model_check.convert.from_tla.restrictions import Restrictions
 
 from ..model_check.tla.test_command import run
 from ..model_check.tla.test_import_validation import write
@@ -20,7 +21,11 @@ EMPTY_SORTS = {name for name in IMPORT_MUTANTS if name.endswith("is empty")}
 def prove_with_mutant(name, folder):
     mutant = IMPORT_MUTANTS[name]
     (folder / "Buffer.tla").write_text(BUFFER, encoding="utf-8")
-    with rewritten(*mutant.edit):
+    # A constant that the import has lost would be named in the headline: a second defence.
+    every_constant = patch.object(
+        Restrictions, "constants_with_counterpart", lambda self: set(self.root.constants)
+    )
+    with rewritten(*mutant.edit), every_constant:
         return run("prove", write(folder, mutant.module, mutant.constants), "--jobs", "1")
 
 

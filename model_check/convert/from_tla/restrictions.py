@@ -192,6 +192,12 @@ class Restrictions:
         sources = [*map(self.sort_sources.get, sorts), *map(self.constant_sources.get, consts)]
         return {name for x in sources if x and (name := self.aliased_constant(*x))}
 
+    def constants_with_counterpart(self) -> set[str]:
+        """Return the constants from which a sort or a ``Const`` of the import is computed."""
+        sources = [*self.sort_sources.values(), *self.constant_sources.values()]
+        sources += [formula for formula, _ in self.equal]
+        return {name for formula in sources for name in self.constants_in(*formula)}
+
     def collect_fixed_sizes_and_conditions(
         self, general: set[str], types: TypeInference
     ) -> tuple[dict[str, int], list[str]]:
@@ -215,6 +221,8 @@ class Restrictions:
             ):
                 if declared or given.replaces or given.module or self.root.scope.find(given.name):
                     conditions.append(self.describe_assignment(given))
+        # Nothing in the import can follow these, whether or not a rule has recorded their use.
+        self.fixed |= used - replaced - self.constants_with_counterpart()
         distinct = []
         values = {
             name: self.machine.evaluate_constant(s.Apply(name), self.root.scope)
