@@ -245,6 +245,9 @@ class _ConfigParser:
             name, (how, *value) = tokens[i], tokens[sign:end]
             arguments = None
             if sign > i + 1:
+                if tokens[sign - 1].text != ")":
+                    what = f"the arguments of {name.text} are not closed"
+                    raise TlaError(what, "end them with `)`", self.span_of(name), "TLA110")
                 arguments = self.text[tokens[i + 1].end : tokens[sign - 1].start]
             while value and value[-1].text == ",":
                 value.pop()

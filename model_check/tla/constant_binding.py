@@ -33,6 +33,7 @@ from .names import (
     DefinedOperator,
     Meaning,
     Variable,
+    arity,
 )
 from .parse import parse_expression
 from .spellings import OPERATORS
@@ -343,12 +344,6 @@ def is_operator_definition(defined: DefinedOperator) -> bool:
     module, definition = defined.scope.module, defined.definition
     is_listed = module is not None and any(each is definition for each in module.definitions)
     return is_listed and not isinstance(definition.body, s.Instance)
-
-
-def arity(meaning: Meaning) -> int:
-    if isinstance(meaning, DefinedOperator):
-        return len(meaning.definition.parameters)
-    return meaning.arity if isinstance(meaning, Constant | BuiltInOperator) else 0
 
 
 def is_valid_cfg_value(e: s.Expr) -> bool:

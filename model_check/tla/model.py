@@ -28,7 +28,6 @@ from .evaluate.levels import (
     NOW,
     TEMPORAL,
     LevelAnalysis,
-    select_subexpression,
 )
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue
@@ -180,8 +179,6 @@ class ModelBuilder:
         self.levels = self.model.levels = LevelAnalysis(root)
 
     def build_model(self) -> Model:
-        for reference, body in self.root.facts.references:
-            select_subexpression(reference, body, is_used=False)
         config, model = self.config, self.model
         if config.specification and (config.init or config.next):
             raise TlaError(

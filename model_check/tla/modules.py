@@ -11,6 +11,7 @@ import inspect
 import math
 import os
 from collections.abc import Collection, Mapping, Sequence
+from copy import copy
 from dataclasses import replace
 from difflib import get_close_matches
 from pathlib import Path
@@ -179,6 +180,7 @@ class RootModule:
         self.replacements = Replacements(configured)
         self.replaced: dict[int, Meaning] = {}  # keyed by the id of the replaced meaning
         self.unclear: dict[str, Constant] = {}
+        self.redeclared: dict[Meaning, s.Parameter] = {}
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
         self.scope = self.elaborate(self.module, None, {}, None, {})
@@ -214,10 +216,15 @@ class RootModule:
         scope.modules |= {inner.name: (inner, scope) for inner in module.modules}
         scope.variables.update(v.name for v in module.variables)
         for declared in (*module.constants, *module.variables):
+            if declared.name in scope.declared:
+                continue
             if given is None:
-                scope.names[declared.name] = self.declare(declared, declared in module.variables)
+                meaning = self.declare(declared, declared in module.variables)
             else:
-                scope.names[declared.name] = context[id(declared)] = given[declared.name]
+                meaning = context[id(declared)] = given[declared.name]
+            if any(declared.name in other.declared for other in together.values()):
+                meaning = self.declare_again(declared, meaning)
+            scope.names[declared.name] = meaning
             scope.declared.add(declared.name)
         exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         # Of what an inner module imports, only what it extends hides a name of the outer module.
@@ -233,7 +240,8 @@ class RootModule:
                 }
                 import_names(exported, new)
         for name in self.facts.enclosing_names.get(module.at, set()) - hiding:
-            scope.names.pop(name, None)
+            if isinstance(scope.names.pop(name, None), DefinedOperator):
+                exported.pop(name, None)
         for definition in module.definitions:
             made = scope.names[definition.name] = DefinedOperator(definition, scope)
             if definition.local:
@@ -259,6 +267,27 @@ class RootModule:
             else:
                 self.constants[name] = Constant(name, declared.arity, declared.at)
         return self.constants.get(name) or next(v for v in self.variables if v.name == name)
+
+    def declare_again(self, declared: s.Parameter, first: Meaning) -> Meaning:
+        """Return the meaning of a name that another of the extended modules has declared first."""
+        if isinstance(first, Variable):
+            return first
+        again = copy(first)
+        self.redeclared[again] = declared
+        return again
+
+    def refuse_unbound_declaration(self, meaning: Meaning, declared: s.Parameter) -> None:
+        """In TLC, neither WITH nor the configuration binds a second declaration of a name. It
+        denotes the root module's variable of that name, or its constant of that declaration."""
+        name, found = declared.name, resolve_alias(meaning)
+        is_same = isinstance(found, Variable) or self.declarations.get(name) is declared
+        if not is_same or found is not self.scope.names.get(name):
+            raise TlaError(
+                f"two extended modules declare {name}, and TLC gives a value only to the first",
+                f"declare {name} in one module, which the others extend",
+                declared.at,
+                "TLA107",
+            )
 
     # ------------------------------------------------------------------------- instances
     def instantiate(
@@ -312,6 +341,8 @@ class RootModule:
 
         **Errors** TlaError if TLC's choice of value would be ambiguous.
         """
+        if meaning in self.redeclared:
+            self.refuse_unbound_declaration(meaning, self.redeclared[meaning])
         if isinstance(meaning, Constant) and self.unclear.get(meaning.name) is meaning:
             raise TlaError(
                 f"a replacement in the configuration uses {meaning.name}, and is itself used in an "

@@ -21,6 +21,7 @@ __all__ = [
     "Scope",
     "Substitution",
     "Variable",
+    "arity",
 ]
 
 
@@ -115,6 +116,12 @@ Meaning = (
     | LocalBinding
     | CachedExpression
 )
+
+
+def arity(meaning: Meaning) -> int:
+    if isinstance(meaning, DefinedOperator):
+        return len(meaning.definition.parameters)
+    return meaning.arity if isinstance(meaning, Constant | BuiltInOperator) else 0
 
 
 @dataclass(eq=False, slots=True)

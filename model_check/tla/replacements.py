@@ -20,7 +20,7 @@ from ...spec.lang.errors import Span
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.community.dependencies import operators_used_by
-from .names import BuiltInOperator, DefinedOperator, Meaning, Scope
+from .names import BuiltInOperator, Constant, DefinedOperator, Meaning, Scope, arity
 
 __all__ = ["Context", "DefinitionOrigin", "Replacements"]
 
@@ -105,6 +105,38 @@ class Replacements:
         found = self.nodes.get(origin.node)
         found = found or next((self.bodies[x] for x in origin.bodies if x in self.bodies), None)
         return None if found is None else (found, origin.context)
+
+    def refuse_unreliable_use(self, meaning: Meaning, e: s.Apply, scope: Scope) -> None:
+        """**Errors** TlaError for an ``I!X`` whose body TLC does not replace as usual.
+
+        TLC passes the arguments of I to the replacement, and fails. For an I in a LET, it ignores
+        the replacement of an X without arguments where it evaluates the LET as a value.
+        """
+        if (found := self.find_replacement(meaning)) is None:
+            return
+        if any(args for _, args in e.path):
+            is_unreliable, kind = isinstance(found[0], DefinedOperator), "with parameters"
+        else:
+            instance, kind = scope.find(e.path[0][0]), "in a LET"
+            is_in_let = isinstance(instance, DefinedOperator) and instance.scope.module is None
+            is_unreliable = is_in_let and not arity(meaning) and not self.is_new_literal(meaning)
+        if is_unreliable:
+            raise TlaError(
+                f"TLC does not reliably replace {e.name} in an instance {kind}",
+                f"define `Other == {e.name}` in the instantiated module, and use that here",
+                e.at,
+                "TLA111",
+            )
+
+    def is_new_literal(self, meaning: Meaning) -> bool:
+        """Whether a body that is a number or string gets a value, which TLC stores in its node."""
+        *outer, body = self.origins[id(meaning)].bodies
+        return (
+            isinstance(meaning, DefinedOperator)
+            and isinstance(meaning.definition.body, s.Number | s.String)
+            and isinstance(self.bodies.get(body), Constant)
+            and self.bodies.keys().isdisjoint(outer)
+        )
 
     def refuse_user_of_replaced_operator(self, operator: BuiltInOperator) -> None:
         """**Errors** TlaError if a replacement may change the TLA+ definition of this operator."""

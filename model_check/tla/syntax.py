@@ -28,6 +28,7 @@ __all__ = [
     "FunctionSet",
     "If",
     "Instance",
+    "Label",
     "Lambda",
     "Let",
     "Module",
@@ -52,13 +53,24 @@ __all__ = [
 NOWHERE = Span("<built>", 1, 0, 1, 0)
 
 
+@dataclass(frozen=True, slots=True)
+class Label:
+    """``name(parameters) ::`` before an expression, and before that many of its ``bullets``."""
+
+    name: str
+    parameters: tuple[str, ...]
+    bullets: int
+    at: Span
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Node:
-    """Base of all nodes. Equality ignores where a node came from, and its ``bullets``: the
-    number of junction lists around it that have no other item."""
+    """Base of all nodes. Equality ignores where a node came from, its ``labels`` (outermost first)
+    and its ``bullets``: the number of junction lists around it that have no other item."""
 
     at: Span = field(default=NOWHERE, compare=False, repr=False)
     bullets: int = field(default=0, compare=False, repr=False)
+    labels: tuple[Label, ...] = field(default=(), compare=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -294,8 +306,8 @@ class Definition(Node):
 
 @dataclass(frozen=True, slots=True)
 class Statement(Node):
-    """An assumption, axiom or theorem; ``body`` is None for ASSUME/PROVE. An assumption must be
-    ``constant``."""
+    """An assumption, axiom, theorem, USE or HIDE; ``body`` is None unless it states an expression.
+    An assumption must be ``constant``."""
 
     name: str
     body: Expr | None

@@ -148,6 +148,8 @@ class SyntaxTreeBuilder:
                 parts["instances"].append((self.parse_instance(node), local))
             case "assumption" | "theorem":
                 self.parse_assumption_or_theorem(node, parts)
+            case "use_or_hide":
+                parts["statements"].append(s.Statement("", None, False, at=self.span_of(node)))
             case "module":
                 parts["modules"].append(self.parse_module(node))
             case _:
@@ -333,7 +335,11 @@ class SyntaxTreeBuilder:
         return self.convert_expression(self.named_children(node)[0])
 
     def parse_label(self, node: Node) -> s.Expr:
-        return self.parse_child(node, "expression")
+        head = self.named_children(node)[:-1]
+        name, *parameters = (self.source_text(x) for x in head if x.type != "label_as")
+        body = self.parse_child(node, "expression")
+        label = s.Label(name, tuple(parameters), body.bullets, self.span_of(head[0]))
+        return replace(body, labels=(label, *body.labels))
 
     def parse_application(self, node: Node) -> s.Expr:
         name = node.child_by_field_name("name")
@@ -376,7 +382,7 @@ class SyntaxTreeBuilder:
             inside = self.named_children(part)
             if part.type == "subexpr_tree_nav":
                 steps.append(self.source_text(part))
-            elif part.type != "subexpr_component" or not inside:
+            elif steps or part.type != "subexpr_component" or not inside:
                 self.reject_subexpression(prefix)
             else:
                 applied = self.convert_expression(inside[0])

@@ -1,6 +1,6 @@
 """Resolves every name of a module and checks arities and levels, in used and unused definitions.
 
-The rules are those of SANY, the front end of TLC. Proofs, labels and the bodies of ASSUME/PROVE
+The rules are those of SANY, the front end of TLC. Proofs and the bodies of ASSUME/PROVE
 are not checked: nothing in them is evaluated.
 
 **Source** L. Lamport, "Specifying Systems" (2002), chapter 17.
@@ -17,6 +17,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct_error
+from .subexpressions import declare_label, referenced_expressions
 from .symbols import (
     ACTION,
     BUILT_IN,
@@ -55,8 +56,7 @@ class AnalysisResult:
 
     ``without_level`` holds the locations of the parameters whose level does not raise the level of
     their operator. ``used`` names the operators of built-in modules that occur. ``recursive`` holds
-    the locations of the definitions that are declared RECURSIVE. ``references`` pairs each
-    reference such as ``Inv!2`` with the body of the definition that it names. ``levels`` has the
+    the locations of the definitions that are declared RECURSIVE. ``levels`` has the
     level of each definition as it is written, before any replacement, by its location.
     ``enclosing_names`` has the names that are in use where an inner module begins, by its location.
     """
@@ -64,7 +64,6 @@ class AnalysisResult:
     without_level: set[Span]
     used: set[str]
     recursive: set[Span]
-    references: list[tuple[s.Subexpression, s.Expr]]
     levels: dict[Span, int]
     enclosing_names: dict[Span, set[str]]
 
@@ -83,7 +82,8 @@ class _ModuleAnalysisCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set(), set(), [], {}, {})
+        self.facts = AnalysisResult(set(), set(), set(), {}, {})
+        self.expression_levels: dict[int, Level] = {}  # by the id of the location
 
     def exports_of(self, name: str, at: Span) -> Exports:
         if name in self.open:
@@ -120,10 +120,12 @@ class _ModuleAnalyser:
         for name, at in zip(module.extends, module.extends_at, strict=True):
             other = self.imported_exports(name, at)
             for symbol in other.symbols.values():
-                table.add_or_keep_first(symbol, at, export=True, any_arity=True)
+                table.add_or_keep_first(symbol, at, export=True, is_extended=True)
+            table.exports.modules |= other.modules
             for symbol, limit in other.limits.items():
                 self.tighten_level_limit(symbol, limit)
             table.incomplete = table.exports.incomplete = table.incomplete or other.incomplete
+        table.inherited_modules |= table.exports.modules
         units: list[tuple[s.Node, Callable[[], object]]] = []
 
         def add(nodes: Iterable[N], check: Callable[[N], object]) -> None:
@@ -140,7 +142,9 @@ class _ModuleAnalyser:
         )
         add(module.statements, self.check_assumption_or_theorem)
         add(module.modules, self.check_inner_module)
-        for _, check in sorted(units, key=lambda unit: source_position(unit[0])):
+        for node, check in sorted(units, key=lambda unit: source_position(unit[0])):
+            if isinstance(node, s.Statement | s.Module):
+                self.reject_in_recursive_section(node)
             check()
         self.check_recursive_defined(module.recursive)
         for name in sorted(self.arithmetic):  # the evaluator would look for it in this module
@@ -157,7 +161,7 @@ class _ModuleAnalyser:
         return self.table.modules.get(name) or self.modules.exports_of(name, at)
 
     def check_inner_module(self, module: s.Module) -> None:
-        if module.name in self.table.modules or module.name in self.imported:
+        if module.name in {*self.table.modules, *self.table.inherited_modules, *self.imported}:
             raise TlaError(
                 f"there is already a module {module.name}", "rename one", module.at, "TLA107"
             )
@@ -166,6 +170,7 @@ class _ModuleAnalyser:
         }
         inner = _ModuleAnalyser(self.modules, SymbolTable(module, self.table))
         self.table.modules[module.name] = inner.check_module()
+        self.table.exports.modules.add(module.name)
         for extended in module.extends:  # these hide the definitions of the enclosing module
             symbols = inner.imported_exports(extended, module.at).symbols.values()
             self.arithmetic.update(x.name for x in symbols if x.is_arithmetic and not x.tentative)
@@ -174,6 +179,7 @@ class _ModuleAnalyser:
         self.arithmetic.update(name for name, x in inner.table.visible.items() if x.is_arithmetic)
 
     def declare(self, declared: s.Parameter, kind: SymbolKind, level: int) -> None:
+        self.reject_in_recursive_section(declared)
         self.table.add_or_keep_first(
             make_substitutable_symbol(declared, kind, level), declared.at, export=True
         )
@@ -188,6 +194,11 @@ class _ModuleAnalyser:
         self.table.define(symbol)
         self.announced.append(symbol)
 
+    def reject_in_recursive_section(self, unit: s.Node) -> None:
+        if name := next((x.name for x in self.announced if x.pending), None):
+            what = f"only definitions may stand between RECURSIVE {name} and its definition"
+            raise TlaError(what, f"define {name} before this line", unit.at, "TLA105")
+
     def check_recursive_defined(self, announced: Iterable[s.Parameter]) -> None:
         for x in announced:
             if self.table.visible[x.name].pending:
@@ -195,13 +206,15 @@ class _ModuleAnalyser:
                 raise TlaError(f"{x.name} is RECURSIVE and never defined", advice, x.at, "TLA105")
 
     def check_assumption_or_theorem(self, statement: s.Statement) -> None:
-        level = Level()
+        symbol = Symbol(statement.name, SymbolKind.STATEMENT, statement.at, body=statement.body)
         if statement.body is not None:
-            level = self.check_expression(statement.body)
+            with self.table.nested_scope():
+                if statement.name:
+                    self.table.enter(symbol)
+                symbol.level = self.check_expression(statement.body)
             if statement.constant:
-                self.require_level(level, CONSTANT, "an assumption", statement.body.at)
+                self.require_level(symbol.level, CONSTANT, "an assumption", statement.body.at)
         if statement.name:
-            symbol = Symbol(statement.name, SymbolKind.STATEMENT, statement.at, level=level)
             self.table.define(symbol, export=True)
 
     def check_definition(self, definition: s.Definition, *, export: bool = False) -> None:
@@ -209,11 +222,14 @@ class _ModuleAnalyser:
         old = table.visible.get(name)
         announced = old if old is not None and old.pending and old in self.announced else None
         symbol = Symbol(name, SymbolKind.OPERATOR, definition.at)
-        if announced is None:
+        if announced is None or isinstance(body, s.Instance):
             with table.nested_scope():
                 table.define(symbol)  # only to check that the name is new
         elif len(announced.parameters) != len(definition.parameters):
             raise arity_error(announced, len(definition.parameters), definition.at)
+        elif definition.parameters and definition.parameters[-1].arity:  # SANY checks no other
+            what = f"the recursive operator {name} takes an operator"
+            raise TlaError(what, "put the recursion into a LET", definition.at, "TLA106")
         with table.nested_scope():
             symbol.parameters = tuple(map(make_substitutable_symbol, definition.parameters))
             for x in symbol.parameters:
@@ -227,7 +243,9 @@ class _ModuleAnalyser:
                 if not any(b.tuple for b in body.bounds):
                     symbol.indices = sum(len(b.names) for b in body.bounds)
                 symbol.level = self.check_binder(body.bounds, body.body, TEMPORAL, symbol)
+                symbol.body = body
             else:
+                table.enter(symbol)
                 symbol.level, symbol.body = self.check_expression(body), body
         if announced is not None:
             announced.pending = False
@@ -287,6 +305,10 @@ class _ModuleAnalyser:
             ):
                 advice = "substitute an operator that depends only on the values of its arguments"
                 raise TlaError(f"{what} uses an argument in another state", advice, e.at, "TLA108")
+            for i, level in symbol.applications:
+                if operator is not None:
+                    what = f"argument {i + 1} that {instance.module} gives to {name}"
+                    self.require_level(Level(level.value), operator.parameters[i].limit, what, e.at)
         defined = {name: x for name, x in module.symbols.items() if name not in declared}
         return Exports(defined, incomplete=module.incomplete), substitution
 
@@ -327,20 +349,32 @@ class _ModuleAnalyser:
         return highest_level(levels)
 
     # ------------------------------------------------------------------------- expressions
-    def check_expression(self, e: s.Expr) -> Level:  # one case for each kind of node
+    def check_expression(self, e: s.Expr) -> Level:
         """Check an expression that must have a value, and return its level."""
+        level = self.check_labelled(e) if e.labels else self.check_by_node_type(e)
+        self.modules.expression_levels[id(e.at)] = level
+        return level
+
+    def check_labelled(self, e: s.Expr) -> Level:
+        table, label = self.table, e.labels[0]
+        symbol = declare_label(label, None if s.AT in table.visible else table.owner, table.bound)
+        symbol.body = replace(e, labels=e.labels[1:], bullets=label.bullets)
+        with table.nested_scope():
+            table.enter(symbol)
+            symbol.level = self.check_expression(symbol.body)
+        return symbol.level
+
+    def check_by_node_type(self, e: s.Expr) -> Level:
         match e:
             case s.Apply():
                 return self.check_application(e)
             case s.Number() | s.String():
                 return Level()
             case s.Subexpression(whole):
-                found = self.table.find(whole.path[0][0] if whole.path else whole.name, e.at)
-                if whole.args:
-                    self.check_application(whole)
-                if found is not None and found.body is not None and not whole.path:
-                    self.modules.facts.references.append((e, found.body))
-                return Level()  # a part may be of any level up to that of the whole
+                if (found := self.resolve(whole, e)) is None:
+                    return Level()
+                given = self.check_arguments(found[0], whole.args, e.at)
+                return found[1].substitute(given)
             case s.Lambda():
                 advice = "use LAMBDA only as the argument of an operator that takes an operator"
                 raise TlaError("a LAMBDA is not a value", advice, e.at, "TLA106")
@@ -402,9 +436,10 @@ class _ModuleAnalyser:
         with self.table.nested_scope():
             if itself is not None:
                 self.table.add_unchecked(itself)
+                self.table.enter(itself)
             for bound in bounds:
                 for name in bound.names:
-                    self.table.define(Symbol(name, SymbolKind.BOUND, bound.at))
+                    self.table.bind(Symbol(name, SymbolKind.BOUND, bound.at))
             inner = self.check_parts_within_level(limit, (body,))
         if inner.value == TEMPORAL:
             what = "the set of a quantifier over a temporal formula"
@@ -422,7 +457,7 @@ class _ModuleAnalyser:
     def check_temporal_quantifier(self, e: s.Quantified) -> Level:
         with self.table.nested_scope():
             for name in e.bounds[0].names:
-                self.table.define(Symbol(name, SymbolKind.BOUND, e.at))
+                self.table.bind(Symbol(name, SymbolKind.BOUND, e.at))
             self.check_expression(e.body)
         return Level(TEMPORAL)
 
@@ -464,31 +499,46 @@ class _ModuleAnalyser:
         return level
 
     # --------------------------------------------------------------------------- operators
-    def resolve(self, e: s.Apply) -> tuple[Symbol, Level] | None:
-        """Return the applied operator and its level after the substitutions of its instances.
-        Return None if it is unknown, as for a label or a name from a proof system library."""
+    def resolve(
+        self, e: s.Apply, part: s.Subexpression | None = None, *, is_applied: bool = True
+    ) -> tuple[Symbol, Level] | None:
+        """Return an operator or label, and the level of it or its ``part`` after the substitutions
+        of its instances. Return None if it is unknown, as for a name of a proof system library."""
         names = [*(name for name, _ in e.path), e.name]
         symbol = self.table.find(names[0], e.at)
         through: list[Mapping[Symbol, Level]] = []
         for (prefix, args), name in zip(e.path, names[1:], strict=True):
-            if symbol is None or symbol.members is None:
+            if symbol is None or symbol.is_assume_prove:
                 return None
-            given = self.check_arguments(symbol, args, e.at)
-            through = [*symbol.substitutions, given, *through]
+            if (is_whole := symbol.members is not None) or is_applied:
+                given = self.check_arguments(symbol, args, e.at, is_whole=is_whole)
+                through = [*symbol.substitutions, given, *through]
+            if symbol.members is None:
+                if (symbol := symbol.labels.get(name)) is None:
+                    what = f"{prefix} is not an instance of a module, and has no label {name}"
+                    raise TlaError(what, f"look at the definition of {prefix}", e.at, "TLA104")
+                continue
             if name not in symbol.members.symbols and not symbol.members.incomplete:
                 advice = (
                     "see what the module of the instance defines; LOCAL definitions are not visible"
                 )
                 raise TlaError(f"{prefix} has no {name}", advice, e.at, "TLA104")
             symbol = symbol.members.symbols.get(name)
-        if symbol is None:
+        if symbol is None or (symbol.kind is SymbolKind.LABEL and not is_applied):
             return None
         if symbol.kind is SymbolKind.INSTANCE:
             what = f"{e.name} is an instance of a module, not a value"
             raise TlaError(what, f"write `{e.name}!Name` for what it defines", e.at, "TLA104")
         if symbol.home:
             self.modules.facts.used.add(symbol.name)
-        level = symbol.level
+        level, known = symbol.level, self.modules.expression_levels
+        if part is not None:
+            parts = referenced_expressions(part, symbol)
+            level = highest_level(known.get(id(x.at), Level()) for x in parts)
+            through = [*symbol.substitutions, *through]
+        elif symbol.is_assume_prove:
+            what = f"{e.name} is an ASSUME/PROVE, not a formula"
+            raise TlaError(what, "state it with => instead", e.at, "TLA104")
         for substitution in through:
             level = level.substitute(substitution)
         return symbol, level
@@ -513,15 +563,18 @@ class _ModuleAnalyser:
         return level.substitute(given)
 
     def check_arguments(
-        self, symbol: Symbol, args: Sequence[s.Expr], at: Span
+        self, symbol: Symbol, args: Sequence[s.Expr], at: Span, *, is_whole: bool = True
     ) -> dict[Symbol, Level]:
-        """Check an operator's arguments, and return the level bound to each parameter."""
+        """Check an operator's arguments, and return the level bound to each parameter. The
+        limits on their levels apply to the whole operator, and not to a part of it."""
         if len(args) != len(symbol.parameters):
             raise arity_error(symbol, len(args), at)
         given: dict[Symbol, Level] = {}
         operators: list[tuple[Symbol, Symbol]] = []
         for i, (formal, e) in enumerate(zip(symbol.parameters, args, strict=True)):
             given[formal], operator = self.check_argument(e, len(formal.parameters))
+            if not is_whole:
+                continue
             what = f"argument {i + 1} of {symbol.name}"
             what = "the primed expression" if symbol.name == "'" else what
             self.require_level(given[formal], formal.limit, what, e.at)
@@ -533,6 +586,10 @@ class _ModuleAnalyser:
             for i, level in list(formal.applications):
                 what = f"argument {i + 1} that {symbol.name} gives to {operator.name}"
                 self.require_level(level.substitute(given), operator.parameters[i].limit, what, at)
+                if operator.kind in (SymbolKind.BOUND, SymbolKind.CONSTANT):
+                    passed_on = i, level.substitute(given)
+                    if passed_on not in operator.applications:
+                        operator.applications.append(passed_on)
                 if not operator.parameters[i].is_leibniz:
                     self.mark_non_leibniz(level.substitute(given))
         return given
@@ -548,15 +605,16 @@ class _ModuleAnalyser:
             )
             with self.table.nested_scope():
                 for x in parameters:
-                    self.table.define(x)
+                    self.table.bind(x)
                 level = self.check_expression(e.body)
             symbol = Symbol("the LAMBDA", SymbolKind.OPERATOR, e.at, parameters)
-        elif isinstance(e, s.Apply) and not e.args:
-            if (found := self.resolve(e)) is None:
+        elif isinstance(e, s.Apply) and not (e.args or e.labels):
+            if (found := self.resolve(e, is_applied=False)) is None:
                 return Level(), None
             symbol, level = found
         elif isinstance(e, s.Subexpression):
-            return self.check_expression(e), None
+            self.resolve(e.whole, e, is_applied=False)
+            return Level(), None
         else:
             symbol, level = Symbol("this expression", SymbolKind.OPERATOR), Level()
         if len(symbol.parameters) != arity or any(x.parameters for x in symbol.parameters):

@@ -44,6 +44,7 @@ class SymbolKind(Enum):
     OPERATOR = "a definition"
     INSTANCE = "an instance"
     STATEMENT = "an assumption or theorem"
+    LABEL = "a label"
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,6 +106,11 @@ class Symbol:
     indices: int = 0
     is_leibniz: bool = True
     body: Expr | None = None
+    labels: dict[str, Symbol] = field(default_factory=dict)
+
+    @property
+    def is_assume_prove(self) -> bool:
+        return self.kind is SymbolKind.STATEMENT and self.body is None
 
     @property
     def is_arithmetic(self) -> bool:
@@ -118,11 +124,13 @@ class Exports:
 
     ``limits`` has the highest level that may replace each constant or variable. The list of names
     is ``incomplete`` if it includes a library of the proof system, whose contents are not known.
+    ``modules`` names its inner modules, and those of the modules that it extends.
     """
 
     symbols: dict[str, Symbol] = field(default_factory=dict)
     limits: dict[Symbol, int] = field(default_factory=dict)
     incomplete: bool = False
+    modules: set[str] = field(default_factory=set)
 
     @property
     def constants_and_variables(self) -> list[Symbol]:
@@ -198,10 +206,20 @@ def exports_of_built_in_module(name: str) -> Exports:
     return found
 
 
+TEMPORAL_ARGUMENTS = {
+    "*": (0, 1), "Print": (0, 1), "PrintT": (0,), "Assert": (1,), "TLCGet": (0,), "TLCSet": (0, 1),
+    "/": (1,), ":>": (1,), "RandomElement": (0,), "TLCEval": (0,), "SetToBag": (0,),
+}  # fmt: skip
+"""The positions at which TLC's standard modules let an argument be a temporal formula."""
+
+
 def make_library_operator_symbol(
     name: str, arities: tuple[int, ...], home: str, *, tentative: bool = True
 ) -> Symbol:
     parameters = tuple(make_anonymous_parameter_symbol(arity) for arity in arities)
+    if home in STANDARD_EXTENDS:
+        for i, parameter in enumerate(parameters):
+            parameter.limit = TEMPORAL if i in TEMPORAL_ARGUMENTS.get(name, ()) else ACTION
     level = Level(CONSTANT, frozenset(parameters))
     values = Level(CONSTANT, frozenset(x for x in parameters if not x.parameters))
     for operator in parameters:  # it is applied to parts of the other arguments

@@ -25,14 +25,19 @@ class SymbolTable:
         self.visible: dict[str, Symbol] = dict(BUILT_IN if outer is None else outer.visible)
         self.incomplete: bool = outer is not None and outer.incomplete
         self.modules: dict[str, Exports] = {} if outer is None else dict(outer.modules)
+        # The inner modules of extended modules, which SANY does not always find.
+        self.inherited_modules: set[str] = set() if outer is None else set(outer.inherited_modules)
         self.exports = Exports()
         self.undo: list[tuple[str, Symbol | None]] = []
+        self.owner: Symbol | None = None  # the innermost definition or label
+        self.bound: tuple[str, ...] = ()  # the names that binders have bound inside the owner
 
     @contextmanager
     def nested_scope(self) -> Iterator[None]:
         """Open a scope whose names are removed on exit."""
-        depth = len(self.undo)
+        depth, owner, bound = len(self.undo), self.owner, self.bound
         yield
+        self.owner, self.bound = owner, bound
         while len(self.undo) > depth:
             name, before = self.undo.pop()
             if before is None:
@@ -40,9 +45,18 @@ class SymbolTable:
             else:
                 self.visible[name] = before
 
+    def enter(self, owner: Symbol) -> None:
+        """Begin the body of a definition or label, which lasts until the scope ends."""
+        self.owner, self.bound = owner, ()
+
+    def bind(self, symbol: Symbol) -> None:
+        """Define a name of a quantifier, a LAMBDA or another binder."""
+        self.define(symbol)
+        self.bound += (symbol.name,)
+
     def add_unchecked(self, symbol: Symbol, *, export: bool = False) -> None:
         """Add a name that may hide another. **Errors** TlaError for a reserved word."""
-        if symbol.name in RESERVED_WORDS:
+        if symbol.name in RESERVED_WORDS or symbol.name.startswith(("WF_", "SF_")):
             advice = f"choose another name, such as {symbol.name.capitalize()}"
             raise TlaError(f"{symbol.name} is a reserved word of TLA+", advice, symbol.at, "TLA101")
         self.undo.append((symbol.name, self.visible.get(symbol.name)))
@@ -58,7 +72,7 @@ class SymbolTable:
         self.add_unchecked(symbol, export=export)
 
     def add_or_keep_first(
-        self, symbol: Symbol, at: Span | None, *, export: bool, any_arity: bool = False
+        self, symbol: Symbol, at: Span | None, *, export: bool, is_extended: bool = False
     ) -> None:
         """Add a declared or imported name. If it repeats a name of the same kind and arity, the
         first one wins, because SANY only warns about that. **Errors** TlaError."""
@@ -66,14 +80,14 @@ class SymbolTable:
         if old is None or (old.tentative and not symbol.tentative):
             self.add_unchecked(symbol, export=export)
             return
-        alike = any_arity or len(old.parameters) == len(symbol.parameters)
+        alike = is_extended or len(old.parameters) == len(symbol.parameters)
         if not symbol.tentative and (
             old.kind is not symbol.kind or not alike or symbol.name in BUILT_IN
         ):
             raise duplicate_name_error(symbol, old, at)
         if old.is_arithmetic and not symbol.home:  # the evaluator would take the later one
             raise duplicate_name_error(symbol, old, at)
-        if export and (old.home or old is symbol):
+        if export and (old.home or (is_extended and old is symbol)):
             self.exports.symbols.setdefault(symbol.name, old)
 
     def find(self, name: str, at: Span) -> Symbol | None:
