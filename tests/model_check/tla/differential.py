@@ -3,7 +3,8 @@
 ``python -m tests.model_check.tla.differential --class-path JARS --count 5000`` needs Java, and the
 jars of a current TLC and of the community modules. ``--show SEED`` prints one model. ``--record``
 writes TLC's answers to the file that ``test_differential.py`` reads, which needs no Java.
-``--bindings`` takes the models of ``binding_models.py``, some of which may be refused.
+``--family`` takes the models of another generator, some of which may be refused. The families
+``structure`` and ``mutated`` also reach differences that the manual lists.
 """
 
 from __future__ import annotations
@@ -21,16 +22,27 @@ from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import Answer, Tlc, agrees, our_answer
 
 from .binding_models import binding_model
+from .mutated_models import mutated_model
 from .random_models import random_model
+from .structure_models import structure_model
 from .verdicts import CASES
 
-RECORDED = Path(__file__).with_name("tlc_answers.json")
-RECORDED_BINDINGS = Path(__file__).with_name("tlc_binding_answers.json")
+FAMILIES = {
+    "random": random_model,
+    "binding": binding_model,
+    "structure": structure_model,
+    "mutated": mutated_model,
+}
 TLC_DECLINES = re.compile(
     "cannot handle the temporal formula|encountered a temporal formula|constraint of .* is equal to"
     "|is an action-level formula"
 )
 """The errors of TLC for binding models that have an answer here, as the manual says."""
+
+
+def recorded_path(family: str) -> Path:
+    name = "tlc_answers.json" if family == "random" else f"tlc_{family}_answers.json"
+    return Path(__file__).with_name(name)
 
 
 def write_model(files: dict[str, str], folder: Path) -> Path:
@@ -40,19 +52,19 @@ def write_model(files: dict[str, str], folder: Path) -> Path:
 
 
 def compare(
-    files: dict[str, str], tlc: Tlc, engines: list[Engine], title: str, *, bindings: bool = False
+    files: dict[str, str], tlc: Tlc, engines: list[Engine], title: str, *, may_refuse: bool = False
 ) -> tuple[str, Answer]:
     """Return what happened to one model, and TLC's answer. A disagreement is printed."""
     with tempfile.TemporaryDirectory() as folder:
         module, key = write_model(files, Path(folder)), json.dumps(files)
         theirs = tlc.answer(module, key)
-        if bindings and TLC_DECLINES.search(theirs.detail):
+        if may_refuse and TLC_DECLINES.search(theirs.detail):
             theirs = Answer("beyond TLC")
         for engine in engines if theirs.verdict not in ("beyond TLC", "timeout") else ():
             ours = our_answer(module, engine, tlc.seconds)
             if ours.verdict == "unsupported":
                 return "native code declined", theirs
-            if bindings and ours.verdict == "error" != theirs.verdict:
+            if may_refuse and ours.verdict == "error" != theirs.verdict:
                 return "refused", theirs
             if not agrees(ours, theirs):
                 theirs = tlc.answer(module, key, isolated=True)
@@ -71,11 +83,11 @@ def main() -> int:
     parser.add_argument("--count", type=int, default=5000)
     parser.add_argument("--native-every", type=int, default=7, help="also in native code")
     parser.add_argument("--cases", action="store_true", help="the models of verdicts.py instead")
-    parser.add_argument("--bindings", action="store_true", help="those of binding_models.py")
+    parser.add_argument("--family", choices=FAMILIES, default="random")
     parser.add_argument("--record", action="store_true")
     parser.add_argument("--show", type=int, metavar="SEED")
     given = parser.parse_args()
-    generate = binding_model if given.bindings else random_model
+    generate = FAMILIES[given.family]
     if given.show is not None:
         print(*generate(given.show).values(), sep="")
         return 0
@@ -90,13 +102,13 @@ def main() -> int:
         for seed in () if given.cases else seeds:
             engines = [Engine.INTERPRET] + [Engine.NATIVE] * (seed % given.native_every == 0)
             outcome, answer = compare(
-                generate(seed), tlc, engines, f"seed {seed}", bindings=given.bindings
+                generate(seed), tlc, engines, f"seed {seed}", may_refuse=given.family != "random"
             )
             totals[outcome] += 1
             answers[seed] = [answer.verdict, answer.states, answer.depth]
     if given.record:
         lines = (f'"{seed}": {json.dumps(answer)}' for seed, answer in answers.items())
-        path = RECORDED_BINDINGS if given.bindings else RECORDED
+        path = recorded_path(given.family)
         path.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
     print(", ".join(f"{count} {outcome}" for outcome, count in totals.most_common()))
     return int(bool(totals["DISAGREE"]))

@@ -6,16 +6,16 @@ from collections import Counter
 from ballotproof.model_check.system_loading import Engine
 from benchmarks.tlc_oracle import Answer, agrees, our_answer
 
-from .binding_models import binding_model
-from .differential import RECORDED, RECORDED_BINDINGS, write_model
+from .differential import FAMILIES, recorded_path, write_model
 from .random_models import random_model
 
 
-def read_answers(path):
+def read_answers(family):
+    path = recorded_path(family)
     return {int(seed): Answer(*each) for seed, each in json.loads(path.read_text()).items()}
 
 
-ANSWERS, BINDING_ANSWERS = read_answers(RECORDED), read_answers(RECORDED_BINDINGS)
+ANSWERS, BINDING_ANSWERS = read_answers("random"), read_answers("binding")
 
 
 def compare_with_recorded(seeds, engine, folder):
@@ -39,12 +39,13 @@ def test_native_code_answers_as_tlc(tmp_path):
     assert verdicts["unsupported"] == 2  # these use TLCGet or TLCSet during the search
 
 
-def compare_bindings(seeds, engine, folder):
+def compare_family(seeds, engine, folder, family="binding"):
     """Return how often each verdict was given, and how often a model of TLC's was refused."""
     verdicts = Counter()
+    answers = read_answers(family)
     for seed in seeds:
-        ours = our_answer(write_model(binding_model(seed), folder), engine)
-        theirs = BINDING_ANSWERS[seed]
+        ours = our_answer(write_model(FAMILIES[family](seed), folder), engine)
+        theirs = answers[seed]
         if theirs.verdict == "beyond TLC":
             assert ours.verdict != "internal error", (seed, ours)
         elif ours.verdict in ("error", "unsupported") and theirs.verdict != "error":
@@ -56,11 +57,19 @@ def compare_bindings(seeds, engine, folder):
 
 
 def test_the_evaluator_binds_names_as_tlc(tmp_path):
-    verdicts = compare_bindings(BINDING_ANSWERS, Engine.INTERPRET, tmp_path)
+    verdicts = compare_family(BINDING_ANSWERS, Engine.INTERPRET, tmp_path)
     assert verdicts["refused"] == 2
     assert min(verdicts["holds"], verdicts["violated"], verdicts["error"]) > 20
 
 
 def test_native_code_binds_names_as_tlc(tmp_path):
     seeds = [seed for seed, answer in BINDING_ANSWERS.items() if answer.verdict == "holds"]
-    assert compare_bindings(seeds[:5], Engine.NATIVE, tmp_path)["refused"] == 0
+    assert compare_family(seeds[:5], Engine.NATIVE, tmp_path)["refused"] == 0
+
+
+def test_module_structures_mean_what_they_do_in_tlc(tmp_path):
+    assert compare_family(range(60), Engine.INTERPRET, tmp_path, "structure")["refused"] == 4
+
+
+def test_mutated_models_are_rejected_as_by_tlc(tmp_path):
+    assert compare_family(range(120), Engine.INTERPRET, tmp_path, "mutated")["refused"] == 1
