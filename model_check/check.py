@@ -15,6 +15,7 @@ from ..spec.lang.model import Deadlocks, Model
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.model import Violated as ExpectViolated
 from ..spec.lang.protocol import methods_of
+from ..spec.lang.reflection_cache import caching_reflection
 from ..spec.lang.stack import with_deep_stack
 from .answers.counterexample import Behaviour, behaviour_from_path
 from .answers.evidence import software_versions
@@ -55,6 +56,7 @@ M = TypeVar("M", Model, TlaModel)
 Loaded = LoadedModel[Any]
 
 
+@caching_reflection()
 def check(
     model: AnyModel,
     *,

@@ -15,6 +15,7 @@ from functools import cached_property
 from ..spec.lang.classes import dataclass
 from ..spec.lang.errors import Unsupported, UsageError
 from ..spec.lang.proof import Proof
+from ..spec.lang.reflection_cache import caching_reflection
 from ..spec.lang.restriction import dropped_properties
 from .answers.verdict import ExitCode
 from .backends.fol.fragment import LogicFragment, classify_logic_fragment
@@ -140,6 +141,7 @@ class ProofResult:
         return ExitCode.HOLDS
 
 
+@caching_reflection()
 def prove(
     proof: Proof,
     settings: ProverSettings,

@@ -32,6 +32,7 @@ from ...spec.lang.model import Model, constants_of
 from ...spec.lang.mutable_values import freeze_field, has_mutable_fields
 from ...spec.lang.network import Network as NetworkField
 from ...spec.lang.protocol import Protocol, fields_of, persistence
+from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Universe
 from ..ir import nodes as n
@@ -326,6 +327,7 @@ class Codec:
 
 
 # ------------------------------------------------------------------------------- Python classes
+@cached_during_run
 def referenced_record_and_enum_classes(protocol: type[Protocol]) -> list[type[Any]]:
     """Return the record classes and enumerations that a protocol mentions anywhere."""
     found: dict[type[Any], None] = {}

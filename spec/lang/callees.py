@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from types import CodeType, FunctionType
 from typing import Any, TypeGuard
 
+from .reflection_cache import cached_during_run
 from .resolution import closure_of
 from .source import methods_in_class_body, valid_hints_and_errors
 from .stored_types import adopt_record_class, nested_types
@@ -30,6 +31,7 @@ def is_user_function(value: object) -> TypeGuard[FunctionType]:
     return not (is_standard or module.startswith(_CHECKER) or file == "<string>")
 
 
+@cached_during_run
 def reachable_functions(protocol: type[Any]) -> list[FunctionType]:
     """Return the methods and properties of a protocol and its bases, and then the module functions
     and methods of records that they may call."""
@@ -55,20 +57,23 @@ def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
         yield from filter(is_user_function, members)
 
 
-def named_objects(function: FunctionType) -> Iterator[Any]:
-    """Yield the globals, builtins and closure variables that a function names, also as
+@cached_during_run
+def named_objects(function: FunctionType) -> list[Any]:
+    """Return the globals, builtins and closure variables that a function names, also as
     ``module.name``, and the members of each type alias among them."""
     names = list(_names_in(function.__code__))
     visible = ChainMap(function.__globals__, getattr(function, "__builtins__", {}))
     work = [visible[x] for x in names if x in visible]
     work += closure_of(function).values()
     modules: set[int] = set()
+    found: list[Any] = []
     for value in work:  # the list grows during iteration
         if not inspect.ismodule(value):
-            yield from nested_types(value)
+            found += nested_types(value)
         elif id(value) not in modules:
             modules.add(id(value))
             work += [getattr(value, x) for x in names if hasattr(value, x)]
+    return found
 
 
 def _names_in(code: CodeType) -> Iterator[str]:
