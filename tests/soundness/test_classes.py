@@ -310,3 +310,24 @@ def test_an_optional_parameter_is_not_taken_for_a_solver_hint(name: str, tmp_pat
     guard = f"require(any({name} is not None and k != {name} for k in Node))"
     text = program(guard, parameters=f", {name}: Node | None")
     assert run_proof(text, tmp_path).exit_code == 0
+
+
+NO_FIELDS = """
+from ballotproof import *
+class Abstract(Protocol):
+    def init(self) -> None: pass
+    @action
+    def wait(self) -> None: pass
+class Empty(Abstract):
+    @invariant
+    def is_right(self) -> bool: return {}
+    @refines(Abstract)
+    def maps(self) -> Abstract: return Abstract()
+MODELS = [Model(name="empty", protocol=Empty)]
+"""
+
+
+@pytest.mark.parametrize("engine", [Engine.INTERPRET, Engine.NATIVE])
+@pytest.mark.parametrize("holds", [False, True])
+def test_a_protocol_may_have_no_fields(engine: Engine, holds: bool, tmp_path: Path) -> None:
+    assert bool(check(model_of(NO_FIELDS.format(holds), tmp_path), engine=engine)) is holds

@@ -16,7 +16,7 @@ from ...ir import walk
 from ...ir.show import show_stmt
 from ...ir.sorts import RecordSort, record_alternatives
 from ..state_layout import StateCell
-from .source_text import is_name_or_number, to_identifier, unique_name
+from .source_text import format_tuple, is_name_or_number, to_identifier, unique_name
 from .tables import ModuleSourceAndConstants
 
 __all__ = [
@@ -219,7 +219,7 @@ class FunctionBuilder:
         return self.after[cell.number]
 
     def emit_state_tuple(self) -> str:
-        return f"({', '.join(self.now[c.number].name for c in self.module.cells.all_cells)},)"
+        return format_tuple([self.now[c.number].name for c in self.module.cells.all_cells])
 
     def class_tag_of_cell(self, cell: StateCell) -> int:
         """Return the record tag of a cell that holds one record class."""

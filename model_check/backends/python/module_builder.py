@@ -12,6 +12,7 @@ from ...ir.sorts import BagSort
 from ..codec import Codec
 from ..state_layout import StateLayout
 from .function_builder import FunctionBuilder, GuardFailureCode, emit_expression
+from .source_text import format_tuple
 from .statements import emit_action_body, emit_statement
 from .tables import GeneratedFunction, ModuleSourceAndConstants
 
@@ -155,9 +156,8 @@ class ModuleBuilder(ModuleSourceAndConstants):
         name = self.actions[a.name]
         builder = FunctionBuilder(self)
         builder.emit_declaration_comment(a)
-        builder.write_line(
-            f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
-        )
+        cells = [builder.before[c.number].name for c in self.cells.all_cells]
+        builder.write_line(f"{format_tuple(cells)} = state")
         chosen = {p.name: builder.allocate_local_name(p.name) for p in a.parameters}
 
         written: set[int] = set()
@@ -181,9 +181,8 @@ class ModuleBuilder(ModuleSourceAndConstants):
         """Emit a copy of an action that counts how often each guard is evaluated and holds."""
         name = self.fresh_global_name(f"count_{a.name}")
         builder = FunctionBuilder(self, counting=True)
-        builder.write_line(
-            f"({', '.join(builder.before[c.number].name for c in self.cells.all_cells)},) = state"
-        )
+        cells = [builder.before[c.number].name for c in self.cells.all_cells]
+        builder.write_line(f"{format_tuple(cells)} = state")
         for p in a.parameters:
             builder.allocate_local_name(p.name)
         emit_action_body(a, builder, lambda: builder.write_line("pass"))
@@ -211,5 +210,5 @@ class ModuleBuilder(ModuleSourceAndConstants):
                 values.append(
                     value if cell.record is None else builder.emit_class_filter(value, cell, bag)
                 )
-        builder.write_line(f"return ({', '.join(values)},)")
+        builder.write_line(f"return {format_tuple(values)}")
         return self.add_function_with_signature(builder, self.images[r.name], [])
