@@ -7,14 +7,16 @@ none of them. These states have it executed, whether or not they are reachable.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from itertools import cycle, islice, product
 
 from ..backends.codec import Codec, State, Value
 from ..ir import nodes as n
 from ..ir import sorts as s
 from ..ir.walk import subexpressions
+from .line_limit import run_with_line_limit
 
-__all__ = ["boundary_states"]
+__all__ = ["compare_boundary_states"]
 
 MOST_STATES, MOST_CALLS = 48, 1_500
 
@@ -24,15 +26,39 @@ SMALLEST = 5
 LARGEST, LARGEST_LOOP_BOUND = 1 << 20, 12
 """The greatest threshold; the second if a number of the state may decide how long a loop runs."""
 
+MOST_LINES = 2_000_000
+"""The lines of Python that one comparison may execute, if a loop may be long."""
 
-def boundary_states(
-    codec: Codec, samples: Sequence[State], count_calls: Callable[[], int]
-) -> Iterator[State]:
-    """Yield copies of the samples in which the integers of one field, or of all fields, equal a
-    threshold or are next to it. Thresholds are the integer literals and constants.
+LONGEST_SHORT_LOOP = 32
 
-    ``count_calls`` returns the caller's work so far, in calls of plain Python.
+
+def compare_boundary_states(
+    codec: Codec,
+    samples: Sequence[State],
+    count_calls: Callable[[], int],
+    compare: Callable[[State], None],
+) -> None:
+    """Call ``compare`` on the boundary states of the samples, while the budget lasts.
+
+    ``count_calls`` returns the caller's work so far, in calls of plain Python. In an unreachable
+    state a correct specification may loop for hours, so a long comparison is abandoned.
     """
+    budget = count_calls() + MOST_CALLS
+    may_be_long = any(map(_may_be_long_range, _expressions(codec.spec)))
+    for state in _boundary_states(codec, samples):
+        if not may_be_long:
+            compare(state)
+        elif not run_with_line_limit(partial(compare, state), MOST_LINES):
+            return
+        if count_calls() >= budget:
+            return
+
+
+def _boundary_states(codec: Codec, samples: Sequence[State]) -> Iterator[State]:
+    """Yield copies of the samples in which the integers of one field, or of all fields, equal a
+    threshold or are next to it. Thresholds are the integer literals and constants."""
+    if codec.spec.float_operands:  # they might leave the range in which `/` is exact
+        return
     fields = codec.spec.fields
     numeric = [
         i
@@ -43,29 +69,39 @@ def boundary_states(
         return
     groups = [numeric, *([i] for i in numeric if numeric[1:])]
     cases = product((0, -1, 1), groups, _thresholds(codec))
-    budget = count_calls() + MOST_CALLS
     for (offset, group, threshold), sample in zip(islice(cases, MOST_STATES), cycle(samples)):
         state, number = list(sample), threshold + offset
         for i in group:
             state[i] = _map_integers(codec, fields[i].sort, state[i], lambda _: number)  # noqa: B023  # called at once
         yield codec.drop_duplicate_dict_keys(tuple(state))
-        if count_calls() >= budget:
-            return
+
+
+def _expressions(spec: n.Spec) -> Iterator[n.Expr]:
+    bodies = [a.body for a in spec.actions] + [p.body for p in spec.properties]
+    for body in (*bodies, *(f.body for f in spec.functions)):
+        yield from subexpressions(body)
+
+
+def _may_be_long_range(e: n.Expr) -> bool:
+    def is_small(x: n.Expr) -> bool:
+        if isinstance(x, n.Literal):
+            return abs(x.value or 0) <= LONGEST_SHORT_LOOP
+        return isinstance(x, n.Size)
+
+    return isinstance(e, n.Range) and not (is_small(e.low) and is_small(e.high))
 
 
 def _thresholds(codec: Codec) -> list[int]:
     """Return the integers that the specification mentions, the largest first."""
-    spec, found, largest = codec.spec, set[int](), LARGEST
-    bodies = [a.body for a in spec.actions] + [p.body for p in spec.properties]
-    for body in (*bodies, *(f.body for f in spec.functions)):
-        for e in subexpressions(body):
-            if isinstance(e, n.Literal) and e.sort == s.INT and type(e.value) is int:
-                found.add(e.value)
-            elif isinstance(e, n.Constant):
-                value = codec.encoded_constant_value(e.name, e.sort)
-                found.update(_integers_in(codec, e.sort, value))
-            elif isinstance(e, n.Range) and not all(map(_is_bounded, (e.low, e.high))):
-                largest = LARGEST_LOOP_BOUND
+    found, largest = set[int](), LARGEST
+    for e in _expressions(codec.spec):
+        if isinstance(e, n.Literal) and e.sort == s.INT and type(e.value) is int:
+            found.add(e.value)
+        elif isinstance(e, n.Constant):
+            value = codec.encoded_constant_value(e.name, e.sort)
+            found.update(_integers_in(codec, e.sort, value))
+        elif isinstance(e, n.Range) and not all(map(_is_bounded, (e.low, e.high))):
+            largest = LARGEST_LOOP_BOUND
     return sorted((x for x in found if SMALLEST <= abs(x) <= largest), reverse=True)
 
 

@@ -22,7 +22,7 @@ from ..explore.property_checks import PropertyChecker
 from ..explore.system import State
 from ..ir import nodes as n
 from ..passes.strict_quantifiers import order_dependent_spans
-from .boundary_states import boundary_states
+from .boundary_states import compare_boundary_states
 from .reference import Arguments, Outcome, PythonReference, evaluate_or_error
 
 __all__ = ["InterpreterValidator"]
@@ -200,17 +200,17 @@ class InterpreterValidator:
         """Compare the properties and steps of the samples' boundary states. These need not be
         reachable, so a property may be false there, and both sides may raise an error."""
         system, claims = self.system, self.claims
-        sources = [*map(self.field_values, samples)]
-        for fields in boundary_states(system.codec, sources, lambda: self.reference.calls):
+
+        def compare(fields: Fields) -> None:
             state = system.cells.fields_to_cells(fields)
             if state in self.states:
-                continue
+                return
             for name in (*claims.invariants, *self._constraints, *claims.reachables):
                 self._compare_value_or_error(name, state, None)
             try:
                 triples = system.successor_tuples(state)
             except (SpecError, InternalError):
-                continue
+                return
             for action in self._actions.values():
                 steps = {x: self.field_values(to) for name, x, to in triples if name == action.name}
                 try:
@@ -220,6 +220,9 @@ class InterpreterValidator:
             for _, _, target in self.random.sample(triples, min(len(triples), STEPS_PER_STATE)):
                 for name in claims.step_invariants:
                     self._compare_value_or_error(name, state, target)
+
+        sources = [*map(self.field_values, samples)]
+        compare_boundary_states(system.codec, sources, lambda: self.reference.calls, compare)
 
     def _compare_value_or_error(self, name: str, state: State, target: State | None) -> None:
         """Compare a property in any state. An error of the translation is no disagreement, because

@@ -6,6 +6,7 @@ import itertools
 import random
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple, cast
 
 from ....spec.lang.errors import SpecError
@@ -21,7 +22,7 @@ from ...induction.proof_obligations import VerificationConditions
 from ...induction.queries import QueryEncoder
 from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...ir import nodes as n
-from ..boundary_states import boundary_states
+from ..boundary_states import compare_boundary_states
 from ..reference import Arguments, PythonReference
 from .formulas import FormulaValidator
 from .random_states import RandomStateGenerator, random_walks
@@ -97,8 +98,8 @@ def validate_proof(
             break
     if reachable:
         instance, state = reachable[-1]
-        for boundary in boundary_states(instance.codec, [state], total_work):
-            instance.compare_formulas_in_state(boundary, styles[0], reachable=False)
+        compare = partial(instance.compare_formulas_in_state, style=styles[0], reachable=False)
+        compare_boundary_states(instance.codec, [state], total_work, compare)
     sizes = {} if larger is None else larger.model.sizes
     return ValidationSummary(
         sum(len(instance.states) for instance in instances.values()),

@@ -1,5 +1,6 @@
 """A wrong translation that shows only at one value of a counter is stopped by validation alone."""
 
+import sys
 from unittest.mock import patch
 
 import pytest
@@ -73,3 +74,20 @@ def test_a_number_that_bounds_loops_is_not_made_large(run):
     loops = "all(a + b + c >= 0 {})".format(" ".join(f"for {x} in range(self.k[n])" for x in "abc"))
     text = rare(loops, claimed="self.fine(n)").replace("< 5000", "< 2000")
     assert run(text, "check", "--engine", "interpret")[0] == 0
+
+
+@pytest.mark.parametrize("command", ["check --engine interpret", "prove --no-cache --jobs 1"])
+def test_an_unreachable_state_in_which_division_rounds_is_no_disagreement(run, command):
+    large = "self.k[n] * 1000000 * 1000000 * 1000"
+    text = rare(f"({large} + 1) / 2 > {large} // 2", "self.fine(n)").replace("< 5000", "< 2000")
+    code, said = run(text, *command.split())
+    assert code == 0, said
+
+
+@pytest.mark.parametrize("bound", ["self.k[n] * self.k[n] * 50", "5000"])
+def test_a_long_loop_in_an_unreachable_state_is_abandoned(run, bound):
+    loops = " ".join(f"for {x} in range({bound})" for x in "abc")
+    text = rare(f"all(a + b + c >= self.k[n] {loops})", claimed="self.fine(n)")
+    tracer = sys.gettrace()
+    assert run(text.replace("3210", "-9"), "check", "--engine", "interpret")[0] == 0
+    assert sys.gettrace() is tracer
