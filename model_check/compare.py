@@ -72,7 +72,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
         self.retyped = bool(retyped)
         self.taken = [numbers[c.field, c.record] for c in self.base.cells.all_cells]
         self.whole = self.taken == list(range(len(numbers)))
-        self.pick: Any = itemgetter(*self.taken)
+        self.pick: Any = itemgetter(*self.taken or [slice(0)])
         self.symmetry = self.mine.symmetry()
         self.symmetric = (
             mine.symmetry is not False
@@ -130,7 +130,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
         if self.whole:
             return state
         found = self.pick(state)
-        return found if len(self.taken) > 1 else (found,)
+        return found if len(self.taken) != 1 else (found,)
 
     def symmetric_search_nodes(self, node: State) -> Iterator[SubsetConstructionNode]:
         """The nodes that are symmetric to this one, and so need not be followed."""

@@ -516,7 +516,8 @@ class Interpreter:
     def _plain_python_execution(self) -> Execution:
         from .plain_python import make_execution  # noqa: PLC0415  # only after an error
 
-        return make_execution(self.protocol, self.model, self.codec.universe)
+        restarts = any(a.added == "restarts" for a in self.spec.actions)
+        return make_execution(self.protocol, self.model, self.codec.universe, restarts=restarts)
 
 
 # --------------------------------------------------------------------------------- memoisation
@@ -594,6 +595,8 @@ def _cast_state_to_cell_tuple(state: State) -> tuple[Any, ...]:
 
 
 def _compute_successors_in_plain_python(state: Snapshot, plain: Execution) -> None:
+    if plain.counts_restarts and len(state) == len(plain.fields):
+        state = (*state, 0)  # an abstract protocol has no limit on restarts
     for _ in plain.successors(state):
         pass
 

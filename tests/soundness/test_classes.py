@@ -331,3 +331,34 @@ MODELS = [Model(name="empty", protocol=Empty)]
 @pytest.mark.parametrize("holds", [False, True])
 def test_a_protocol_may_have_no_fields(engine: Engine, holds: bool, tmp_path: Path) -> None:
     assert bool(check(model_of(NO_FIELDS.format(holds), tmp_path), engine=engine)) is holds
+
+
+VARIANT = "\nclass Variant({}):\n    {}\n"
+FAILING_HOOK = "def on_restart(self, n: Node) -> None: self.x = [0][self.x + 1]"
+
+
+def run_on_text(text: str, folder: Path, command: str, target: str = "") -> Result:
+    file = folder / f"{folder.name}.py"
+    file.write_text(text)
+    return CliRunner().invoke(main, [command, f"{file}{target}"])
+
+
+def test_a_variant_may_have_a_base_without_fields(tmp_path: Path) -> None:
+    variant = VARIANT.format("Empty", "@action\n    def wait(self) -> None: require(1 < 2)")
+    result = run_on_text(NO_FIELDS.format(True) + variant, tmp_path, "check", "::Variant")
+    assert result.exit_code == 0, result.output
+
+
+def test_a_variant_may_repair_an_error_in_a_restart(tmp_path: Path) -> None:
+    text = program(members=f"x: int\n{FAILING_HOOK}", init="self.x = 0", model="restarts=1")
+    text += VARIANT.format("Once", "def on_restart(self, n: Node) -> None: self.x = 0")
+    result = run_on_text(text, tmp_path, "check", "::Variant")
+    assert result.exit_code == 0, result.output
+
+
+def test_an_error_in_an_abstract_restart_is_reported(tmp_path: Path) -> None:
+    hook = "def on_restart(self, n: Node) -> None: self.done = True"
+    text = refinement(f"x: int\n    {FAILING_HOOK}", "0", "int(self.done)", hook, "restarts=1")
+    text = text.replace("@refines(Abstract)", "@refines(Abstract, restarts=True)")
+    with pytest.raises(SpecError, match="outside a sequence"):
+        check(model_of(text, tmp_path), engine=Engine.INTERPRET)
