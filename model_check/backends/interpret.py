@@ -517,7 +517,8 @@ class Interpreter:
         from .plain_python import make_execution  # noqa: PLC0415  # only after an error
 
         restarts = any(a.added == "restarts" for a in self.spec.actions)
-        return make_execution(self.protocol, self.model, self.codec.universe, restarts=restarts)
+        model = replace(self.model, restarts=self.model.restarts or int(restarts))
+        return make_execution(self.protocol, model, self.codec.universe, restarts=restarts)
 
 
 # --------------------------------------------------------------------------------- memoisation
@@ -596,7 +597,7 @@ def _cast_state_to_cell_tuple(state: State) -> tuple[Any, ...]:
 
 def _compute_successors_in_plain_python(state: Snapshot, plain: Execution) -> None:
     if plain.counts_restarts and len(state) == len(plain.fields):
-        state = (*state, 0)  # an abstract protocol has no limit on restarts
+        state = (*state, 0)  # proofs and abstract protocols do not count restarts
     for _ in plain.successors(state):
         pass
 

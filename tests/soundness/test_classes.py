@@ -340,7 +340,7 @@ FAILING_HOOK = "def on_restart(self, n: Node) -> None: self.x = [0][self.x + 1]"
 def run_on_text(text: str, folder: Path, command: str, target: str = "") -> Result:
     file = folder / f"{folder.name}.py"
     file.write_text(text)
-    return CliRunner().invoke(main, [command, f"{file}{target}"])
+    return CliRunner().invoke(main, [*command.split(), f"{file}{target}"])
 
 
 def test_a_variant_may_have_a_base_without_fields(tmp_path: Path) -> None:
@@ -362,3 +362,10 @@ def test_an_error_in_an_abstract_restart_is_reported(tmp_path: Path) -> None:
     text = text.replace("@refines(Abstract)", "@refines(Abstract, restarts=True)")
     with pytest.raises(SpecError, match="outside a sequence"):
         check(model_of(text, tmp_path), engine=Engine.INTERPRET)
+
+
+def test_a_bounded_proof_reports_an_error_in_a_restart(tmp_path: Path) -> None:
+    text = program(members=f"x: int\n{FAILING_HOOK}", init="self.x = 0", model="integers=(0, 1)")
+    text += "PROOFS = [Proof(name='p', protocol=Once, of=Once, instances=MODELS, restarts=True)]"
+    result = run_on_text(text, tmp_path, "prove --bounded")
+    assert result.exit_code == 65, result.output
