@@ -14,6 +14,7 @@ from ..spec.lang.errors import UsageError
 from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Violated
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
+from ..spec.lang.reflection_cache import caching_reflection
 from ..spec.lang.restriction import IMPORTED_FROM, dropped_properties
 from .answers.phrases import pluralise
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
@@ -37,6 +38,7 @@ from .validation.circuit import validate_circuit_by_random_walks
 __all__ = ["check_bounded", "expected_verdict_within_bound", "properties_if_all_unsupported"]
 
 
+@caching_reflection()
 def check_bounded(
     model: Model,
     steps: int,

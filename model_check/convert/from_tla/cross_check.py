@@ -40,7 +40,7 @@ from ...tla.evaluate.tlc_order import TlcOrder
 from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, check_deadline, limit_work
 from ...tla.system import TlaState, TlaSystem, as_tla_state
-from ...validation.boundary_states import boundary_states
+from ...validation.boundary_states import compare_boundary_states
 from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
 from .admissible_configurations import (
@@ -157,7 +157,7 @@ class _ValidationRun:
         if self.configured and not self.is_violated:
             with suppress(BudgetExceeded), limit_work(EVALUATOR_WORK):
                 self.configured.compare_mutated_states_for_coverage(DIRECTED_CALLS, self.chance)
-                self.configured.compare_boundary_states()
+                self.configured.compare_at_boundaries()
         self.done.uncovered = self.coverage.uncovered_lines()
         return self.done
 
@@ -363,15 +363,18 @@ class _ConfigurationComparison:
             if len(self.seeds) > known:
                 least_turns = turn + TURNS_AFTER_DISCOVERY
 
-    def compare_boundary_states(self) -> None:
+    def compare_at_boundaries(self) -> None:
         """Compare the seeds with their integers at thresholds. Coverage does not lead to these if
         a threshold only changes a value, as in ``{x} \\ {1000}``."""
+
+        def compare(state: PythonState) -> None:
+            check_deadline()
+            with suppress(UnmappableValueError):
+                self.compare_state(self.pair_with_module_state(state))
+
         if self.seeds and not self.of.iterates_over_numbers:
             seeds = [x.python for x in self.seeds]
-            for state in boundary_states(self.python.codec, seeds, lambda: self.python.calls):
-                check_deadline()
-                with suppress(UnmappableValueError):
-                    self.compare_state(self.pair_with_module_state(state))
+            compare_boundary_states(self.python.codec, seeds, lambda: self.python.calls, compare)
 
     def pair_with_module_state(self, state: PythonState) -> _CorrespondingStates:
         fields = self.python.decode_state_for_display(state)
