@@ -47,10 +47,12 @@ from .types import (
     type_family,
 )
 
-__all__ = ["BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
+__all__ = ["VALUELESS", "BaseTranslator", "FieldTypes", "PendingRecursiveHelper"]
 
 Assignments = Mapping[str, Callable[[], Thing]]
 
+VALUELESS = LocalBinding("valueless")
+"""A parameter whose argument has no value."""
 DEEPEST = 60
 LONGEST = 20_000
 MOST_PARTS = 30_000
@@ -121,14 +123,17 @@ class BaseTranslator(OperandTracker):
         self.state = "self"
         self.nexts: Assignments | None = None
         self.middle: Assignments = {}
-        self.recursions: Mapping[DefinedOperator, PendingRecursiveHelper] = {}
+        # By the operator and its valueless parameters.
+        self.recursions: Mapping[
+            tuple[DefinedOperator, frozenset[str]], PendingRecursiveHelper
+        ] = {}
         self.instances: set[Meaning | None] = set()  # bound names with one fixed value for now
         self.in_place: set[object] = set()  # definitions that are always inlined
         self.operators: dict[
             DefinedOperator, DefinedOperator
         ] = {}  # the operator form of each function definition
         self.asserts: dict[Span, None] = {}  # assertions that are left out
-        self.spelled: s.Expr | None = None
+        self.spelled: s.Expr | None = None  # an operator that takes a string as a sequence
         self.first_elements: dict[Sort, Thing] = {}
         self.folded_elements: set[ModelValue] = set()  # of sorts, in the values of constants
         self.notes: set[str] = set()
@@ -292,14 +297,14 @@ class BaseTranslator(OperandTracker):
             except UnreachableCode as unreachable:
                 self.is_ill_typed |= not unreachable.is_explained
                 unreachable.is_explained = True
-                if self.spelling:
-                    self.spelling, self.spelled = False, e
                 raise
             except TlaError:
                 if found := self.try_fold_to_literal(e, scope):
                     return found
                 raise
             finally:
+                if self.spelled is not None and self.spelled.at.file.startswith("<"):
+                    self.spelled = e  # report the use of a library operator
                 self.is_ill_typed = self.record_ill_typed_operand(e) or is_outer_ill_typed
                 is_partial = self.risks - risks > self.operand_risks
                 self.operand_risks = sibling_risks + self.risks - risks
@@ -464,7 +469,7 @@ class BaseTranslator(OperandTracker):
         made = self.translate(e, scope)
         if result is not None:
             made = self.to_storable(made)
-            made = self.convert_to(made, self.types.join(made.type, result))
+            made = self.convert_operand(e, made, self.types.join(made.type, result))
         elif (
             tables
             and isinstance(made, SymbolicFunction)

@@ -75,7 +75,6 @@ class TranslationContext(ABC):
         self.facts: Mapping[str, Type] = {}
         self.risks = 0
         self.is_ill_typed = False  # the current expression has an operand that TLC may reject
-        self.spelling = False  # a string is used as a sequence, unless it turns out to be None
 
     @abstractmethod
     def record_constant_dependence(self, *codes: TypedCode) -> None:

@@ -22,7 +22,7 @@ from ...tla.model import Formula
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
 from .properties import PropertyMethod
-from .types import Record, Sort, Type, UnionMember
+from .types import Record, Sort, Type, UnionMember, only_alternative
 
 __all__ = ["Correspondence", "ImportedInstance", "UnmappableValueError"]
 
@@ -177,6 +177,8 @@ class ImportedInstance:
     def _to_tla_value(self, x: Any, type_: Type) -> Value:
         """Convert a Python value. Its type tells what None, a tuple and a set stand for."""
         if isinstance(x, int):
+            if only_alternative(type_).kind == "none":  # it is declared as `bool | None`
+                raise UnmappableValueError("a value that is always None is a Boolean")
             return x
         if isinstance(x, lang.SubsetOf):
             return frozenset(self._value(y, frozenset()) for y in x)

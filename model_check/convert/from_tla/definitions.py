@@ -10,14 +10,13 @@ import re
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
-from functools import partial
 
 from ...tla import syntax as s
 from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED
 from ...tla.model import unfold_application
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
-from .base_translator import BaseTranslator, PendingRecursiveHelper
+from .base_translator import VALUELESS, BaseTranslator, PendingRecursiveHelper
 from .choose import translate_extremum
 from .context import HelperMethod
 from .idioms import (
@@ -223,10 +222,15 @@ def lambda_lift(
 def translate_recursive_helper_call(
     t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scope: Scope
 ) -> TypedCode:
-    definition, outer = defined.definition, t.recursions.get(defined)
+    """TLC evaluates an argument only where it is used. So the calls in which the same arguments
+    have no value get a helper of their own, without those parameters."""
+    definition = defined.definition
     given = {p.name: x for p, x in zip(definition.parameters, e.args, strict=True)}
     level = t.levels.definition_level(defined)
-    translate_argument = partial(translate_argument_of_recursion, t, e, scope)
+    values = {p.name: given[p.name] for p in definition.parameters if not p.arity}
+    things = translate_arguments_of_recursion(t, e, scope, values)
+    valueless = frozenset(values.keys() - things.keys())
+    outer = t.recursions.get((defined, valueless))
     t.risks += 1
     if outer and (
         (level & (NOW | NEXT) and t.state != outer.state)
@@ -234,13 +238,14 @@ def translate_recursive_helper_call(
     ):
         raise cannot_import_error("a recursive call in another state")
     if outer and all(
-        given[n] == s.Apply(n) and scope.find(n) is meaning for n, meaning in outer.fixed.items()
+        n in valueless or (given[n] == s.Apply(n) and scope.find(n) is meaning)
+        for n, meaning in outer.fixed.items()
     ):
-        args = {n: t.to_storable(translate_argument(given[n])) for n in outer.types}
+        args = {n: t.to_storable(things[n]) for n in outer.types}
         outer.types = {n: t.types.join(outer.types[n], x.type) for n, x in args.items()}
         if not outer.result:
             raise UnreachableCode(is_explained=True)
-        text = ", ".join(t.convert_to(x, outer.types[n]).text for n, x in args.items())
+        text = ", ".join(t.convert_operand(e, x, outer.types[n]).text for n, x in args.items())
         return TypedCode(
             f"self.{outer.name_and_argument_placeholders[0]}({text}{outer.name_and_argument_placeholders[1]})",
             outer.result,
@@ -253,19 +258,24 @@ def translate_recursive_helper_call(
         for i, p in enumerate(definition.parameters)
         if calls
         and all(x.args[i] == s.Apply(p.name) for x in calls)
-        and (p.arity or isinstance(translate_argument(given[p.name]), SymbolicFunction))
+        and (p.arity or isinstance(things.get(p.name), SymbolicFunction))
     }
     if any(p.arity and p.name not in fixed for p in definition.parameters):
         raise cannot_import_error("recursion with ever new operators")
-    args = {n: t.to_storable(translate_argument(x)) for n, x in given.items() if n not in fixed}
+    for n, meaning in (x for other in t.recursions.values() for x in other.fixed.items()):
+        if n in fixed and given[n] == s.Apply(n) and scope.find(n) is meaning:
+            fixed[n] = meaning  # so that a call back to the other helper is recognised
+    args = {n: t.to_storable(x) for n, x in things.items() if n not in fixed}
     t.clock += 1
     types, before = {n: x.type for n, x in args.items()}, t.recursions
-    frame = PendingRecursiveHelper(fixed, types, t.clock, t.state, t.nexts)
+    frame = PendingRecursiveHelper(
+        fixed | dict.fromkeys(valueless, VALUELESS), types, t.clock, t.state, t.nexts
+    )
     # The values that an action has assigned may have its parameters in them.
     reads_assignments = t.state not in ("self", "after") or level & NEXT
     closed = not (may_read_bound_names(t, defined) or fixed or reads_assignments)
     around = {} if closed else t.used
-    t.recursions = {**before, defined: frame}
+    t.recursions = {**before, (defined, valueless): frame}
     try:
         helper = build_recursive_helper_to_fixpoint(t, defined, frame, around)
     except UnreachableCode:  # it never returns, unless it awaits the type of an enclosing call
@@ -276,23 +286,24 @@ def translate_recursive_helper_call(
     return lambda_lift(
         t,
         helper,
-        [t.convert_to(x, frame.types[n]) for n, x in args.items()],
+        [t.convert_operand(e, x, frame.types[n]) for n, x in args.items()],
         around,
         frame.name_and_argument_placeholders,
     )
 
 
-def translate_argument_of_recursion(
-    t: BaseTranslator, call: s.Apply, scope: Scope, argument: s.Expr
-) -> Thing:
-    """An argument that has no value drops the call. That is declared, because TLC evaluates an
-    argument only where it is used."""
-    try:
-        return t.translate(argument, scope)
-    except UnreachableCode:
-        if all(x.result for x in t.recursions.values()):  # otherwise it is translated again
-            t.narrowing.partial.add(f"the arguments at {format_location(call.at)}")
-        raise
+def translate_arguments_of_recursion(
+    t: BaseTranslator, call: s.Apply, scope: Scope, arguments: Mapping[str, s.Expr]
+) -> dict[str, Thing]:
+    """Translate the arguments that can have a value, and declare that the others are not used."""
+    things: dict[str, Thing] = {}
+    for name, argument in arguments.items():
+        try:
+            things[name] = t.translate(argument, scope)
+        except UnreachableCode:
+            if all(x.result for x in t.recursions.values()):  # otherwise it is translated again
+                t.narrowing.partial.add(f"the arguments at {format_location(call.at)}")
+    return things
 
 
 def build_recursive_helper_to_fixpoint(

@@ -40,7 +40,10 @@ def translate_except(
         t.record_overwritten_operands(f, made, new)
         made = replace(made, how=())  # reading one field must not skip the new value of another
     if t.types.lessons.careful:
-        return t.make_conditional(t.make_membership(key, t.make_domain(f)), lambda: made, lambda: f)
+        is_inside, same = t.make_membership(key, t.make_domain(f)), f
+        if isinstance(f, TypedCode) and not t.record_classes_of(f):
+            same = t.unwrap_box(f, "seq")  # the test of a key below 1 does not evaluate the cast
+        return t.make_conditional(is_inside, lambda: made, lambda: same)
     return made
 
 

@@ -18,7 +18,7 @@ from ...tla.names import (
     Variable,
 )
 from . import choose, definitions, operators, sets
-from .base_translator import BaseTranslator
+from .base_translator import VALUELESS, BaseTranslator
 from .context import unused_name
 from .defined_sorts import type_condition_of_defined_sort
 from .except_clauses import translate_except
@@ -32,6 +32,7 @@ from .types import (
     RetryTranslation,
     Sort,
     Type,
+    UnreachableCode,
     cannot_import_error,
     make_type,
     only_alternative,
@@ -257,6 +258,8 @@ class ExpressionTranslator(BaseTranslator):
         match meaning:
             case None | BuiltInOperator():
                 return operators.translate_operator(self, e, scope)
+            case LocalBinding() if meaning is VALUELESS:
+                raise UnreachableCode(is_explained=True)
             case LocalBinding():
                 state, place = self.locals_of_state.get(meaning, (self.state, e.at))
                 if state != self.state:  # primed by an operator, or through another definition

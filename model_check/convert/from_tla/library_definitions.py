@@ -40,7 +40,6 @@ shiftR(a, n) ==  \* TLC shifts a word of 32 bits, and fills it with zeros
   LET k == n % 32 IN (a \div (2^k)) + (IF a < 0 /\ k > 0 THEN 2^(32 - k) ELSE 0)
 
 EmptyBag == <<>>
-IsABag(B) == \A x \in DOMAIN B : B[x] > 0
 SetToBag(S) == [x \in S |-> 1]
 BagToSet(B) == DOMAIN B
 BagIn(x, B) == x \in DOMAIN B /\ B[x] > 0

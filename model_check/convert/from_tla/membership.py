@@ -34,7 +34,13 @@ from .types import (
     type_family,
 )
 
-__all__ = ["is_symbolic_set", "translate_membership", "translate_subset_test"]
+__all__ = [
+    "is_symbolic_set",
+    "retry_translation_if_bag",
+    "translate_is_a_bag",
+    "translate_membership",
+    "translate_subset_test",
+]
 
 
 def translate_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -> TypedCode:
@@ -139,7 +145,11 @@ def make_set_operation_membership_test(
     """Test whether a value is in a union, an intersection or a difference."""
 
     def test_part(i: int) -> TypedCode:
-        made = make_set_membership_test(t, parts[i], scope, x)
+        try:
+            made = make_set_membership_test(t, parts[i], scope, x)
+        except UnreachableCode as unreachable:  # TLC may find the value in another part first
+            t.is_ill_typed |= not unreachable.is_explained
+            made = FALSE
         return make_not(made) if i and sign == "\\" else made
 
     start, tests = t.clock, [partial(test_part, i) for i in range(len(parts))]
@@ -277,6 +287,23 @@ def translate_subset_test(
     t: BaseTranslator, items: TypedCode, e: s.Expr, scope: Scope
 ) -> TypedCode:
     return t.make_forall([items], partial(make_set_membership_test, t, e, scope))
+
+
+def translate_is_a_bag(t: BaseTranslator, x: Thing) -> TypedCode:
+    """``IsABag`` is false, and no error, for any value but a function to positive numbers."""
+
+    def is_positive(count: TypedCode) -> TypedCode:
+        return make_comparison(t.cast_to_int(count), ">", int_literal(0))
+
+    def has_counts(f: Thing) -> TypedCode:
+        return t.make_forall(
+            [t.make_domain(f)],
+            lambda k: guard_test_with_type_family(t, t.make_lookup(f, k), "int", is_positive),
+        )
+
+    if isinstance(x, SymbolicFunction):
+        return has_counts(x)
+    return guard_test_with_is_function(t, x, has_counts)
 
 
 def retry_translation_if_bag(t: BaseTranslator, x: TypedCode) -> None:

@@ -31,6 +31,7 @@ from .lost_evaluation_errors import (
 from .restrictions import Restrictions, format_location
 from .typed_code import FALSE, TRUE, SymbolicFunction, Thing, TypedCode
 from .types import (
+    Type,
     TypeInference,
     UnreachableCode,
 )
@@ -125,6 +126,14 @@ class OperandTracker(ValueCodeBuilder, ABC):
         operands = locate_operands((x.text for x in self.risky), old.text)
         if not evaluates_operands(new.text, operands, Laziness.STRICT):
             self.assume_operands_defined(e, len(self.risky))
+
+    def convert_operand(self, e: s.Expr, code: TypedCode, to: Type) -> TypedCode:
+        """Convert an argument or the result of a helper, which no rule checks. A value that is
+        always None or empty becomes a literal."""
+        made = self.convert_to(code, to)
+        if any(x.text in code.text and x.text not in made.text for x in self.risky):
+            self.assume_operands_defined(e, len(self.risky))
+        return made
 
     def is_translated_since(self, start: int, formula: Formula) -> bool:
         e, scope = formula

@@ -53,6 +53,18 @@ OPERAND_KINDS: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("\\o", "IsPrefix"), ("seq", "seq")),
 }
 """What TLC requires of the first operands, where Python's counterpart accepts more."""
+STRING_OPERATORS = {"Len", "Tail", "SubSeq", "Append", "\\o", "IsPrefix"}
+"""TLC also applies these to strings."""
+
+
+def may_be_string_but_no_sequence(t: BaseTranslator, operand: Thing) -> bool:
+    """If the operand can also be a sequence, the cast to that fails for a string."""
+    return (
+        isinstance(operand, TypedCode)
+        and any(map(t.types.may_be_string, operand.type))
+        and not t.types.find_wrapper_record(operand.type, "seq")
+        and "seq" not in map(type_family, operand.type)
+    )
 
 
 def may_hide_tlc_error(e: s.Apply) -> bool:
@@ -66,6 +78,8 @@ def may_hide_tlc_error(e: s.Apply) -> bool:
 
 def cast_operand_to_kind(t: BaseTranslator, operand: Thing, kind: str) -> Thing:
     """Require what TLC does of an operand. None and boxes are cast, which is a proof obligation."""
+    if isinstance(operand, TypedCode) and kind == "seq":
+        membership.retry_translation_if_bag(t, operand)
     if isinstance(operand, TypedCode) and any(
         form.kind == "none" or (form.kind == "record" and form.of.box is not None)
         for form in operand.type
@@ -142,6 +156,12 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return definitions.translate_fold(
                 t, op, base, translate_sequence_operand(t, over, scope), scope
             )
+        case "FoldSeq", (_, _, over) if not is_sequence_or_none(t, over, scope):
+            fold = find_library_operator_definition("FoldFunction", None)
+            assert fold is not None
+            return definitions.translate_call(t, fold, e, scope)
+        case "IsABag", (a,):
+            return membership.translate_is_a_bag(t, t.translate(a, scope))
         case "FoldSet", (op, base, over) if made := definitions.translate_fold_as_sum(
             t, op, base, over, scope
         ):
@@ -158,11 +178,19 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             raise cannot_import_error("a choice from an infinite set")
         case name, args if name in OPERATORS:
             operands = [t.translate(x, scope) for x in args]
+            if name in STRING_OPERATORS and may_be_string_but_no_sequence(t, operands[0]):
+                t.spelled = e
             for i, kind in enumerate(OPERAND_KINDS.get(name, ())[: len(args)]):
                 operands[i] = cast_operand_to_kind(t, operands[i], kind)
             return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import_error(f"the operator {e.name}")
+
+
+def is_sequence_or_none(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
+    with t.isolating_undefined_operands():
+        forms = t.translate_to_code(e, scope).type
+    return all(x.kind in ("seq", "tuple", "none") and x.low == 1 for x in forms)
 
 
 def translate_sequence_operand(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
@@ -256,9 +284,11 @@ def translate_len_or_cardinality(t: BaseTranslator, of: Thing) -> TypedCode:
     if code.how[:1] == ("range",):
         difference = translate_arithmetic("-", ADD, t, code.how[2], code.how[1])
         return TypedCode(f"max({add_integer_offset(difference, 1).text}, 0)", INT)
-    return (
-        int_literal(len(form.of)) if form.kind == "tuple" else TypedCode(f"len({code.text})", INT)
-    )
+    if form.kind != "tuple":
+        return TypedCode(f"len({code.text})", INT)
+    if any(x.text == code.text for x in t.risky):  # the cast of a string must fail
+        return TypedCode(f"({code.text}, {len(form.of)})[1]", INT)
+    return int_literal(len(form.of))
 
 
 def translate_concatenation(t: BaseTranslator, left: Thing, right: Thing) -> TypedCode:

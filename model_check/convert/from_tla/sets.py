@@ -227,7 +227,11 @@ class ComprehensionBuilder:
                 for k in sort_values(labels)
             }
             return SymbolicFunction(overs, t.function_from_entries(entries).entry)
-        values = self.convert_elements_to_storable(t.translate_set_or_condition(e.range, scope))
+        try:
+            values = self.convert_elements_to_storable(t.translate_set_or_condition(e.range, scope))
+        except UnreachableCode:  # for an empty domain, TLC does not need the range to be a set
+            self.add_condition(t.make_equality(t.to_storable(over), t.make_set([])))
+            return SymbolicFunction(overs, lambda _: t.translate_set_or_condition(e.range, scope))
         if places is not None:
             low = places.how[1].value
             text = f"sequences({values.text}, {add_integer_offset(places.how[2], 1 - low).text})"

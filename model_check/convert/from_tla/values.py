@@ -306,11 +306,6 @@ class ValueCodeBuilder(TranslationContext):
         if code.text != whole.text and not is_tested:
             self.record_possibly_failing_cast(code)
         if not any(type_family(f) in kinds or f.kind in ("sort", "bag") for f in code.type):
-            self.spelling |= (
-                "seq" in kinds
-                and isinstance(only_alternative(code.type).of, str)
-                and only_alternative(code.type).kind == "label"
-            )
             # The type may yet be widened to such values.
             raise self.record_ill_typed_as_unreachable(code)
         self.is_ill_typed |= not self.types.comparability_kinds_of(code.type) & {*kinds}
@@ -378,6 +373,8 @@ class ValueCodeBuilder(TranslationContext):
         code = self.to_code(thing)
         if code.how[:1] == ("record",) and name in code.how[1]:
             return self.to_code(code.how[1][name])
+        if only_alternative(code.type).kind == "bag":
+            raise self.types.retry_without_bags()
         if any(f.kind == "fun" for f in code.type) or self.types.may_be_record_as_pairs(code.type):
             return self.to_code(self.make_lookup(code, self.to_code(self.to_literal(name))))
         records = self.record_classes_of(code)
