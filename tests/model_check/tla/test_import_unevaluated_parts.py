@@ -24,7 +24,7 @@ def test_a_false_predicate_is_violated(tmp_path, name):
     assert 'Violated("Inv", steps=0)' in text
 
 
-def test_a_recursive_call_that_is_dropped_for_an_unused_argument_is_declared(tmp_path):
+def test_an_argument_of_a_recursion_that_has_no_value_is_declared(tmp_path):
     recursion = "RECURSIVE F(_, _) F(n, unused) == IF n = 0 THEN 0 ELSE F(n - 1, unused)"
     text = imported(tmp_path, INITIAL, STEP, rf"y = 0 /\ LET {recursion} IN F(y, Head(x)) = 0")
     assert "the arguments at" in text
