@@ -19,6 +19,7 @@ from .config import (
     read_configuration,
 )
 from .constant_binding import ConstantBinder, arity, canonical_operator_name
+from .dynamic_scope import DynamicScopeChecker
 from .errors import TlaError, unsupported_construct_error
 from .evaluate.community.io_modules import FILES_READ
 from .evaluate.expressions import ExpressionCompiler
@@ -143,7 +144,10 @@ def load_configuration(module: Path, given: Path | None) -> Configuration:
 
 def look_up_formula(model: Model, name: str) -> NamedFormula:
     """Look up a definition of the module by name. **Errors** TlaError if there is none."""
-    return ModelBuilder(model.root, model.configuration).look_up(name)
+    builder = ModelBuilder(model.root, model.configuration)
+    claim = builder.look_up(name)
+    DynamicScopeChecker(builder.levels).check(claim.formula, claim.scope)
+    return claim
 
 
 def select_properties(model: Model, names: Sequence[str]) -> None:
@@ -217,7 +221,26 @@ class ModelBuilder:
                 what = f"the POSTCONDITION {claim.name} uses a variable"
                 advice = "use only constants and TLCGet in it, or name it as an INVARIANT"
                 raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
+        if len(self.root.library.read) > 1 or self.root.module.modules:
+            self.check_dynamic_scope()
         return model
+
+    def check_dynamic_scope(self) -> None:
+        """**Errors** TlaError if TLC gives a name in any formula another meaning."""
+        model, checker = self.model, DynamicScopeChecker(self.levels)
+        for claim in (*model.invariants, *model.constraints):
+            checker.check_invariant(claim.formula, claim.scope)
+        for formula in filter(None, [*model.initial[:1], model.next]):
+            checker.check(*formula, assigns=True)
+        formulas = model.initial[1:] + [(e, scope) for _, e, scope in self.root.assumptions]
+        if model.properties:
+            formulas += model.behaviours
+            formulas += [(e, f.scope) for f in model.fairness for e in (f.action, f.subscript)]
+        claims = [*model.properties, *model.postconditions, *model.possible]
+        claims += [*model.action_constraints, *model.symmetry]
+        formulas += [(c.formula, c.scope) for c in (*claims, model.view) if c]
+        for formula in formulas:
+            checker.check(*formula)
 
     def look_up_state_predicate(self, name: str, keyword: str) -> NamedFormula:
         """Look up a definition that must be a state predicate."""
@@ -384,6 +407,8 @@ def unfold_application(meaning: Any, e: s.Apply, scope: Scope) -> Formula | None
     names = [p.name for p in definition.parameters]
     if not names:
         return definition.body, meaning.scope  # type: ignore[return-value]  # no Instance: see above
+    if not e.args:  # it is the argument of another operator
+        return None
     given: dict[str, Meaning] = {
         n: Substitution(a, scope) for n, a in zip(names, e.args, strict=True)
     }

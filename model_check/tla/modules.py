@@ -46,6 +46,7 @@ __all__ = [
     "RootModule",
     "folders_in_tla_path",
     "read_file",
+    "resolve_alias",
 ]
 
 STANDARD = Path(__file__).parent / "standard"
@@ -181,6 +182,8 @@ class RootModule:
         self.replaced: dict[int, Meaning] = {}  # keyed by the id of the replaced meaning
         self.unclear: dict[str, Constant] = {}
         self.redeclared: dict[Meaning, s.Parameter] = {}
+        self.declaration_ids: dict[Meaning, int] = {}
+        self.instantiated: set[str] = set()  # with the modules that they extend
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
         self.scope = self.elaborate(self.module, None, {}, None, {})
@@ -225,6 +228,7 @@ class RootModule:
             if any(declared.name in other.declared for other in together.values()):
                 meaning = self.declare_again(declared, meaning)
             scope.names[declared.name] = meaning
+            self.declaration_ids.setdefault(meaning, id(declared))
             scope.declared.add(declared.name)
         exported = scope.exported = {k: v for k, v in scope.names.items() if k not in EVERYWHERE}
         # Of what an inner module imports, only what it extends hides a name of the outer module.
@@ -255,6 +259,8 @@ class RootModule:
         self.replacements.attach_instance_context(scope.names, context)
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
+        else:
+            self.instantiated.add(module.name)
         return scope
 
     def declare(self, declared: s.Parameter, variable: bool) -> Meaning:

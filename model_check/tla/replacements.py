@@ -106,27 +106,18 @@ class Replacements:
         found = found or next((self.bodies[x] for x in origin.bodies if x in self.bodies), None)
         return None if found is None else (found, origin.context)
 
-    def refuse_unreliable_use(self, meaning: Meaning, e: s.Apply, scope: Scope) -> None:
-        """**Errors** TlaError for an ``I!X`` whose body TLC does not replace as usual.
+    def refuse_use_with_instance_arguments(self, meaning: Meaning, e: s.Apply) -> None:
+        """**Errors** TlaError for a replaced ``I(a)!X``: TLC passes a to the replacement."""
+        found = self.find_replacement(meaning)
+        if found and isinstance(found[0], DefinedOperator) and any(args for _, args in e.path):
+            raise _unreliable_replacement_error(e, "with parameters")
 
-        TLC passes the arguments of I to the replacement, and fails. For an I in a LET, it ignores
-        the replacement of an X without arguments where it evaluates the LET as a value.
-        """
-        if (found := self.find_replacement(meaning)) is None:
-            return
-        if any(args for _, args in e.path):
-            is_unreliable, kind = isinstance(found[0], DefinedOperator), "with parameters"
-        else:
-            instance, kind = scope.find(e.path[0][0]), "in a LET"
-            is_in_let = isinstance(instance, DefinedOperator) and instance.scope.module is None
-            is_unreliable = is_in_let and not arity(meaning) and not self.is_new_literal(meaning)
-        if is_unreliable:
-            raise TlaError(
-                f"TLC does not reliably replace {e.name} in an instance {kind}",
-                f"define `Other == {e.name}` in the instantiated module, and use that here",
-                e.at,
-                "TLA111",
-            )
+    def refuse_use_in_let(self, meaning: Meaning, e: s.Apply) -> None:
+        """**Errors** TlaError if TLC ignores the replacement of ``I!X``, given that it evaluates
+        the LET that defines I as a value."""
+        if self.find_replacement(meaning) and not any(args for _, args in e.path):
+            if not arity(meaning) and not self.is_new_literal(meaning):
+                raise _unreliable_replacement_error(e, "in a LET")
 
     def is_new_literal(self, meaning: Meaning) -> bool:
         """Whether a body that is a number or string gets a value, which TLC stores in its node."""
@@ -149,3 +140,9 @@ class Replacements:
                     self.built_in[name],
                     "TLA111",
                 )
+
+
+def _unreliable_replacement_error(e: s.Apply, kind: str) -> TlaError:
+    what = f"TLC does not reliably replace {e.name} in an instance {kind}"
+    advice = f"define `Other == {e.name}` in the instantiated module, and use that here"
+    return TlaError(what, advice, e.at, "TLA111")

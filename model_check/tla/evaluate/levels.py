@@ -301,7 +301,7 @@ class LevelAnalysis:
             scope = self.instance_scope(scope.find(name), name, args, caller, e)
         found = scope.find(e.name)
         if e.path and found is not None:
-            self.root.replacements.refuse_unreliable_use(found, e, caller)
+            self.root.replacements.refuse_use_with_instance_arguments(found, e)
         # No scope lists the infix operators of Naturals; the semantic analysis has checked those.
         if found is None and e.path and e.name.isidentifier():
             raise TlaError(

@@ -23,6 +23,7 @@ MODULES = {
     "Right": "VARIABLE x\nGet == x",
     "Variables": "EXTENDS Left, Right",
     "Closed": "One == 1\nSet == {1}\nOther == Set",
+    "Higher": "CONSTANT h\nCall(G(_)) == G(1)\nSkip(G(_)) == 2\nRead(i) == h",
     "Outer": "---- MODULE In ----\n====",
 }
 CASES = r"""
@@ -78,4 +79,25 @@ def test_only_the_valid_text_is_accepted(case, tmp_path):
 def test_the_configuration_binds_the_first_declaration_of_a_constant(name, verdict, tmp_path):
     text = ROOT.replace("Integers", "Integers, Constants") + f"ASSUME {name} = 1"
     model = files({"It": text, **MODULES}, PLAIN + " d = 1")
+    assert our_answer(write_model(model, tmp_path)).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("formula", "verdict"),
+    [
+        ("J!Call(LAMBDA i : h) = 2", "error"),
+        ("J!Call(Read) = 2", "error"),
+        ("LET Pass(G(_)) == J!Call(G) IN Pass(Read) = 2", "error"),
+        ("LET Pass(a) == J!Call(LAMBDA i : a) IN Pass(h) = 2", "holds"),
+        ("[](LET Z == h IN x < 2 => J!Call(LAMBDA i : Z) = 2)", "holds"),
+        ("J!Skip(Read) = 2 /\\ J!Call(J!Read) = 7", "holds"),
+        ("LET K == INSTANCE Higher IN K!Call(Read) = 2", "holds"),
+        ("LET K == INSTANCE Closed IN [](x < K!One)", "holds"),
+        ("[](LET K == INSTANCE Closed IN x < K!One)", "error"),
+    ],
+)
+def test_a_name_is_refused_where_dynamic_scoping_changes_it(formula, verdict, tmp_path):
+    text = ROOT.replace("Integers", "Integers, Higher")
+    text += f"J == INSTANCE Higher WITH h <- 7\nC == INSTANCE Closed\nP == Inv /\\ {formula}"
+    model = files({"It": text, **MODULES}, PLAIN + " h = 2 One <- [Closed]Two PROPERTY P")
     assert our_answer(write_model(model, tmp_path)).verdict == verdict
