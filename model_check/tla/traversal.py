@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TypeVar
 
 from . import syntax as s
 from .errors import TlaError
 
-__all__ = ["bound_names", "children", "select_part", "selectable_subexpressions"]
-
-T = TypeVar("T")
+__all__ = ["bound_names", "children", "select_part", "selectable_subexpressions", "selected_index"]
 
 
 def bound_names(e: s.Expr) -> tuple[str, ...]:
@@ -94,14 +91,21 @@ def selectable_subexpressions(e: s.Expr) -> list[s.Expr]:
             return [] if bound_names(e) else [x for x, _ in children(e)]
 
 
-def select_part(e: s.Subexpression, step: str, parts: Sequence[T | None]) -> T:
+def select_part(e: s.Subexpression, step: str, parts: Sequence[s.Expr | None]) -> s.Expr:
     """Return the part that one step of a reference selects. **Errors** TlaError."""
+    part = parts[selected_index(e, step, parts)]
+    assert part is not None
+    return part
+
+
+def selected_index(e: s.Subexpression, step: str, parts: Sequence[object]) -> int:
+    """Return the index that one step selects; None cannot be selected. **Errors** TlaError."""
     number = int(step) if step != ">>" else 2 if len(parts) == 2 else 0
-    if not 0 < number <= len(parts) or (part := parts[number - 1]) is None:
+    if not 0 < number <= len(parts) or parts[number - 1] is None:
         raise TlaError(
             f"{e.whole.name} has no part {step} that stands by itself",
             "give that part a definition of its own, and use its name",
             e.at,
             "TLA104",
         )
-    return part
+    return number - 1

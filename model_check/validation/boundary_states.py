@@ -7,7 +7,7 @@ none of them. These states have it executed, whether or not they are reachable.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import partial
+from functools import cache, partial
 from itertools import cycle, islice, product
 
 from ..backends.codec import Codec, State, Value
@@ -44,9 +44,9 @@ def compare_boundary_states(
     state a correct specification may loop for hours, so a long comparison is abandoned.
     """
     budget = count_calls() + MOST_CALLS
-    may_be_long = any(map(_may_be_long_range, _expressions(codec.spec)))
+    may_be_long = cache(lambda: any(map(_may_be_long_range, _expressions(codec.spec))))
     for state in _boundary_states(codec, samples):
-        if not may_be_long:
+        if not may_be_long():
             compare(state)
         elif not run_with_line_limit(partial(compare, state), MOST_LINES):
             return
@@ -132,8 +132,8 @@ def _map_integers(codec: Codec, sort: s.Sort, value: Value, f: Callable[[int], i
     match sort:
         case s.IntSort():
             return f(value)
-        case s.OptionSort() if value is not None:
-            return part(sort.of, value)
+        case s.OptionSort():
+            return None if value is None else part(sort.of, value)
         case s.RecordSort() | s.UnionSort():
             record = next(x for x in s.record_alternatives(sort) if codec.tags[x] == value[0])
             return (value[0], *map(part, (of for _, of in record.fields), value[1:]))

@@ -27,6 +27,7 @@ from ..names import (
     Substitution,
     Variable,
 )
+from ..traversal import bound_names
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_cheap_and_total
 from .binders import compile_quantifier_bounds, evaluate_sets_of_skipped_loops
@@ -34,7 +35,7 @@ from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import NonShortCircuitGuards
-from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, bound_names, count_uses, is_strict_in
+from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, count_uses, is_strict_in
 from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
 from .tlc_order import in_tlc_order, is_sortable

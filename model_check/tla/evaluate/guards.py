@@ -16,9 +16,10 @@ from dataclasses import replace
 from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import CachedExpression, DefinedOperator, LocalBinding, Meaning, Scope, Substitution
+from ..traversal import bound_names
 from .binders import compile_quantifier_loops_in_tlc_order
 from .frames import Frame
-from .levels import DRAWN, bound_names
+from .levels import DRAWN
 from .recursive_actions import RecursiveActionCompiler
 
 __all__ = ["NonShortCircuitGuards"]

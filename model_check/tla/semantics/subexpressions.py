@@ -11,7 +11,13 @@ from dataclasses import replace
 from .. import syntax as s
 from ..errors import TlaError
 from ..spellings import RESERVED_WORDS
-from ..traversal import bound_names, children, select_part, selectable_subexpressions
+from ..traversal import (
+    bound_names,
+    children,
+    select_part,
+    selectable_subexpressions,
+    selected_index,
+)
 from .symbols import Symbol, SymbolKind, make_anonymous_parameter_symbol
 
 __all__ = ["declare_label", "referenced_expressions"]
@@ -52,7 +58,7 @@ def referenced_expressions(e: s.Subexpression, whole: Symbol) -> Sequence[s.Expr
         if isinstance(part, s.Case) and not part.bullets and len(steps) > 1:
             arms: list[tuple[s.Expr | None, s.Expr]] = [*part.arms]
             arms += [(None, part.other)] if part.other else []
-            arm = select_part(e, steps.pop(0), arms)
+            arm = arms[selected_index(e, steps.pop(0), arms)]
             part = select_part(e, steps.pop(0), arm)
         else:
             part = select_part(e, steps.pop(0), operands(part))
