@@ -239,10 +239,16 @@ class ExpressionTranslator(BaseTranslator):
                     self.narrowing.partial.add(e.name)
             case s.Apply(
                 "..", (s.Number(0), s.Apply("-", (size, s.Number(1)))) | (s.Number(0 | 1), size)
-            ) if self.narrowing.aliased_constant(size, inside):
+            ) if self.is_plain_constant(size, inside):
                 pass
             case _:
                 self.narrowing.record_assumption(f"{e.name} is not empty")
+
+    def is_plain_constant(self, e: s.Expr, scope: Scope) -> bool:
+        """Whether a name stands for a constant that is not replaced by a computed value."""
+        meant = self.expand_aliases(e, scope)
+        is_literal = isinstance(meant[0], s.Number)
+        return bool(self.narrowing.aliased_constant(*((e, scope) if is_literal else meant)))
 
     def declare_constant_for_name(
         self, e: s.Apply, scope: Scope, type_: Type, value: Value

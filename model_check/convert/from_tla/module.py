@@ -208,14 +208,25 @@ class _ModuleTranslator:
             self.claims.add_invariants_for_asserts(step)
         needed = any(x.is_liveness for x in self.claims.marked.values())
         self.fairness = FairnessTranslator(self.protocol, needed=needed)
+        risks = self.t.risks
         try:
             self.fairness.translate()
+            may_fail = self.t.risks > risks
         except TlaError as error:
             if needed:
                 lessons.unfair = short_error_message(error)
                 raise RetryTranslation from error
-            self.fairness.texts = []
+            self.fairness.texts, may_fail = [], True
             self.t.notes.add("The fairness is not carried over; no property here depends on it.")
+        if may_fail and not needed and self.tlc_checks_liveness():
+            self.t.narrowing.partial.add("the fairness conditions")
+
+    def tlc_checks_liveness(self) -> bool:
+        """Whether TLC evaluates the fairness conditions for a property that was translated in
+        full. It does so for some safety properties too, such as ``N > 1 => []P``."""
+        omitted = {*self.lessons.left, *(name for name, _ in self.claims.left)}
+        translated = (x for x in self.model.properties if x.name not in omitted)
+        return any(self.claims.reader.split_property(x).long_run for x in translated)
 
     def translate_refinement(self, claim: str, e: s.Expr, scope: Scope) -> str:
         """Translate a formula to a ``@refines`` method if possible, and return the method's

@@ -62,6 +62,7 @@ class EnclosingQuantifiersAndPremises:
     loops: tuple[tuple[TypedCode, TypedCode], ...] = ()
     fixed: tuple[TypedCode, ...] = ()  # conditions on constants
     premises: tuple[Formula, ...] = ()
+    tests: tuple[Formula, ...] = ()  # the conditions of both kinds that the property itself states
     always: bool = False
     start: str = ""  # a condition on the initial state
 
@@ -104,9 +105,9 @@ class PropertyTranslator:
         self.t.is_ill_typed = self.t.record_ill_typed_operand(replace(claim.formula, at=claim.at))
 
     def add_invariants_for_asserts(self, step: Formula) -> None:
-        ways = ActionTranslator(self.t).translate_conjunct(
-            *step, ActionMethodInProgress("Next", nested=True)
-        )
+        actions = ActionTranslator(self.t)
+        ways = actions.translate_conjunct(*step, ActionMethodInProgress("Next", nested=True))
+        actions.record_omitted_assertions(ways)  # without locals, more guards simplify to false
         for name in dict.fromkeys(m.name for m in ways):
             fails = [reachability_condition(m.body, failure=True) for m in ways if m.name == name]
             holds = make_not(make_junction("or", {x.text: x for x in fails}.values()))
@@ -217,7 +218,7 @@ class PropertyTranslator:
                 and self.translate_premises(around) == self.t.translate_condition(a, scope)
             ):
                 self.add_safety_property(
-                    "step_invariant", s.Apply("'", (a,)), scope, around, late=True
+                    "step_invariant", s.Apply("'", (a,), at=a.at), scope, around, late=True
                 )
             case s.Apply("[]" | "<>" | "~>") if (
                 around.premises
@@ -266,6 +267,7 @@ class PropertyTranslator:
     def add_premise(
         self, e: s.Expr, scope: Scope, around: EnclosingQuantifiersAndPremises
     ) -> EnclosingQuantifiersAndPremises:
+        around = replace(around, tests=(*around.tests, (e, scope)))
         if self.t.levels.level_of(e, scope) & (NOW | NEXT):
             return replace(around, premises=(*around.premises, (e, scope)))
         earlier = len(self.t.risky)
@@ -277,6 +279,16 @@ class PropertyTranslator:
         """Declare the risky operands of a condition or a set around a temporal formula. TLC always
         evaluates them, whereas the formula's methods may skip them, or may not exist."""
         self.t.record_operands_absent_from_text(e, earlier, "")
+
+    def record_partial_operands_of_atom(self, e: s.Expr, scope: Scope) -> None:
+        """Declare the risky operands of a predicate in a conditional temporal formula. TLC
+        evaluates each such predicate on its own, so the conditions do not guard it."""
+        earlier = len(self.t.risky)
+        try:
+            self.t.translate_condition(e, scope)
+            self.record_partial_operands_of_context(e, earlier)
+        except UnreachableCode:
+            self.t.assume_operands_defined(e, earlier)
 
     def add_initial_premise(
         self, around: EnclosingQuantifiersAndPremises
@@ -368,6 +380,8 @@ class PropertyTranslator:
         late: bool = False,
     ) -> None:
         with self.t.nested_scope():
+            for atom in (*around.tests, (e, scope)) if around.tests else ():
+                self.record_partial_operands_of_atom(*atom)
             if around.loops or around.fixed or around.premises:
                 earlier = len(self.t.risky)
                 text = self.wrap_in_enclosing_quantifiers(e, scope, around).text

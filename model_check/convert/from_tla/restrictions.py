@@ -198,6 +198,15 @@ class Restrictions:
         sources += [formula for formula, _ in self.equal]
         return {name for formula in sources for name in self.constants_in(*formula)}
 
+    def constant_operators_in_specification(self) -> set[str]:
+        """Return the constant operators that the SPECIFICATION uses. Those that were expanded to
+        split it occur in none of its parts."""
+        if not (specification := self.machine.model.configuration.specification):
+            return set()
+        *path, name = specification.split("!")
+        e = s.Apply(name, (), tuple((instance, ()) for instance in path))
+        return {x for x in self.constants_in(e, self.root.scope) if self.root.constants[x].arity}
+
     def collect_fixed_sizes_and_conditions(
         self, general: set[str], types: TypeInference
     ) -> tuple[dict[str, int], list[str]]:
@@ -209,6 +218,7 @@ class Restrictions:
         formulas += [(claim.formula, claim.scope) for claim in claims]
         formulas += [(x, f.scope) for f in model.fairness for x in (f.action, f.subscript)]
         used = {name for formula in formulas for name in self.constants_in(*formula)}
+        used |= self.constant_operators_in_specification()
         replaced = self.replaced = set[str]()
         for given in model.configuration.constants:
             declared = given.module is None and given.name in self.root.constants

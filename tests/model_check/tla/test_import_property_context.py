@@ -29,3 +29,28 @@ def test_the_headline_says_that_the_context_has_a_value(tmp_path, formula):
     failed = run("check", str(path), "--engine", "interpret", "--const", "N = 37")
     assert (failed.exit_code, "2 is not in the domain" in failed.output) == (65, True)
     assert "for every size if each use of the operands" in prove_without_validation(path).output
+
+
+@pytest.mark.parametrize(
+    "formula",
+    [
+        "IF N # 37 THEN [](One = 1) ELSE [](x >= 0)",
+        r"IF N \notin Int THEN [](One = 1) ELSE [](x >= 0)",
+        r"(x = 0 \/ (One = x + 1 /\ Typed))",
+        "LET P == <<1>>[IF N = 37 THEN x + 1 ELSE 1] = 2 IN [](P => []P)",
+    ],
+)
+def test_a_condition_does_not_guard_the_predicates_of_a_temporal_formula(tmp_path, formula):
+    text = MODULE.replace("x' = 1", r"x = 0 /\ x' = 1") + formula
+    path = put(tmp_path, text, "SPECIFICATION Spec PROPERTY Property CONSTANT N = 1")
+    assert "for every size if each use of the operands" in prove_without_validation(path).output
+
+
+@pytest.mark.parametrize(
+    ("formula", "said"),
+    [("(N > 0 => Typed)", " if each use of the fairness conditions has a value;"), ("Typed", ";")],
+)
+def test_tlc_evaluates_fairness_for_a_conditional_property(tmp_path, formula, said):
+    text = MODULE.replace("]_x", r"]_x /\ \A i \in 1..2 : WF_x(x' = <<1>>[N])") + formula
+    path = put(tmp_path, text, "SPECIFICATION Spec PROPERTY Property CONSTANT N = 1")
+    assert f"proved for every size{said}" in prove_without_validation(path).output
