@@ -26,12 +26,23 @@ from .values import make_canonical_function
 
 __all__ = [
     "BINDERS",
+    "LOOP_WRAPPERS",
     "compile_function_domain_and_body",
     "compile_quantifier_bounds",
     "compile_quantifier_loops_in_tlc_order",
     "evaluate_sets_of_skipped_loops",
+    "is_stored_with_key_list_in_tlc",
     "may_hold_failed_argument",
 ]
+
+LOOP_WRAPPERS = (
+    "charge_constant_loop",
+    "charge_loop_work",
+    "expect_finite",
+    "expect_sized",
+    "in_tlc_order",
+)
+"""Run-time helpers that return the elements of the set that they are given."""
 
 
 def compile_quantifier_bounds(
@@ -80,13 +91,17 @@ def compile_iterable(x: Compiler, e: s.Expr, scope: Scope, frame: Frame) -> ast.
 
 
 def evaluate_sets_of_skipped_loops(
-    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]]
+    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]], check: str = "expect_finite"
 ) -> list[tuple[ast.expr, ast.expr]]:
     """Rewrite nested loops, outermost first, so that an empty set hides no error in a later one.
     TLC evaluates all sets of a binder before it takes an element."""
     found: list[tuple[ast.expr, ast.expr]] = []
     for i, (target, over) in enumerate(loops, 1):
-        later = [other for _, other in loops[i:] if other is not over and may_fail(other)]
+        later = [
+            compile_skipped_set(x, other, check)
+            for _, other in loops[i:]
+            if other is not over and not is_nonempty_constant(other)
+        ]
         if later and not is_nonempty_constant(over):
             others = x.code.lambda_([], x.code.tuple(later))
             found.append((target, x.code.call("evaluate_if_empty", over, others)))
@@ -105,19 +120,20 @@ def is_nonempty_constant(iterable: ast.expr) -> bool:
             return False
 
 
-def may_fail(iterable: ast.expr) -> bool:
-    """Whether the set of a loop has to be computed."""
+def compile_skipped_set(x: Compiler, iterable: ast.expr, check: str) -> ast.expr:
+    """A value that is already computed only gets the ``check``. It may be too large to list."""
     match iterable:
-        case ast.Call(ast.Name("in_tlc_order"), [ast.Call(_, [over])]):
-            return not is_cheap_and_total(over)
+        case ast.Call(ast.Name("in_tlc_order"), [ast.Call(_, [over])]) if is_cheap_and_total(over):
+            return x.code.call(check, over)
         case _:
-            return not is_nonempty_constant(iterable)
+            return iterable
 
 
 def as_comprehension_clauses(
-    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]]
+    x: Compiler, loops: Sequence[tuple[ast.expr, ast.expr]], e: s.Expr
 ) -> list[ast.comprehension]:
-    rewritten = evaluate_sets_of_skipped_loops(x, loops)
+    check = "expect_sized" if isinstance(e, s.FunctionLiteral) else "expect_finite"
+    rewritten = evaluate_sets_of_skipped_loops(x, loops, check)
     return [ast.comprehension(target, over, [], 0) for target, over in rewritten]
 
 
@@ -125,7 +141,7 @@ def compile_comprehension_clauses(
     x: Compiler, bounds: Sequence[s.QuantifierBound], scope: Scope, frame: Frame, e: s.Expr
 ) -> tuple[list[ast.comprehension], Scope]:
     found, inside = compile_quantifier_bounds(x, bounds, scope, frame, e)
-    return as_comprehension_clauses(x, found), inside
+    return as_comprehension_clauses(x, found, e), inside
 
 
 def compile_quantifier(x: Compiler, e: s.Quantified, scope: Scope, frame: Frame) -> ast.expr:
@@ -142,7 +158,7 @@ def compile_quantifier_loops_in_tlc_order(
     """Compile the loops of a quantifier in TLC's order, in which the first name varies fastest.
     The order decides whether an element without a value is met before one that ends the loop."""
     found, inside = compile_quantifier_bounds(x, e.bounds, scope, frame, e)
-    return as_comprehension_clauses(x, found[::-1]), inside
+    return as_comprehension_clauses(x, found[::-1], e), inside
 
 
 def compile_choose(

@@ -31,6 +31,7 @@ from .values import (
 from .work_budget import charge_work
 
 __all__ = [
+    "ignore_or_reject_key_outside_domain",
     "IncomparableValuesError",
     "are_all_in_their_sets",
     "equal",
@@ -274,3 +275,25 @@ def _kinds_by_path(
 
 def _has_two_kinds_at_a_path(summary: Summary) -> bool:
     return len({path for path, _ in summary}) < len(summary)
+
+
+def ignore_or_reject_key_outside_domain(f: Value, key: Value) -> Value:
+    """Return a function for whose domain a key was not found. **Errors** IncomparableValuesError
+    for a key of another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
+
+    TLC stores a function as a tuple, a record, on an interval or with a list of keys, and only the
+    last takes a key of any kind. Equal values are not told apart here, so this is an error if the
+    function may be stored in another way (see :func:`.binders.is_stored_with_key_list_in_tlc`).
+    """
+    keys = domain(f)
+    is_element(key, keys)
+    listed = keys if isinstance(keys, frozenset) else ()
+    kinds = {int} if f.__class__ is tuple else set(map(type, listed))
+    has_gaps = kinds == {int} and listed and max(listed) - min(listed) >= len(listed)
+    if kinds in ({int}, {str}) and kinds != {type(key)} and not has_gaps:
+        raise EvaluationError(
+            f"{show(f)} cannot be changed at {show(key)}, which is not "
+            + ("a number" if kinds == {int} else "a string"),
+            "EXCEPT adds no argument to a function; `(key :> value) @@ f` does",
+        )
+    return f

@@ -12,7 +12,7 @@ from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import DefinedOperator, LocalBinding, Scope
 from . import strict
-from .comparability import is_element
+from .comparability import ignore_or_reject_key_outside_domain, is_element
 from .compiler_interface import Compiler
 from .frames import Frame, unassigned_read_message
 from .registers import (
@@ -74,28 +74,6 @@ def except_at_key(f: Value, key: Value, value: Value) -> Value:
         f"{show(f)} is not a function, so it cannot be changed at {show(key)}",
         "use EXCEPT on functions and records",
     )
-
-
-def ignore_or_reject_key_outside_domain(f: Value, key: Value) -> Value:
-    """Return a function for whose domain a key was not found. **Errors** IncomparableValuesError
-    for a key of another kind, as in TLC; EvaluationError for any such key of a tuple or a record.
-
-    TLC stores a function as a tuple, a record, on an interval or with a list of keys, and only the
-    last takes a key of any kind. Equal values are not told apart here, so this is an error if the
-    function may be stored in another way (see :func:`.binders.is_stored_with_key_list_in_tlc`).
-    """
-    keys = domain(f)
-    is_element(key, keys)
-    listed = keys if isinstance(keys, frozenset) else ()
-    kinds = {int} if f.__class__ is tuple else set(map(type, listed))
-    has_gaps = kinds == {int} and listed and max(listed) - min(listed) >= len(listed)
-    if kinds in ({int}, {str}) and kinds != {type(key)} and not has_gaps:
-        raise EvaluationError(
-            f"{show(f)} cannot be changed at {show(key)}, which is not "
-            + ("a number" if kinds == {int} else "a string"),
-            "EXCEPT adds no argument to a function; `(key :> value) @@ f` does",
-        )
-    return f
 
 
 def apply_except_at_path(f: Value, path: tuple[Value, ...], new: Callable[[Value], Value]) -> Value:
@@ -196,6 +174,17 @@ def evaluate_if_empty(items: Iterable[Value], others: Callable[[], object]) -> I
     return items
 
 
+def expect_finite(s: Value) -> Value:
+    """Check that a value is a set that can be listed. A finite one is not listed."""
+    return s.force() if isinstance(s, LazySet) and not s.finite else strict.expect_set(s)
+
+
+def expect_sized(factor: Value) -> Value:
+    """Check a factor of an empty domain. TLC takes only its size, which a function also has."""
+    is_function = isinstance(factor, tuple | Function | LazyFunction)
+    return factor if is_function else expect_finite(factor)
+
+
 def raise_unassigned_read(name: str) -> Value:
     raise EvaluationError(*unassigned_read_message(name))
 
@@ -244,6 +233,8 @@ HELPERS: dict[str, Any] = {
     "apply": apply,
     "evaluate_deferring_error": evaluate_deferring_error,
     "evaluate_if_empty": evaluate_if_empty,
+    "expect_finite": expect_finite,
+    "expect_sized": expect_sized,
     "equivalent": equivalent,
     "choose": choose,
     "domain": domain,

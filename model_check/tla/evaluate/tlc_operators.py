@@ -12,6 +12,8 @@ from functools import partial
 from .. import syntax as s
 from ..errors import TlaError
 from ..names import Constant, Scope, Variable
+from .binders import is_stored_with_key_list_in_tlc
+from .community.sequences import replace_at
 from .compiler_interface import Compiler
 from .frames import Frame, PartialState, WholeState
 from .registers import COUNTERS, REGISTERS, is_user_register, unsupported_tlc_feature_error
@@ -50,6 +52,10 @@ def compile_tlc_operator(
                 x, name, [x.compile_argument(a, frame) for a in args]
             )
             return code.call(x.store_global(x.print_value, "op"), *given)
+        case "ReplaceAt", _ if is_stored_with_key_list_in_tlc(x, *args[0]):
+            given = [x.compile_argument(a, frame) for a in args]
+            helper = x.store_global(partial(replace_at, takes_any_key=True), "op")
+            return code.call(helper, *wrap_lazy_built_in_arguments(x, name, given))
         case "TLCGet", ("level",):
             return compile_tlcget_level(x, e, frame)
         case "TLCGet", ("config",):

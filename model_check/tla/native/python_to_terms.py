@@ -15,6 +15,7 @@ from itertools import chain, islice
 from typing import Any
 
 from ..evaluate import sets, strict, values
+from ..evaluate.binders import LOOP_WRAPPERS
 from ..evaluate.built_in_modules import MODULES
 from ..evaluate.expressions import ExpressionCompiler
 from ..evaluate.levels import IMPURE
@@ -51,7 +52,6 @@ USUAL = frozenset({
     "interval",
 })  # fmt: skip
 """Functions that take nothing but plain values."""
-LOOP_WRAPPERS = ("charge_loop_work", "in_tlc_order", "charge_constant_loop")
 IMPURE_NAMES: dict[object, str] = {
     some[name]: name for some in MODULES.values() for name in IMPURE if name in some
 }

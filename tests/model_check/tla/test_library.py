@@ -106,6 +106,26 @@ def test_values(engine, tmp_path):
     assert exit_code(text, tmp_path, "--engine", engine) == 0
 
 
+@pytest.mark.parametrize("engine", ["interpret", "native"])
+@pytest.mark.parametrize(
+    ("formula", "code"),
+    [
+        ("ReplaceAt(<<n>>, Nil, 1) = <<n>>", 65),
+        ("ReplaceAt(0 :> n, Nil, 1) = 0 :> n", 0),
+        (r"[u \in {}, w \in Nil |-> n] = <<>>", 65),
+        (r"[u \in 9..n, w \in n |-> n] = <<>>", 65),
+        (r"[u \in 9..n, w \in <<n>> |-> n] = <<>>", 0),
+        (r"\A w \in n, u \in 9..n : FALSE", 65),
+        (r"\A w \in Nat, u \in 9..n : FALSE", 65),
+        (r"\A w \in SUBSET (1..25), u \in 9..n : FALSE", 0),
+    ],
+)
+def test_an_operand_that_changes_nothing_is_checked(formula, code, engine, tmp_path):
+    text = f"{HEAD}CONSTANT Nil\nInv == n > 0 => {formula}"
+    path = written(Case("", text, INV + "CONSTANT Nil = Nil"), tmp_path)
+    assert run("check", str(path), "--engine", engine).exit_code == code
+
+
 def test_every_implemented_operator_is_exported_by_its_module():
     for module, operators in MODULES.items():
         assert operators.keys() <= exports_of_built_in_module(module).symbols.keys(), module

@@ -103,9 +103,9 @@ def stored(forms):
 @pytest.mark.parametrize(
     ("forms", "tlc_stops", "we_stop"),
     [
-        (table.PLAIN_FORMS, 941, 955),
+        (table.PLAIN_FORMS, 826, 955),
         pytest.param(table.LAZY_FORMS, 5318, 14440, marks=pytest.mark.slow),
-        pytest.param(community.FORMS, 1373, 1458, marks=pytest.mark.slow),
+        pytest.param(community.FORMS, 1273, 1458, marks=pytest.mark.slow),
     ],
     ids=["plain", "lazy sets", "community"],
 )

@@ -6,7 +6,7 @@ import itertools
 from functools import reduce
 from typing import Any
 
-from ..comparability import equal, is_element
+from ..comparability import equal, ignore_or_reject_key_outside_domain, is_element
 from ..sets import Functions, interval
 from ..standard_modules import (
     Operator,
@@ -25,7 +25,7 @@ from ..strict import cup, expect_boolean, expect_number, expect_set, expect_valu
 from ..values import Value, apply, domain, make_canonical_function, show
 from .folds import fold, fold_function, function_range
 
-__all__ = ["SEQUENCES_EXT"]
+__all__ = ["SEQUENCES_EXT", "replace_at"]
 
 
 def expect_two_sequences_or_strings(a: Value, b: Value) -> tuple[Any, Any]:
@@ -114,10 +114,10 @@ def remove_first_match(q: Value, test: Operator) -> Value:
     return remove_at(q, place) if place else q
 
 
-def replace_at(q: Value, i: int, x: Value) -> Value:
+def replace_at(q: Value, i: int, x: Value, *, takes_any_key: bool = False) -> Value:
     """Compute ``[q EXCEPT ![i] = x]``, where ``q`` may be any function."""
     if not is_element(i, domain(q)):
-        return q
+        return q if takes_any_key else ignore_or_reject_key_outside_domain(q, i)
     return merge_functions(make_canonical_function({i: expect_value(x)}), q)
 
 
