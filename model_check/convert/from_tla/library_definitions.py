@@ -61,7 +61,7 @@ ReduceSet(op(_, _), S, base) == FoldSet(op, base, S)
 MapThenSumSet(op(_), S) == FoldSet(LAMBDA x, made : op(x) + made, 0, S)
 SumSet(S) == MapThenSumSet(LAMBDA x : x, S)
 Quantify(S, P(_)) == Cardinality({x \in S : P(x)})
-kSubset(k, S) == {T \in SUBSET S : Cardinality(T) = k}
+kSubset(k, S) == {T \in SUBSET S : Cardinality(T) = k + 0}  \* k must be a number
 SymDiff(A, B) == (A \ B) \cup (B \ A)
 FlattenSet(S) == UNION S
 
@@ -98,6 +98,7 @@ LongestCommonPrefix(S) ==
 FoldSeq(op(_, _), base, q) == FoldLeft(LAMBDA made, x : op(x, made), base, q)
 FoldRight(op(_, _), q, base) == FoldSeq(op, base, Reverse(q))
 FlattenSeq(qs) == FoldLeft(LAMBDA made, q : made \o q, <<>>, qs)
+FlattenAny(qs) == IF Len(qs) = 1 THEN qs[1] ELSE FoldLeft(LAMBDA made, q : made \o q, <<>>, qs)
 
 AreConnectedIn(m, n, G) ==
   n \in FoldLeft(LAMBDA seen, i : seen \cup {b \in G.node : \E a \in seen : <<a, b>> \in G.edge},

@@ -157,9 +157,9 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
                 t, op, base, translate_sequence_operand(t, over, scope), scope
             )
         case "FoldSeq", (_, _, over) if not is_sequence_or_none(t, over, scope):
-            fold = find_library_operator_definition("FoldFunction", None)
-            assert fold is not None
-            return definitions.translate_call(t, fold, e, scope)
+            return translate_as_library_operator(t, "FoldFunction", e, scope)
+        case "FlattenSeq", (a,) if not has_only_sequences(t, a, scope):
+            return translate_as_library_operator(t, "FlattenAny", e, scope)
         case "IsABag", (a,):
             return membership.translate_is_a_bag(t, t.translate(a, scope))
         case "FoldSet", (op, base, over) if made := definitions.translate_fold_as_sum(
@@ -171,6 +171,8 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
         case name, _ if name not in OPERATORS and (
             found := find_library_operator_definition(name, t.levels.resolve_name(e, scope)[0])
         ):
+            if name in ("\\ominus", "\\sqsubseteq"):  # an empty first bag skips the second
+                t.is_ill_typed |= not is_always_function(t, e.args[1], scope)
             return definitions.translate_call(
                 t, found, replace(e, name=found.definition.name), scope
             )
@@ -185,6 +187,26 @@ def translate_operator(t: BaseTranslator, e: s.Apply, scope: Scope) -> Thing:
             return OPERATORS[name](t, *operands)
         case _:
             raise cannot_import_error(f"the operator {e.name}")
+
+
+def translate_as_library_operator(t: BaseTranslator, name: str, e: s.Apply, scope: Scope) -> Thing:
+    found = find_library_operator_definition(name, None)
+    assert found is not None
+    return definitions.translate_call(t, found, e, scope)
+
+
+def has_only_sequences(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
+    with t.isolating_undefined_operands():
+        items = t.element_type(translate_sequence_operand(t, e, scope))
+    return is_operand_of_kind(TypedCode("", items), "seq")
+
+
+def is_always_function(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
+    with t.isolating_undefined_operands():
+        f = t.translate(e, scope)
+    return isinstance(f, SymbolicFunction) or all(
+        type_family(x) == "seq" or (x.kind == "record" and x.of.box is None) for x in f.type
+    )
 
 
 def is_sequence_or_none(t: BaseTranslator, e: s.Expr, scope: Scope) -> bool:
@@ -205,7 +227,10 @@ def translate_primed(t: BaseTranslator, e: s.Expr, scope: Scope) -> Thing:
 def translate_unchanged(t: BaseTranslator, e: s.Expr, scope: Scope) -> TypedCode:
     inner, around = t.expand_aliases(e, scope)
     if isinstance(inner, s.TupleLiteral):
-        return make_junction("and", [translate_unchanged(t, item, around) for item in inner.items])
+        earlier = len(t.risky)
+        made = make_junction("and", [translate_unchanged(t, item, around) for item in inner.items])
+        t.record_operands_absent_from_text(inner, earlier, made.text)  # TLC builds the whole tuple
+        return made
     return t.make_equality(translate_primed(t, e, scope), t.translate(e, scope))
 
 

@@ -58,7 +58,13 @@ from ballotproof.model_check.validation.proofs.random_states import RandomStateG
 from ballotproof.model_check.validation.reference import PythonReference
 from ballotproof.spec.lang.errors import SpecError
 
-from .import_expressions import Result, compare_values, declares_lost_errors, lessons_for
+from .import_expressions import (
+    Result,
+    compare_values,
+    declares_lost_errors,
+    is_error_of_evaluator_only,
+    lessons_for,
+)
 from .test_native import put
 from .typed_modules import VALUES, ModuleDrawer, Node, render_module
 
@@ -70,6 +76,16 @@ FAULTS = ("wrong value", "lost error", "crash")
 
 class DisagreementError(Exception):
     """The arguments are those of a :class:`Result`."""
+
+
+class LosslessInstance(ImportedInstance):
+    """An arbitrary state may have a set such as {1, TRUE}, which the evaluator cannot hold."""
+
+    def _to_tla_collection(self, x, form):
+        made = super()._to_tla_collection(x, form)
+        if form.kind == "set" and len(made) < len(x):
+            raise UnmappableValueError("two elements of a set stand for equal values")
+        return made
 
 
 def translate(machine: Evaluator, seed: int) -> tuple[str, Correspondence]:
@@ -106,6 +122,7 @@ class Comparison:
     def __init__(self, of, instance, python, module, place: str) -> None:
         self.of, self.instance, self.python, self.module = of, instance, python, module
         self.place, self.values, self.like = place, 0, ()
+        self.skipped = Counter[str]()
 
     def to_tla(self, state) -> TlaState:
         fields = self.python.decode_state_for_display(state)
@@ -121,7 +138,15 @@ class Comparison:
         try:
             expected = theirs()
         except TlaError as error:
-            if declares_lost_errors(self.of.t) or self.of.omitted:
+            if declares_lost_errors(self.of.t):
+                self.skipped["declared errors"] += 1
+                return False
+            # TLC tells a function on an empty constant from <<>>, and lets it take any key.
+            is_empty_map = "= {}" in self.place and error.message.startswith(
+                "<<>> cannot be changed"
+            )
+            if is_empty_map or is_error_of_evaluator_only(error):
+                self.skipped["errors that TLC lacks"] += 1
                 return False
             raise disagreement("lost error", error.message) from None
         try:
@@ -141,7 +166,9 @@ class Comparison:
         ours = [self.python.holds(name, *states) for name in marked]
         # The conjuncts of a property may be methods of their own.
         first = next((x for x in ours if x is not True), True)
-        if claim not in self.of.omitted and not isinstance(first, SpecError):
+        if claim in self.of.omitted or isinstance(first, SpecError):
+            self.skipped["properties that fail or are omitted"] += 1
+        else:
             mapped = [*map(self.to_tla, states)]
             self.require_same(claim, lambda: claim not in broken(*mapped), lambda: first, *mapped)
 
@@ -152,6 +179,7 @@ class Comparison:
         steps = [python.action_steps(x, state) for x in python.spec.actions]
         targets = list(dict.fromkeys(y for x in steps for y in x.targets.values()))
         if targets[MOST_STATES:] or any(x.tried is not None for x in steps):
+            self.skipped["steps that fail or are too many"] += 1
             return []
         if not self.require_same(
             "Next",
@@ -169,10 +197,13 @@ class Comparison:
             if not (found := initial_states(self.module)):
                 raise BudgetExceeded  # nothing shows the domains of the maps
             self.like = next(iter(found)).values
+            # The import may lack the states of a dependent choice, and its own comparison says so.
+            if self.of.t.narrowing.has_dependent_choice:
+                return found & set(map(self.to_tla, known))
             return found
 
         known, is_complete = self.python.initial_states(MOST_STATES)
-        if not is_complete or self.of.t.narrowing.has_dependent_choice:
+        if not is_complete or (self.of.t.narrowing.has_dependent_choice and not known):
             return
         if not self.require_same("Init", expected, lambda: set(map(self.to_tla, known))):
             return
@@ -184,10 +215,17 @@ class Comparison:
                 seen.add(state)
                 with suppress(UnmappableValueError, SpecError):
                     known += self.compare_state(state)[:3]
+                    target = mutator.mutate_state(chance.choice([state, *known[-1:]]), 2)
+                    if target != state:
+                        self.compare_property(
+                            "Steps", self.module.broken_step_invariants, state, target
+                        )
 
 
-def compare_import(text: str, of: Correspondence, module: TlaSystem, chance: random.Random) -> int:
-    """Compare for the configured constants and for others. Return the number of equal results."""
+def compare_import(
+    text: str, of: Correspondence, module: TlaSystem, chance: random.Random
+) -> Result:
+    """Compare for the configured constants and for others."""
     others = ConfigurationGenerator(
         of.configured, of.general, of.t.types.sorts.values(), [], chance
     )
@@ -196,12 +234,12 @@ def compare_import(text: str, of: Correspondence, module: TlaSystem, chance: ran
         for x in others.vary_several_constants_randomly()
         if len(x["Proc"]) < 5 and x.get("N", 0) < 4 and x != of.configured
     )
-    values = 0
+    values, skipped = 0, Counter[str]()
     with load_models_from_generated_text(text) as (template, *_):
         spec = read(template.protocol, template)
         for constants in (dict(of.configured), *islice(small, 1)):
             with with_constants_rebound(of, constants) as machine, suppress(SpecError, TlaError):
-                instance = ImportedInstance(of, template, machine)
+                instance = LosslessInstance(of, template, machine)
                 if instance.satisfies_set_conditions:
                     model = instance.build_python_model()
                     python = PythonReference(model, Codec(spec, model))
@@ -211,7 +249,8 @@ def compare_import(text: str, of: Correspondence, module: TlaSystem, chance: ran
                     with suppress(BudgetExceeded):
                         comparison.run(chance)
                     values += comparison.values
-    return values
+                    skipped += comparison.skipped
+    return Result("agrees" if values else "not compared", "", values, skipped)
 
 
 def result_of(compare: Callable[..., Result], *arguments) -> Result:
@@ -238,7 +277,7 @@ def compare_module(folder: Path, seed: int, module: Node) -> Result:
     except TlaError as error:
         return Result("invalid", error.message)
     text, of = translate(Evaluator(model), seed)
-    return Result("agrees", "", compare_import(text, of, system, random.Random(seed)))
+    return compare_import(text, of, system, random.Random(seed))
 
 
 def compare_expressions(folder: Path, seed: int, values: Node, *parts: Node) -> list[Result]:
@@ -293,6 +332,7 @@ def compare_seeds(folder: Path, mode: str, seeds: range, *, shrinking: bool = Tr
         compare, cases, results = compare_seed(folder, mode, seed)
         for found in zip(cases, results, strict=True):
             counts.update({found[1].kind: 1, "values": found[1].values})
+            counts.update(found[1].skipped)
             if found[1].kind in FAULTS:
                 case, result = shrink(compare, *found) if shrinking else found
                 print(f"seed {seed}: {result.kind}: {result.detail}")

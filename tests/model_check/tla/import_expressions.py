@@ -8,6 +8,8 @@ import ast
 import dataclasses
 import random
 import re
+import traceback
+from collections import Counter
 from contextlib import suppress
 from enum import Enum
 from functools import cache
@@ -33,10 +35,11 @@ from ballotproof.model_check.convert.from_tla.types import (
 )
 from ballotproof.model_check.tla import syntax as s
 from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla.evaluate import strict
 from ballotproof.model_check.tla.evaluate.evaluator import Evaluator
 from ballotproof.model_check.tla.evaluate.sets import LazySet
 from ballotproof.model_check.tla.evaluate.standard_modules import function_entries, is_bag
-from ballotproof.model_check.tla.evaluate.values import Function, show, sort_values
+from ballotproof.model_check.tla.evaluate.values import Function, LazyFunction, show, sort_values
 from ballotproof.spec import lang
 from ballotproof.spec.lang.instrumentation import _Instrumenter, instrumented_globals
 from ballotproof.spec.lang.values import Universe
@@ -45,12 +48,13 @@ STATES = 24
 
 
 class Result(NamedTuple):
-    """``kind`` is a fault, or agrees, refused, invalid or too large. ``values`` counts the results
-    that both sides have."""
+    """``kind`` is a fault, or agrees, refused, invalid, too large or not compared. ``values``
+    counts the results that both sides have, and ``skipped`` the others, by reason."""
 
     kind: str
     detail: str = ""
     values: int = 0
+    skipped: Counter[str] | None = None
 
 
 def lessons_for(seed: int) -> RefutedTypeGuesses:
@@ -62,6 +66,25 @@ def declares_lost_errors(t) -> bool:
     said = t.narrowing
     return any(
         [said.assumes_values, said.partial, said.depends_on_order, t.types.lessons.mixes_kinds]
+    )
+
+
+def is_error_of_evaluator_only(error: TlaError) -> bool:
+    r"""TLC takes ``{} \subseteq x`` to be true also if ``x`` is no set."""
+    cause = error.__cause__ or error.__context__ or error
+    return error.message.endswith("is not a set") and any(
+        frame.f_code is strict.subset.__code__ and frame.f_locals["a"] == frozenset()
+        for frame, _ in traceback.walk_tb(cause.__traceback__)
+    )
+
+
+def count_booleans(values) -> int:
+    """Python's equality takes TRUE for 1."""
+    return sum(
+        count_booleans(x.items() if isinstance(x, Function) else x)
+        if isinstance(x, Function | tuple | frozenset)
+        else isinstance(x, bool)
+        for x in (x.force() if isinstance(x, LazySet | LazyFunction) else x for x in values)
     )
 
 
@@ -105,7 +128,8 @@ def translate(machine: Evaluator, e: s.Expr, values: dict, seed: int) -> tuple:
                     continue
                 try:
                     lines, made = t.translate_to_method_body(e, writer.root.scope, frozenset())
-                    if any(x.kind == "bag" for x in made.type) or re.search(r"\bBag\(", str(lines)):
+                    text = str([lines, *(x.lines for x in t.helpers.values())])
+                    if any(x.kind == "bag" for x in made.type) or re.search(r"\bBag\(", text):
                         raise types.retry_without_bags()
                     type_ = made.type
                 except UnreachableCode:  # the enclosing formula takes this for an error in TLC
@@ -131,7 +155,8 @@ def make_enum_class(name: str, members: tuple[str, ...]) -> type:
 def instantiate(t, methods: dict) -> tuple[object, Universe, str]:
     """Return an object with these methods and the constants, its universe and its text."""
     types, elements, objects = t.types, {}, {}
-    names = vars(lang) | {"replace": dataclasses.replace, "__name__": __name__}
+    names = {name: getattr(lang, name) for name in lang.__all__}
+    names |= {"replace": dataclasses.replace, "__name__": __name__}
     for sort in sorted(types.sorts.values(), key=lambda x: bool(x.base)):
         name = types.class_name_for(sort, sort.name)
         cls = names[name] = type(name, (lang.SubsetOf if sort.base else lang.TotalOrder,), {})
@@ -193,9 +218,13 @@ def compare_values(machine: Evaluator, name: str, values: dict, seed: int) -> Re
         t, type_, methods = translate(machine, e, values, seed)
     python, universe, text = instantiate(t, methods)
     instance = ImportedInstance(SimpleNamespace(t=t), SimpleNamespace(protocol=python), machine)
-    equal, names = 0, instrumented_globals(python.value)
+    equal, skipped, names = 0, Counter[str](), instrumented_globals(python.value)
     for state, (given, theirs) in expected.items():
         if isinstance(theirs, TlaError) and declares_lost_errors(t):
+            skipped["declared errors"] += 1
+            continue
+        if isinstance(theirs, TlaError) and is_error_of_evaluator_only(theirs):
+            skipped["errors that TLC lacks"] += 1
             continue
         # The engines let no element of a set raise an error, whichever decides the quantifier.
         for f in (all, any):
@@ -205,17 +234,20 @@ def compare_values(machine: Evaluator, name: str, values: dict, seed: int) -> Re
                 for x, i in zip(values, state, strict=True):
                     getattr(python, f"set_{x}{i}")()
                 found = python.value()
+        except NameError:
+            raise
         except Exception:  # the front end refuses it, or the prover has to exclude it
+            skipped["only the import fails"] += not isinstance(theirs, TlaError)
             continue
         try:
             ours = "nothing" if found is ... else instance._to_tla_value(found, type_)
         except UnmappableValueError as error:
             ours = str(error)
-        if ours != theirs:
+        if ours != theirs or count_booleans([ours]) != count_booleans([theirs]):
             kind = "lost error" if isinstance(theirs, TlaError) else "wrong value"
             place = ", ".join(f"{x} = {show(y)}" for x, y in given.items())
             other = theirs.message if isinstance(theirs, TlaError) else show(theirs)
             said = f"{show(ours)} instead of {other} for {place}"
             return Result(kind, f"{said}\n{text.partition('def value(self):')[2].strip()}")
         equal += 1
-    return Result("agrees", "", equal)
+    return Result("agrees", "", equal, skipped)

@@ -200,6 +200,7 @@ def test_the_library_says_what_the_built_in_operators_do(tmp_path):
         args = [ARGUMENTS.get(p.name, "Len(x)") for p in defined.definition.parameters]
         given = f"({CALLS.get(name, ', '.join(args))})" * bool(args)
         theirs = f"({args[0]}) {signs[name]} ({args[1]})" if name in signs else name + given
+        theirs = theirs.replace("FlattenAny", "FlattenSeq")
         if name not in ("Print", "IsStronglyConnectedUndirected"):
             claims.append((f"Same{name}", f"Our{name}{given} = ({theirs})"))
     claims += UNUSUAL_OPERANDS.items()

@@ -90,7 +90,13 @@ GENERIC = r"""IF `b` THEN `X` ELSE `X`; IF `b` THEN `X` ELSE `X`; CASE `b` -> `X
     RECURSIVE o$(_) o$($) == IF $ = <<>> THEN `^X` ELSE LET $$ == o$(Tail($)) IN `^X+QY+X`
         ==> o$(`QY`);
     RECURSIVE o$(_, _) o$(s$, $) == IF s$ = {} THEN $ ELSE LET $$ == CHOOSE e$ \in s$ : TRUE
-        IN o$(s$ \ {$$}, `^X+X+Y`) ==> o$(`SY`, `X`)"""
+        IN o$(s$ \ {$$}, `^X+X+Y`) ==> o$(`SY`, `X`);
+    ---- MODULE Mo$ ---- VARIABLE $ D($$) == `^X+Y+Z` ====
+        ==> o$ == INSTANCE Mo$ WITH $ <- `^Y` ==> o$!D(`Z`);
+    ---- MODULE Mo$ ---- VARIABLE $ CONSTANT $$ D == `^X+Y+Z` ====
+        ==> o$($) == INSTANCE Mo$ WITH $$ <- `!Z` ==> IF `b` THEN o$(`Y`)!D ELSE o$(`Y`)!D;
+    ---- MODULE Mo$ ---- CONSTANTS F(_), c D == F(F(c)) ====
+        ==> LET o$ == INSTANCE Mo$ WITH F <- LAMBDA $ : `!X+X`, c <- `X` IN o$!D"""
 FORMS = {
     "b": r"""`b` /\ `b`; `b` \/ `b`; `b` /\ `b`; `b` \/ `b`; `b` => `b`; `b` <=> `b`; ~`b`;
         `i` < `i`; `i` >= `i`; `n` <= `n`; `X` = `X`; `X` = `X`; `X` # `X`; `X` # `X`;
@@ -185,7 +191,18 @@ ACTIONS = r"""`b` /\ `a`; `b` /\ `a`; `a` \/ `a`; \E $ \in `SY` : `a+Y`; IF `b` 
     CASE `b` -> `a` [] OTHER -> `a`; o$($) == `^a+Y` ==> o$(`Y`); Either(`b`, `a`, `a`);
     \E $ \in `SGY` : $.type = `s` /\ `a+GY`; \E <<$, $$>> \in `STYZ` : `a+Y+Z`;
     CASE `b` -> `a` [] `b` -> `a`; `a` /\ `a`; LET o$($) == `a+Y` IN o$(`Y`) \/ o$(`Y`);
-    \E $ \in `SOY` : IF $ = Nil THEN `a+OY` ELSE `a+Y`; LET $ == `b` IN ($ => `a`) /\ (~$ => `a`)"""
+    \E $ \in `SOY` : IF $ = Nil THEN `a+OY` ELSE `a+Y`; LET $ == `b` IN ($ => `a`) /\ (~$ => `a`);
+    ---- MODULE Mo$ ---- VARIABLE $ D == `^a+Y` ==== ==> o$($) == INSTANCE Mo$ ==> o$(`Y`)!D"""
+# `t` is a predicate of a step.
+PROPERTIES = r"""[][`t`]_<<x, y, z>>; [][`t`]_<<x, y, z>>; [][`t`]_x; [][`t`]_(`X`);
+    [][`t`]_y /\ [][`t`]_<<x, z>>; \A $ \in `!SX` : [][`t+X`]_<<y, `Y+X`>>; [][UNCHANGED `X`]_z;
+    [][<<`t`>>_(`X`) => `t`]_<<x, y, z>>; [][[`t`]_(`X`)]_<<x, y, z>>; [][`e`]_<<x, y, z>>;
+    LET $ == `X` IN [][$' = `X+X` \/ `t+X`]_$;
+    ---- MODULE Mo$ ---- VARIABLE $ D == [][$' = `^X+X`]_$ ====
+        ==> o$ == INSTANCE Mo$ WITH $ <- `^X` ==> o$!D"""
+# For an instance of the whole module.
+SUBSTITUTIONS = r"""x <- y, y <- x; Boss <- Aide, Aide <- Boss; N <- N + 1; Flag <- ~Flag;
+    Some <- Proc \ Some; Nums <- 0..N; Nil <- Own, Own <- Nil; Quorum <- SUBSET Some"""
 ASSIGNMENTS = r"? \in `SX`; ? = `X`; ? = `X`; ? = `X`; ? = `X`; ? \in {`X`, `X`}"
 LIBRARY = r"""Slot == 1..N
 Keys == {1, 2, Own}
@@ -354,6 +371,9 @@ class ModuleDrawer:
                 parts[i] = self.action(targets, inside, depth)
             elif type_ == "=":
                 parts[i] = self.update(targets[0], inside, depth)
+            elif type_ == "t":
+                primed = {f"{x}'": t for x, t in self.variables.items()}
+                parts[i] = self.expression("b", inside | primed, depth)
             elif type_ == "e":
                 inside = {x: t for x, t in inside.items() if "'" not in x}
                 changed = (self.draw.choice("xyz") + "'",) if "z" in inside else ()
@@ -501,8 +521,12 @@ class ModuleDrawer:
             if i == 0 and self.draw.random() < 0.25:
                 parts += [r" \cdot (pc' = pc /\ ", self.action(tuple(primed), names, 1), ")"]
         parts += ["\nInv == pc < 3 /\\ ", self.expression("b", names, choice([0, 1]))]
-        step = self.expression("b", names | primed, choice([-1, -1, 0, 1]))
-        return Node("", (*parts, "\nSteps == [][", step, "]_<<x, y, z>>"))
+        steps = self.fill([(x, {}) for x in split_forms(PROPERTIES)], names, choice([-1, 0, 0, 1]))
+        parts += ["\nSteps == ", Node("property", steps, "[][TRUE]_x")]
+        if self.draw.random() < 0.25:
+            given = ", ".join(self.draw.sample(split_forms(SUBSTITUTIONS), 3))
+            parts.append(Node("", (f"\nWITH {given}",), " "))
+        return Node("", tuple(parts))
 
 
 def reads_a_name(form: str, known: dict[str, str], names: dict[str, str]) -> bool:
@@ -512,7 +536,8 @@ def reads_a_name(form: str, known: dict[str, str], names: dict[str, str]) -> boo
 
 
 def render_module(module: Node) -> tuple[str, str]:
-    """Return the body of a module and its configuration."""
+    """Return the body of a module and its configuration. A last line that starts with WITH moves
+    the rest into a module that is instantiated."""
     lines: list[str] = []
     body = module.render(lines)
     words = set(re.findall(r"\w+", " ".join([*lines, body])))
@@ -524,6 +549,12 @@ def render_module(module: Node) -> tuple[str, str]:
         f"CONSTANTS {', '.join(constants)} VARIABLES pc, x, y, z"
         + ", xi, xp, xs, xb" * ("Init" not in words),
     ]
+    body, _, substitutions = body.partition("\nWITH ")
+    if substitutions:
+        lines = [head.pop(), *lines, body, "===="]
+        head.append("---- MODULE Whole ----")
+        lines += [lines[0], f"Inner == INSTANCE Whole WITH {substitutions}"]
+        body = "\n".join(f"{x} == Inner!{x}" for x in ("Init", "Next", "Inv", "Steps"))
     given = " ".join(f"{x} = {CONSTANTS[x]}" for x in constants)
     checked = "INIT Init NEXT Next INVARIANT Inv PROPERTY Steps CHECK_DEADLOCK FALSE"
     return "\n".join([*head, *lines, body]), f"CONSTANTS {given} " + checked * ("Init" in words)
