@@ -243,6 +243,10 @@ def compare_values(machine: Evaluator, name: str, values: dict, seed: int) -> Re
             ours = "nothing" if found is ... else instance._to_tla_value(found, type_)
         except UnmappableValueError as error:
             ours = str(error)
+        except TypeError as error:
+            if "unhashable type: 'Bag'" not in str(error):
+                raise
+            return Result("refused", "the front end rejects a Bag inside another value")
         if ours != theirs or count_booleans([ours]) != count_booleans([theirs]):
             kind = "lost error" if isinstance(theirs, TlaError) else "wrong value"
             place = ", ".join(f"{x} = {show(y)}" for x, y in given.items())

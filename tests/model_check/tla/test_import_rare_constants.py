@@ -96,6 +96,7 @@ NOT_PROVED = {
     "a function in a box is a record": Case("x # [f |-> 1]", FUNCTION_OR_ELEMENT, **ELEMENTS),
     "a function in a box is in a set of records": Case(
         r"x \notin [f : {1}]", FUNCTION_OR_ELEMENT, **ELEMENTS),
+    "Len of None": Case("Len(x) > z", optional("<<1, 2>>")),
     "DOMAIN of None": Case("DOMAIN x # {}", optional("[f |-> 1]")),
     "EXCEPT of None": Case(
         first=optional("[f |-> 1]"), step="x' = IF Rare THEN [x EXCEPT !.f = 2] ELSE x"),
@@ -150,7 +151,6 @@ UNDEFINED_FOR = "<<1>>[IF Rare /\\ {} THEN 2 ELSE 1] > 0".format
     (Case(r"\A i \in x, j \in z : FALSE", "{}"), "ill-typed part"),
     (Case(r"\A i \in {}, j \in x : FALSE", optional("{1}")), LOST_OPERAND),
     (Case("IsFiniteSet(x)", optional("{1}")), LOST_OPERAND),
-    (Case("Len(x) > z", optional("<<1, 2>>")), LOST_OPERAND),
     (Case("z = IF x THEN 0 ELSE 0", optional("TRUE")), LOST_OPERAND),
     (Case("[x EXCEPT !.f = z].f = 0", optional("[f |-> 1, g |-> 1]")), LOST_OPERAND),
     (Case(first=optional("TRUE"), step="IF x THEN x' = x ELSE x' = x"), LOST_OPERAND),
