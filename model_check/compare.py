@@ -72,7 +72,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
         self.retyped = bool(retyped)
         self.taken = [numbers[c.field, c.record] for c in self.base.cells.all_cells]
         self.whole = self.taken == list(range(len(numbers)))
-        self.pick: Any = itemgetter(*self.taken or [slice(0)])
+        self.pick: Any = itemgetter(*self.taken) if self.taken else itemgetter(slice(0))
         self.symmetry = self.mine.symmetry()
         self.symmetric = (
             mine.symmetry is not False
