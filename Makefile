@@ -176,7 +176,7 @@ test-lowest test-newest: test-%:
 soak: $(READY_DEV)  ## 50,000 random specifications by all engines: how many disagree (40 minutes on two cores; resumes)
 	$(BIN)/python -m tests.agree.soak --jobs --resume soak.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
 
-soak-text: $(READY_DEV)  ## 50,000 source texts from Python's grammar: each is refused or agrees with Python, proofs too (15 minutes on two cores; resumes)
+soak-text: $(READY_DEV)  ## 50,000 source texts from Python's grammar: each is refused or agrees with Python, proofs too (15 to 40 minutes on two cores; resumes)
 	$(BIN)/python -m tests.agree.soak --text --jobs --resume soak-text.json $(if $(FROM),--start $(FROM)) $(if $(COUNT),--count $(COUNT))
 
 bench: $(READY_DEV)  ## measure speed, memory and proofs, beside TLC and Spin where installed (half an hour)
