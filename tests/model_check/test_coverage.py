@@ -21,7 +21,7 @@ from ballotproof.model_check.coverage import (
     measure_exhaustive_line_coverage,
     measure_sampled_line_coverage,
 )
-from ballotproof.model_check.languages import python
+from ballotproof.model_check.native.search import decoded_states
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.spec.lang import (
     BagNetwork,
@@ -172,14 +172,16 @@ def test_states_outside_the_constraint_reach_nothing() -> None:
 
 def test_never_is_not_said_of_a_part(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(machine, "MOST_STATES", 2)
-    monkeypatch.setattr(python, "STATES_FOR_GUARDS", 3)
-    for engine in Engine.INTERPRET, Engine.PYTHON:
-        verdict = check(TWO, coverage=True, engine=engine)
-        assert verdict.evidence.warnings == ()
-        assert verdict.evidence.not_seen == 3
-        assert format_warnings(verdict)[-1] == (
-            "note: 3 blocks not reached in a sample of the states; --coverage checks all"
-        )
+    monkeypatch.setattr(decoded_states, "SHOWN", 2)
+    verdict = check(TWO, coverage=True, engine=Engine.NATIVE)
+    assert verdict.evidence.warnings == ()
+    assert verdict.evidence.not_seen == 3
+    assert format_warnings(verdict)[-1] == (
+        "note: 3 blocks not reached in a sample of the states; --coverage checks all"
+    )
+    for engine in Engine.INTERPRET, Engine.PYTHON:  # these examine all states of their run
+        evidence = check(TWO, coverage=True, engine=engine).evidence
+        assert (len(evidence.warnings), evidence.not_seen) == (3, 0)
 
 
 def test_a_few_states_reach_every_line_of_paxos() -> None:

@@ -63,7 +63,7 @@ Next == UNCHANGED idle
 Inv == \E w \in Worker : w \in idle""",
     ),
     "an interval up to a computed size is empty": ImportMutant(
-        (*DEFINED_SORT, "self.narrowing.aliased_constant(size, inside)", "True"),
+        (*DEFINED_SORT, "self.is_plain_constant(size, inside)", "True"),
         "N = 7",
         r"""CONSTANT N  VARIABLE x
 Faulty == (N - 1) \div 3

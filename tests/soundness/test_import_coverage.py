@@ -107,7 +107,8 @@ MUTANTS = {name: (NOT_PROVED[name], edits) for name, edits in EDITS.items()} | {
     "a constraint has no value": (
         Case(first=optional("[f |-> 1]"), more="Small == x.f < 2",
             configuration="CONSTRAINT Small"),
-        [(module._ModuleTranslator, "translate_properties", "self.t.narrowing.partial.add(", "(")]),
+        [(module._ModuleTranslator, "translate_properties",
+            "self.t.narrowing.partial.add(claim.name)", "pass")]),
 }  # fmt: skip
 
 
