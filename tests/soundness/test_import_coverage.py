@@ -119,7 +119,11 @@ def mutated(name, folder):
     path, merged = case.write(folder), {}
     for owner, function, old, new in edits:
         merged.setdefault((owner, function), []).append((old, new))
-    with ExitStack() as stack:
+    # A constant that the import has lost would be named in the headline: a second defence.
+    every_constant = patch.object(
+        Restrictions, "constants_with_counterpart", lambda self: set(self.root.constants)
+    )
+    with ExitStack() as stack, every_constant:
         for place, (first, *more) in merged.items():
             stack.enter_context(rewritten(*place, *first, *more))
         yield str(path)
