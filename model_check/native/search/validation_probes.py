@@ -19,6 +19,10 @@ from .store import Shard
 
 __all__ = ["SearchValidationProbe", "WalkValidationProbe"]
 
+TABLE_SLOTS = 256
+"""The initial size of the probe's hash table. Each expansion maps a new table, and in a large one
+every successor would cost a page fault."""
+
 
 class SearchValidationProbe:
     """A :class:`...explore.native_probe.NativeCodeProbe`. It runs one level of a search in an empty
@@ -33,7 +37,9 @@ class SearchValidationProbe:
 
     @cached_property
     def _shard(self) -> Shard:
-        return Shard(self._stored.code, self._stored.source, marks=self._marks)
+        shard = Shard(self._stored.code, self._stored.source, marks=self._marks)
+        shard.places = TABLE_SLOTS
+        return shard
 
     def expand(self, states: Sequence[State]) -> NativeExpansion | None:
         keys = {}
