@@ -13,13 +13,15 @@ from collections.abc import Iterator
 from dataclasses import fields, replace
 
 from ..spec.lang.errors import shown_path
-from ..spec.lang.model import Model
+from ..spec.lang.model import Model, constants_of
 from ..spec.lang.proof import Proof
-from ..spec.lang.protocol import Protocol
+from ..spec.lang.protocol import Protocol, can_restart
 from ..spec.lang.restriction import dropped_properties, restrictions_of
 from ..spec.lang.values import Map
 from .answers.value_formatting import render, sort_key
-from .frontend.read import read
+from .frontend.read import read, refinement_targets
+from .ir import nodes as n
+from .ir.walk import statements_in
 from .native.machine.cache import Cache, find_cache_folder, hash_key_parts
 from .native.program.program_cache import package_source_digest
 from .system_loading import build_universe_reporting_all_errors
@@ -86,12 +88,33 @@ class VerdictCacheKeys:
         variant = model.protocol, repr(model.network), model.restarts
         if variant not in self._read:
             spec = read(model.protocol, model)
-            parts = (spec, spec.init, *spec.actions, *spec.functions, *spec.properties)
-            files = dict.fromkeys(part.span.file for part in (*parts, *spec.refinements))
+            files = dict.fromkeys(_source_files(spec))
             texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
-            declared = restrictions_of(model.protocol), dropped_properties(model.protocol)
+            protocols = model.protocol, *refinement_targets(model.protocol).values()
+            declared = [_declarations_outside_ir(protocol) for protocol in protocols]
             self._read[variant] = hash_key_parts([repr(spec), repr(declared), *texts])
         return self._read[variant]
+
+
+def _source_files(spec: n.Spec) -> Iterator[str]:
+    """Yield the files of a specification, of its expanded helpers and of what it refines. A
+    headline may name a line of any of them."""
+    methods: tuple[n.Action | n.Function | n.Property, ...]
+    methods = (spec.init, *spec.actions, *spec.functions, *spec.properties)
+    yield spec.span.file
+    for method in methods:
+        yield method.span.file
+        yield from (s.span.file for s in statements_in(method.body))
+    for refinement in spec.refinements:
+        yield refinement.span.file
+        yield from _source_files(refinement.abstract)
+
+
+def _declarations_outside_ir(protocol: type[Protocol]) -> object:
+    """Return what a verdict reads from the class itself. In the IR, the constants of an abstract
+    protocol may have the concrete protocol's types."""
+    constants = {name: c.annotation() for name, c in constants_of(protocol).items()}
+    return restrictions_of(protocol), dropped_properties(protocol), can_restart(protocol), constants
 
 
 def _identify_value(value: object) -> str:
