@@ -594,7 +594,7 @@ class Diagnostic(Enum):
     )
     NOT_A_TRUTH_VALUE = (
         "BP338",
-        "this may be a collection and not a bool: `and` and `or` give one of their operands",
+        "this may not be a bool: `and` and `or` give one of their operands",
         "write `len(x) > 0` for each operand x that is a collection, or `x if x else y` to choose "
         "between two",
     )
@@ -621,7 +621,7 @@ class Diagnostic(Enum):
     )
     INCOMPARABLE = (
         "BP402",
-        "{left} is never equal to {right}",
+        "{left} cannot be compared with {right}",
         "compare values of one type",
     )
     NEVER_MEMBER = (
