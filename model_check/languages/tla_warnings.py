@@ -9,7 +9,7 @@ from ..explore.search import Exploration, StopReason
 from ..explore.system import UnusedCodeWarning
 from ..search_plan import Plan
 from ..system_loading import Engine
-from ..tla.model import Model
+from ..tla.model import Model, is_action_or_temporal
 from ..tla.native.kernel.layout import MOST_THREADS
 
 __all__ = ["advise_on_resources", "warn_of_blocking_constraints", "warn_of_unused_config"]
@@ -26,6 +26,12 @@ def warn_of_unused_config(model: Model, *, wants_symmetry: bool) -> Iterator[Unu
         yield NO_SYMMETRY
     if unused := ", ".join(model.unused):
         yield UnusedCodeWarning(f"in the configuration, and not in the module: {unused}")
+    invariants = {claim.name for claim in model.invariants}
+    for claim in model.properties:
+        if claim.name not in invariants and not is_action_or_temporal(model, claim):
+            message = f"PROPERTY {claim.name} is a state predicate: only initial states are checked"
+            advice = f"to check every state, write `INVARIANT {claim.name}` in the .cfg"
+            yield UnusedCodeWarning(message, claim.at, advice)
     yield from map(UnusedCodeWarning, model.root.library.warnings)
 
 

@@ -161,7 +161,8 @@ def select_properties(model: Model, names: Sequence[str]) -> None:
     model.properties = [
         c for c in wanted if c.name in properties or is_action_or_temporal(model, c)
     ]
-    model.invariants = [c for c in wanted if c not in model.properties]
+    invariants = {c.name for c in model.invariants}  # a name may be in both sections
+    model.invariants = [c for c in wanted if c.name in invariants or c not in model.properties]
 
 
 def is_action_or_temporal(model: Model, claim: NamedFormula) -> bool:

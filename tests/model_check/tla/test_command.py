@@ -97,3 +97,19 @@ def test_capitals_in_the_suffix_and_an_empty_configuration(tmp_path) -> None:
     found = run("check", str(module))
     assert found.exit_code == 65
     assert "nothing says which behaviours of It to check" in found.output
+
+
+@pytest.mark.parametrize("selection", [(), ("--invariant", "Small")])
+@pytest.mark.parametrize("is_invariant", [False, True])
+def test_a_state_predicate_as_a_property(
+    tmp_path: Path, selection: tuple[str, ...], *, is_invariant: bool
+) -> None:
+    module = tmp_path / "It.tla"
+    module.write_text(
+        "---- MODULE It ----\nVARIABLE x\nInit == x = 0\nNext == x' = 1\nSmall == x = 0\n===="
+    )
+    configuration = "INIT Init NEXT Next PROPERTY Small" + " INVARIANT Small" * is_invariant
+    module.with_suffix(".cfg").write_text(configuration)
+    result = run("check", str(module), "--strict", *selection)
+    assert result.exit_code == (12 if is_invariant else 15)
+    assert ("only initial states are checked" in result.output) is not is_invariant
