@@ -135,6 +135,8 @@ def check_bounded(
         return verdict
     if requested and model.protocol in IMPORTED_FROM:
         requested = _unsupported_properties(model)  # an import has no others, but renames them
+    elif model.protocol in IMPORTED_FROM:  # the configuration requests these safety properties
+        requested = list(methods_of(model.protocol, "refines"))
     if skipped := [name for name in verdict.evidence.unjudged if name in requested]:
         return Unknown(
             replace(verdict.evidence, stopped_by=", ".join(skipped)), StopReason.UNSUPPORTED
