@@ -141,8 +141,6 @@ def _import_module_as_model(
         x for x in map(Path, (*source.root.library.files, *FILES_READ)) if x.parent != STANDARD
     ]
     IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
-    if "IOEnv" in source.root.facts.used:
-        restrict(main.protocol, conditions=["IOEnv is as it was during the import"])
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
     if source.fairness and not main.fairness:
         restrict(main.protocol, conditions=["fairness is left out"])

@@ -195,11 +195,18 @@ class ExpressionTranslator(BaseTranslator):
                 return self.translate(e.body, self.bind_in_child_scope(scope, things))
 
         domains = (
-            tuple(self.translate_set_or_condition(*x) for x in overs)
+            tuple(self.translate_one_of_several_domains(*x) for x in overs)
             if overs[1:]
             else self.translate_domain_factors(*overs[0])
         )
         return self.mark_possibly_undefined_entries(SymbolicFunction(domains, translate_entry))
+
+    def translate_one_of_several_domains(self, e: s.Expr, scope: Scope) -> TypedCode:
+        """If this is not a set, the function still has a value where another domain is empty."""
+        try:
+            return self.translate_set_or_condition(e, scope)
+        except UnreachableCode:
+            return self.make_set([])
 
     def declare_sort_for_named_set(
         self, e: s.Apply, scope: Scope, value: frozenset[Value]

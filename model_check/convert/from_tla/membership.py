@@ -10,6 +10,7 @@ from itertools import pairwise, permutations
 from ...tla import syntax as s
 from ...tla.errors import TlaError
 from ...tla.evaluate.sets import Integers
+from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.names import BuiltInOperator, Scope
 from .base_translator import BaseTranslator
 from .typed_code import (
@@ -25,6 +26,8 @@ from .typed_code import (
 )
 from .types import (
     INT,
+    NEVER,
+    RetryTranslation,
     UnionMember,
     UnreachableCode,
     cannot_import_error,
@@ -404,6 +407,19 @@ def make_function_set_membership_test(
     )
 
 
+def note_kinds_of_skipped_membership(t: BaseTranslator, e: s.Expr, scope: Scope, x: Thing) -> None:
+    """Record it if TLC may reject a test that no text needs. Such a test refutes no type guess."""
+    lessons, before = t.types.lessons, (t.risks, t.operand_risks, t.translated)
+    guesses, t.translated = lessons.snapshot(), []
+    try:
+        may_fail = t.trial_may_be_undefined(partial(make_set_membership_test, t, e, scope, x))
+    except RetryTranslation:
+        lessons.restore(guesses)
+        may_fail = True
+    lessons.mixes_kinds |= may_fail
+    t.risks, t.operand_risks, t.translated = before
+
+
 def make_record_set_membership_test(
     t: BaseTranslator, fields: dict[str, s.Expr], scope: Scope, x: TypedCode
 ) -> TypedCode:
@@ -412,10 +428,24 @@ def make_record_set_membership_test(
         return make_set_membership_test(t, fields[name], scope, t.access_field(narrow, name))
 
     def class_membership(form: UnionMember) -> TypedCode:
-        tests = [partial(field_membership, form, name) for name in fields]
-        return t.make_short_circuit_junction(
+        tested: list[str] = []
+
+        def test_field(name: str) -> TypedCode:
+            tested.append(name)
+            return field_membership(form, name)
+
+        tests = [partial(test_field, name) for name in fields]
+        made = t.make_short_circuit_junction(
             "and", [lambda: t.make_type_test(t.to_code(x), [form]), *tests]
         )
+        # A field that never fits ends the translation, but TLC takes the fields in its own order.
+        ordered = [*in_tlc_order(fields)]
+        for name in ordered[: ordered.index(tested[-1])] if tested else ():
+            if name not in tested:
+                field = TypedCode("field", form.of.fields.get(name, NEVER))
+                value = field if name in form.of.fields else t.to_literal(form.of.tag[1])
+                note_kinds_of_skipped_membership(t, fields[name], scope, value)
+        return made
 
     def pairs_membership(f: TypedCode) -> TypedCode:
         domain = t.make_equality(t.make_domain(f), t.to_literal(frozenset(fields)))

@@ -17,7 +17,7 @@ from ...tla import syntax as s
 from ...tla.config import ConstantAssignment
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
-from ...tla.evaluate.levels import children
+from ...tla.evaluate.levels import RANDOM, children
 from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import Function, ModelValue, Value, show
 from ...tla.model import Formula
@@ -265,6 +265,8 @@ class Restrictions:
         if self.depends_on_configured_names(values):
             conditions.append("names keep their configured spelling and order")
         conditions += [f"every step satisfies {c.name}" for c in model.action_constraints]
+        varying = model.root.facts.used & {"IOEnv", *self.evaluated_names.intersection(RANDOM)}
+        conditions += [f"{name} is as it was during the import" for name in sorted(varying)]
         if self.partial:
             self.assumes_values = True
             conditions.append(f"each use of {', '.join(sorted(self.partial))} has a value")

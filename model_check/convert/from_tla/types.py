@@ -10,7 +10,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from copy import copy
+from dataclasses import dataclass, field, fields
+from itertools import product, takewhile
 from typing import Any, NamedTuple
 
 from ....spec.lang.errors import Span
@@ -174,6 +176,30 @@ def comparability_kinds(values: Iterable[Value]) -> set[str]:
     }
 
 
+def parts_compared_by_tlc(f: UnionMember, g: UnionMember) -> list[tuple[Type, Type]]:
+    """List the types of the parts that TLC may compare when it compares values of two forms. It
+    takes the fields of records in the order of their names, so different tags hide the rest."""
+    if f.kind == g.kind == "record":
+        a, b = f.of, g.of
+        if not (a.tag and b.tag and a.tag[0] == b.tag[0] and a.fields.keys() == b.fields.keys()):
+            return []
+        names = takewhile(a.fields.__contains__, in_tlc_order([a.tag[0], *a.fields]))
+        return [(a.fields[name], b.fields[name]) for name in names]
+    for box, other in ((f, g), (g, f)):
+        if box.kind == "record" and box.of.box is not None:
+            return [(box.of.fields["value"], frozenset({other}))]
+    ours, theirs = component_types(f), component_types(g)
+    return [*zip(ours, theirs, strict=False)] if f.kind == g.kind else [*product(ours, theirs)]
+
+
+def component_types(form: UnionMember) -> list[Type]:
+    if form.kind == "record":
+        return [*form.of.fields.values()]
+    if form.kind in ("tuple", "fun"):
+        return [*form.of]
+    return [form.of] if form.kind in ("set", "seq", "bag") else []
+
+
 @dataclass(eq=False, slots=True)
 class Sort:
     """An inferred sort. If it has a ``base``, its members are sets of members of that sort."""
@@ -214,6 +240,13 @@ class RefutedTypeGuesses:
     unfolded: set[str] = field(default_factory=set)  # refinements that are translated as invariants
     unfair: str = ""  # why the fairness is not carried over
     left: dict[str, str] = field(default_factory=dict)  # omitted properties, with the reason
+
+    def snapshot(self) -> dict[str, object]:
+        return {x.name: copy(getattr(self, x.name)) for x in fields(self)}
+
+    def restore(self, snapshot: dict[str, object]) -> None:
+        for name, value in snapshot.items():
+            setattr(self, name, value)
 
 
 class TypeInference:
@@ -350,9 +383,29 @@ class TypeInference:
     def note_incomparable_types(self, a: Type, b: Type) -> None:
         """Record it if TLC may be unable to compare values of these types. **Errors** TlaError."""
         self.require_one_representation(a | b)
+        self.lessons.mixes_kinds = self.lessons.mixes_kinds or self.may_be_incomparable(a, b)
+
+    def may_be_incomparable(self, a: Type, b: Type) -> bool:
+        """Whether TLC may be unable to compare values of these types. Their parts are checked
+        when they are joined, except for the fields of different record classes, which never are."""
+        pairs = [(a, b)]
+        for position, (one, other) in enumerate(pairs):  # grows while it is read
+            if self.have_different_kinds(one, other):
+                return True
+            for f, g in product(one, other):
+                if f != g and (position or f.kind == g.kind == "record"):
+                    pairs += [x for x in parts_compared_by_tlc(f, g) if x not in pairs]
+        return False
+
+    def have_different_kinds(self, a: Type, b: Type) -> bool:
         for kinds_of in (self.comparability_kinds_of, self.key_kinds_of):
             ours, theirs = kinds_of(a), kinds_of(b)
-            self.lessons.mixes_kinds |= bool(ours and theirs and len(ours | theirs) > 1)
+            if ours and theirs and len(ours | theirs) > 1:
+                return True
+        return any(
+            has_record_alternative(one) and self.may_be_function_other_than_record(other)
+            for one, other in ((a, b), (b, a))
+        )
 
     def mark_sort_ordered(self, sort: Sort) -> None:
         self.changes += not sort.ordered
@@ -378,10 +431,7 @@ class TypeInference:
         TlaError."""
         forms = NEVER.union(*types)
         if len(forms) > 1 and not self.lessons.mixes_kinds:
-            self.lessons.mixes_kinds = any(
-                len(kinds_of(forms)) > 1
-                for kinds_of in (self.comparability_kinds_of, self.key_kinds_of)
-            )
+            self.lessons.mixes_kinds = self.may_be_incomparable(forms, forms)
         if forms > EMPTY and any(f.kind == "bag" for f in forms):
             forms -= EMPTY
         if (
