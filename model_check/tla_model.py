@@ -33,7 +33,8 @@ class TlaModel:
     ``deadlock`` overrides CHECK_DEADLOCK. ``symmetry`` is True to trust SYMMETRY, False to ignore
     it, and None to verify it. With ``safety_only``, only the invariants and step invariants of each
     PROPERTY are checked. With ``parsed``, the files are not read. Modules are looked up in
-    ``libraries`` before the folders of ``TLA_PATH``.
+    ``libraries`` before the folders of ``TLA_PATH``. Those ``properties`` that are also in
+    ``invariants`` apply to every state, even if the configuration has them under PROPERTY.
     """
 
     path: Path
@@ -47,6 +48,7 @@ class TlaModel:
     slow: bool = False
     parsed: ParsedModel | None = field(default=None, repr=False)
     libraries: tuple[Path, ...] = ()
+    invariants: tuple[str, ...] = ()
 
     @classmethod
     def from_parsed(cls, parsed: ParsedModel) -> TlaModel:
@@ -71,7 +73,7 @@ class TlaModel:
         if self.symmetry is False:
             model.symmetry.clear()
         if self.properties:
-            select_properties(model, self.properties)
+            select_properties(model, self.properties, self.invariants)
         return model
 
 

@@ -85,6 +85,7 @@ class TraceMetadata(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=
     """For TLA+: the path of the module, with its ``configuration`` and selected ``properties``."""
     configuration: str = ""
     properties: list[str] = []
+    invariants: list[str] = []
     model: str = ""
     sizes: dict[str, int] = {}
     quorums: dict[str, list[list[int]]] = {}

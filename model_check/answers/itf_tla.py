@@ -51,6 +51,7 @@ def format_replayable_itf(
         "configuration": model.configuration and model.configuration.as_posix(),
         "constants": {name.strip(): value.strip() for name, _, value in assignments},
         "properties": list(model.properties),
+        "invariants": list(model.invariants),
         "claim": claim and claim.name,
         "kind": claim and claim.kind.value,
     }

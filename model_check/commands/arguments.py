@@ -198,13 +198,21 @@ TLA_CONSTANTS = click.option(
     help="Value of a constant of a TLA+ module: any TLA+ expression. May be repeated.",
 )
 
-PROPERTIES = click.option(
-    "--property",
-    "--invariant",
-    "properties",
-    metavar="NAME",
-    multiple=True,
-    help="Check only this property. May be repeated.",
+PROPERTIES = combine_option_decorators(
+    click.option(
+        "--property",
+        "properties",
+        metavar="NAME",
+        multiple=True,
+        help="Check only this property. May be repeated.",
+    ),
+    click.option(
+        "--invariant",
+        "invariants",
+        metavar="NAME",
+        multiple=True,
+        help="The same; a state predicate is checked in every state, even if it is a PROPERTY.",
+    ),
 )
 
 CHECKING = combine_option_decorators(

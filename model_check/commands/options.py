@@ -26,6 +26,7 @@ class Options:
     restarts: int | None = None
     # what is checked, how, and how far
     properties: tuple[str, ...] = ()
+    invariants: tuple[str, ...] = ()
     deadlock: bool | None = None
     engine: str = "auto"
     cache: bool = True
@@ -76,6 +77,11 @@ class Options:
     itf: str | None = None
     html: str | None = None
     form: str = "text"
+
+    @property
+    def selected_properties(self) -> tuple[str, ...]:
+        """The names after ``--invariant`` and ``--property``."""
+        return (*self.invariants, *self.properties)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -156,6 +156,7 @@ def _tla_model_from_trace(
         (*constants, *options.constants),
         tuple(meta.properties),
         deadlock=(meta.kind == PropertyKind.DEADLOCK.value) if meta.kind else None,
+        invariants=tuple(meta.invariants),
     )
 
 

@@ -175,6 +175,7 @@ def apply_options_to_model(
             configuration=Path(options.config) if options.config else found.model.configuration,
             constants=(*found.model.constants, *options.constants),
             libraries=(*found.model.libraries, *map(Path, options.tla_path)),
+            invariants=options.invariants or found.model.invariants,
         )
         return replace(found, model=_apply_property_and_symmetry_options(module, options))
     from ..frontend.model_overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
@@ -196,7 +197,10 @@ def apply_options_to_model(
 
 def _apply_property_and_symmetry_options(model: M, options: Options) -> M:
     return override_model_check_options(
-        model, properties=options.properties, deadlock=options.deadlock, symmetry=options.symmetry
+        model,
+        properties=options.selected_properties,
+        deadlock=options.deadlock,
+        symmetry=options.symmetry,
     )
 
 
@@ -380,7 +384,8 @@ def build_bounded_check_runner(options: Options) -> ModelCommandRunner:
             seconds=None if options.time_s is None else max(0.0, options.time_s - run.import_s),
             memory_bytes=options.memory_bytes,
             report=progress.report,
-            requested=() if options.strict else options.properties,  # --strict has its own code
+            # --strict has its own exit code
+            requested=() if options.strict else options.selected_properties,
         )
 
     run = ModelCommandRunner("bound", options, check_model_bounded, shortest=True)

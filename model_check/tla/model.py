@@ -150,14 +150,17 @@ def look_up_formula(model: Model, name: str) -> NamedFormula:
     return claim
 
 
-def select_properties(model: Model, names: Sequence[str]) -> None:
+def select_properties(
+    model: Model, names: Sequence[str], as_invariants: Sequence[str] = ()
+) -> None:
     """Check only these definitions, whether the configuration names them or not.
 
+    A state predicate under PROPERTY applies to initial states, unless it is in ``as_invariants``.
     **Errors** TlaError if the module does not define one.
     """
     known = {c.name: c for c in (*model.invariants, *model.properties)}
     wanted = [known.get(name) or look_up_formula(model, name) for name in names]
-    properties = {c.name for c in model.properties}
+    properties = {c.name for c in model.properties} - {*as_invariants}
     model.properties = [
         c for c in wanted if c.name in properties or is_action_or_temporal(model, c)
     ]

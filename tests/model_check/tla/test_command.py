@@ -99,7 +99,7 @@ def test_capitals_in_the_suffix_and_an_empty_configuration(tmp_path) -> None:
     assert "nothing says which behaviours of It to check" in found.output
 
 
-@pytest.mark.parametrize("selection", [(), ("--invariant", "Small")])
+@pytest.mark.parametrize("selection", [(), ("--property", "Small")])
 @pytest.mark.parametrize("is_invariant", [False, True])
 def test_a_state_predicate_as_a_property(
     tmp_path: Path, selection: tuple[str, ...], *, is_invariant: bool
@@ -113,3 +113,8 @@ def test_a_state_predicate_as_a_property(
     result = run("check", str(module), "--strict", *selection)
     assert result.exit_code == (12 if is_invariant else 15)
     assert ("only initial states are checked" in result.output) is not is_invariant
+
+    trace = str(tmp_path / "trace.itf.json")
+    for command in ("bound", "simulate", "check"):
+        assert run(command, str(module), "--invariant", "Small", "--itf", trace).exit_code == 12
+    assert run("replay", trace).exit_code == 12
