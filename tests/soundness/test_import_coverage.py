@@ -139,7 +139,7 @@ def uncovered(path):
 @pytest.mark.parametrize("name", MUTANTS)
 def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
     with mutated(name, tmp_path) as path:
-        done = prove_without_validation(path, "10")
+        done = prove_without_validation(path)
     assert done.exit_code == 0, done.output
 
 

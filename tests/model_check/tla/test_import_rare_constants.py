@@ -67,9 +67,9 @@ def imported(path):
     return run_on_large_stack(lambda: import_as_text(load(path)))
 
 
-def prove_without_validation(path, seconds="1"):
+def prove_without_validation(path):
     with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1)):
-        return run("prove", str(path), "--jobs", "1", "--time", seconds)
+        return run("prove", str(path), "--jobs", "1")
 
 
 ELEMENTS = {"constants": ("A = a", "B = a"), "other": "B = b"}

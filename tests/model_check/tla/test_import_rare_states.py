@@ -43,7 +43,7 @@ Inv == x >= 0 /\ {"TRUE" if is_temporal else "Claim"}"""
 
 def prove(path):
     with patch.object(tla_import, "cross_check_import", return_value=CrossCheckSummary(1, 1)):
-        done = run("prove", str(path), "--jobs", "1", "--time", "1")
+        done = run("prove", str(path), "--jobs", "1")
     return done.exit_code, " ".join(done.output.split())
 
 

@@ -47,7 +47,7 @@ def test_a_false_claim_is_not_proved(name, tmp_path):
 
 def test_a_number_is_tested_by_its_value(tmp_path):
     path = write_module(tmp_path, r"(x - 22221 \in DOMAIN pc /\ x \notin DOMAIN pc)")
-    assert prove_without_validation(path, "20").exit_code == 0
+    assert prove_without_validation(path).exit_code == 0
 
 
 # The expected condition, further definitions, the claim, and a constant with which it fails.
