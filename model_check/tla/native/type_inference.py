@@ -16,7 +16,7 @@ from ..evaluate.values import Function, ModelValue, Value
 from .kernel import layout as at
 from .terms import TRUTHS, Term, slot_numbers_in_mask
 
-__all__ = ["TypeInference", "Types", "find_unproved_operands"]
+__all__ = ["TypeInference", "Types", "find_unproved_operands", "may_hold_model_value"]
 
 OTHER, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = (
     1 << kind
@@ -112,6 +112,14 @@ def is_comparable(of: Type) -> bool:
     kinds = of.kinds & ~MODEL
     parts = [of.keys, of.others, *map(of.type_of_value_at_key, of.fields)]
     return (kinds == MAPPING or kinds.bit_count() < 2) and all(map(is_comparable, parts))
+
+
+@cache
+def may_hold_model_value(of: Type) -> bool:
+    if of in (NOTHING, UNKNOWN):
+        return of is UNKNOWN
+    parts = [of.keys, of.others, *of.fields.values()]
+    return bool(of.kinds & MODEL) or any(map(may_hold_model_value, parts))
 
 
 def type_of_function_with_known_domain(kinds: int, items: Mapping[Value, Type]) -> Type:

@@ -5,6 +5,9 @@ the same level. So all orders agree, TLC's among them, unless two *rivals* meet:
 with one view, which differ in a variable that can influence a guard, a property, the view or
 an error. A type error counts unless :mod:`.type_inference` rules it out.
 
+Under SYMMETRY, TLC takes the view of the least permuted state. If a hidden variable can decide
+which that is, TLC may explore one view again later, so states of different levels are rivals too.
+
 A variable that is read only by tests of it alone, such as ``last # None``, makes rivals only if a
 test tells the two values apart. Otherwise both states have the same properties, and steps to states
 that agree in the same way: the variable keeps its value, or gets the same new one in both.
@@ -26,7 +29,7 @@ from .kernel import layout as at
 from .model_kernel import ModelKernel
 from .state_keys import view_components
 from .terms import Term, slot_numbers_in_mask
-from .type_inference import TypeInference, Types, find_unproved_operands
+from .type_inference import TypeInference, Types, find_unproved_operands, may_hold_model_value
 
 __all__ = ["ViewMergeDetector"]
 
@@ -71,13 +74,16 @@ class ViewMergeDetector:
             table = [program.compile_operand(results), len(tests), *tests]
             self._checks["view_merged_distinguishable_states"] = program.store_words(table)
         self._first = 0
+        self._compares_all_levels = bool(self._hidden and kernel.formulas.group) and bool(
+            is_opaque or _hidden_variable_may_permute_view(kernel)
+        )
 
     @property
     def is_still_checking(self) -> bool:
         return bool(self._hidden) and not self.kernel.formulas.rival_variables
 
     def begin_level(self) -> None:
-        self._first = self.shard.count
+        self._first = 0 if self._compares_all_levels else self.shard.count
 
     def assume_distinct_states_merged(self) -> None:
         """Give up, where the states of a level cannot be compared."""
@@ -91,6 +97,21 @@ class ViewMergeDetector:
         given = batch.records, batch.size, rows, self._first
         if any(self.kernel.runner.call(name, *given, x) for name, x in self._checks.items()):
             self.assume_distinct_states_merged()
+
+
+def _infer_types(kernel: ModelKernel) -> TypeInference:
+    initial = kernel.term_of_formula(kernel.machine.compile_initial())
+    return TypeInference([initial, kernel.next_action_term], kernel.width)
+
+
+def _hidden_variable_may_permute_view(kernel: ModelKernel) -> bool:
+    """Whether the view reads model values in or after the first variable that hides some. TLC
+    compares permuted states variable by variable."""
+    view, types = kernel.term_of_formula(kernel.formulas.view), _infer_types(kernel).variables
+    shown = view_components(view)
+    permuted = [i for i in range(kernel.width) if may_hold_model_value(types[i])]
+    first = next((i for i in permuted if kernel.specialiser.now[i] not in shown), kernel.width)
+    return any(view.slots >> i & 1 for i in permuted if i >= first)
 
 
 def find_tests_of_test_only_variables(
@@ -130,8 +151,7 @@ def find_cone_of_influence(kernel: ModelKernel) -> int:
     width = kernel.width
     sources = [0] * (width + 1)  # of the new value of each variable, and last of all guards
     may_fail, visited, error_sources = 1 << width, set[object](), dict[object, int]()
-    initial = kernel.term_of_formula(kernel.machine.compile_initial())
-    inference = TypeInference([initial, kernel.next_action_term], width)
+    inference = _infer_types(kernel)
 
     def identify(term: Term, bound: Bound, types: Types) -> tuple[object, ...]:
         return term, *[(bound.get(i), types.get(i)) for i in slot_numbers_in_mask(term.slots)]

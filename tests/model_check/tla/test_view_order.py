@@ -252,3 +252,21 @@ def test_a_definition_inside_an_except_may_apply_the_function_elsewhere(tmp_path
     """The name k gets the slot that has the key of the EXCEPT."""
     with pytest.raises(SpecError, match="TLA300"):
         checked(put(tmp_path, INLINED, HIDING), "native")
+
+
+REVISITED = r"""EXTENDS Naturals, TLC
+CONSTANT P
+VARIABLES hidden, owner, step
+Init == step = 0 /\ owner \in P /\ hidden = owner
+Next == step' = (step + 1) % 3 /\ owner' = owner
+        /\ IF step < 2 THEN hidden' = hidden ELSE hidden' \in P \ {owner}
+Inv == step = 1 => hidden = owner
+View == <<step, owner>>
+All == Permutations(P)"""
+
+
+@pytest.mark.parametrize("steps", [0, tla.REPEATED_STEPS])
+def test_a_hidden_variable_that_decides_tlcs_permutation_makes_rivals_of_any_level(steps, tmp_path):
+    path = put(tmp_path, REVISITED, GIVEN + "SYMMETRY All")
+    with patch.object(tla, "REPEATED_STEPS", steps):
+        assert [*traces_of(checked(path, "native")[0])] == ["Inv"]
