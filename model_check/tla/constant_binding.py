@@ -15,6 +15,7 @@ from .config import (
     ConstantAssignment,
     escape_backslashes,
 )
+from .constant_order import sort_by_dependency
 from .errors import TlaError
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import (
@@ -91,7 +92,7 @@ class ConstantBinder:
                 self.assign_value(
                     given, value_of_literal(parse_expression(escape_backslashes(given.text)))
                 )
-            elif is_literal(e):
+            elif is_literal(e) and (is_valid_cfg_value(e) or not self.names_constant(e)):
                 self.assign_value(given, value_of_literal(e))
             else:
                 waiting.append((given, e))
@@ -99,8 +100,10 @@ class ConstantBinder:
             self.define_operator_by_table([x for x in constants if x.name == name])
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
-        for given, e in waiting:
-            self.assign_value(given, self.evaluate_configured_expression(e, given))
+        right_sides = [(x.name, self.parse_value(x)) for x, _ in self.right_sides]
+        for given, e in sort_by_dependency(waiting, right_sides, self.root.library.read.values()):
+            others = {x.name for x in constants} - {given.name}
+            self.assign_value(given, self.evaluate_configured_expression(e, given, others))
         for given in replacing:
             self.require_constant_level_replacement(given)
         self.refuse_right_sides_with_replaced_body()
@@ -184,11 +187,23 @@ class ConstantBinder:
                 "TLA111",
             ) from error
 
-    def evaluate_configured_expression(self, e: s.Expr, given: ConstantAssignment) -> Value:
+    def names_constant(self, e: s.Expr) -> bool:
+        """Whether an expression names a constant of the module, or a constant definition."""
+        levels = LevelAnalysis(self.root)
+        return any(
+            found and not arity(found) and not levels.level_of_resolved_name(found)
+            for found in map(self.root.scope.find, list_nullary_names(e))
+        )
+
+    def evaluate_configured_expression(
+        self, e: s.Expr, given: ConstantAssignment, configured: Collection[str]
+    ) -> Value:
+        """A name is a model value unless it has a value, or is a ``configured`` constant."""
         names: dict[str, Meaning] = {}
         for name in list_nullary_names(e):
             found = self.root.scope.find(name)
-            if found is None or (isinstance(found, Constant) and not found.bound):
+            is_open = isinstance(found, Constant) and not found.bound and name not in configured
+            if is_open or (found is None and name not in ("TRUE", "FALSE")):
                 value = ModelValue.get_or_create(name)
                 names[name] = Constant(name, 0, given.at, value, True)
         try:

@@ -70,3 +70,34 @@ def test_a_replacement_in_a_module_follows_those_of_the_root(entries, formula, t
 )
 def test_an_entry_that_tlc_reads_otherwise_is_refused(entries, message, tmp_path):
     assert message in answer(tmp_path, entries).detail
+
+
+COMPUTED = """EXTENDS Integers
+CONSTANTS A, B
+VARIABLE x
+Init == x = 0
+Next == x' = x
+D == 1
+E == D + 1
+Inv == x = 0 /\\ A = """
+
+
+@pytest.mark.parametrize(
+    ("entries", "value"),
+    [
+        ("A = [i \\in 1..2 |-> TRUE]  B = 0", "<<TRUE, TRUE>>"),
+        ("A = [up |-> FALSE]  B = 0", "[up |-> FALSE]"),
+        ("A = [n |-> BOOLEAN]  B = 0", "[n |-> {TRUE, FALSE}]"),
+        ("A = [n |-> B]  B <- E", "[n |-> 2]"),
+        ("A = [n |-> B]  B = 2 * 3", "[n |-> 6]"),
+        ("A = 10 - E  B = 0  D = 2 * 3", "3"),
+        ("A = 10 - B  B <- E  D = 2 * 3", "3"),
+        ("A = <<B, E>>  B = 3", "<<3, 2>>"),
+        ("A = {<<E>>}  B = 3  D = 5", "{<<6>>}"),
+        ("A = <<x>>  B = x", "<<B>>"),
+        ("A = [n |-> m]  B = m", "[n |-> B]"),
+    ],
+)
+def test_a_name_in_a_configured_expression_has_its_final_value(entries, value, tmp_path):
+    given = f"INIT Init NEXT Next INVARIANT Inv CONSTANTS {entries}"
+    assert our_answer(put(tmp_path, COMPUTED + value, given), Engine.AUTO).verdict == "holds"
