@@ -70,10 +70,7 @@ class StartingProofFinder:
         for (module, protocol), own in models.items():
             start = build_starting_proof(protocol, own)
             self._starts[id(start.proof)] = start
-            is_shared = sum(other == module for other, _ in models) > 1
-            made.append(
-                FoundProof(f"{module}::{protocol.__name__}" if is_shared else module, start.proof)
-            )
+            made.append(FoundProof(module, start.proof))
         return made
 
     def starting_proof_for(self, found: FoundProof) -> StartingProof | None:

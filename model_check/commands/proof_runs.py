@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -26,6 +27,7 @@ from .targets import resolve_targets
 
 __all__ = [
     "ProofAttempt",
+    "deduplicate_proofs",
     "find_target_proofs",
     "make_target_to_proofs_resolver",
     "run_on_each_proof_catching_errors",
@@ -84,7 +86,7 @@ def find_target_proofs(
     if not targets:
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
     named = resolve_targets(lookup, targets).values()
-    return list({f.identity: f for some in named for f in some}.values())
+    return deduplicate_proofs(f for some in named for f in some)
 
 
 def select_proofs_skipping_slow(
@@ -94,13 +96,30 @@ def select_proofs_skipping_slow(
     proof is omitted if its target also names quick ones. **Errors** UsageError."""
     if not targets:
         return find_target_proofs(targets, slow=slow), 0
-    chosen: dict[str, FoundProof] = {}
-    named: set[str] = set()
+    taken: list[FoundProof] = []
+    named: list[FoundProof] = []
     for found in resolve_targets(lookup, targets).values():
-        taken = [f for f in found if slow or not f.proof.slow] or found
-        chosen |= {f.identity: f for f in taken}
-        named |= {f.identity for f in found}
-    return list(chosen.values()), len(named - chosen.keys())
+        taken += [f for f in found if slow or not f.proof.slow] or found
+        named += found
+    chosen = deduplicate_proofs(taken)
+    return chosen, len(deduplicate_proofs(named)) - len(chosen)
+
+
+def deduplicate_proofs(found: Iterable[FoundProof]) -> list[FoundProof]:
+    """Return each proof once, with an identity of its own. Different proofs of the same name get
+    the name of their protocol, and a number if that is the same too."""
+    proofs = {(f.identity, f.proof.of, f.proof.span): f for f in found}.values()
+    alike = Counter(f.identity for f in proofs)
+    distinct: dict[str, FoundProof] = {}
+    for f in proofs:
+        needs_class = alike[f.identity] > 1 and "::" not in f.module
+        module = f"{f.module}::{f.proof.of.__name__}" if needs_class else f.module
+        renamed, number = replace(f, module=module), 1
+        while renamed.identity in distinct:
+            number += 1
+            renamed = replace(f, module=f"{module}[{number}]")
+        distinct[renamed.identity] = renamed
+    return list(distinct.values())
 
 
 def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[UnusedCodeWarning]:
