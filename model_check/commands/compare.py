@@ -215,10 +215,14 @@ def select_variant_instances(target: str, options: Options) -> list[FoundModel]:
 
 
 def nearest_ancestor_in_target(mine: type[Protocol], target: str) -> type[Protocol]:
-    """Among the protocols that a target names, choose the variant's nearest ancestor."""
+    """Among the protocols that a target names, choose the variant's nearest ancestor. The
+    variant itself is chosen only if there is no other."""
     there = list(dict.fromkeys(f.model.protocol for f in find_models(target)))
+    base = base_protocol_of(mine)
+    if mine in there and "::" not in target and base and base.__module__ == mine.__module__:
+        there.append(base)  # it is in the same file, perhaps without models
     near = [cls for cls in mine.__mro__ if cls in there]
-    return near[0] if near else there[0]
+    return next((cls for cls in (*near, *there) if cls is not mine), mine)
 
 
 def base_protocol_of_variant(mine: type[Protocol], target: str) -> type[Protocol]:
