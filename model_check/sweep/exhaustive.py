@@ -131,6 +131,8 @@ class InstanceGridSearch(PortfolioSearch):
         states = max((done[p] for p in below), default=0)
         if reason := explain_invalid_instance(model):
             self.skipped[point] = reason
+            if self.name == "liveness" and not self.notes:  # the table lists those of safety
+                self.notes.append(f"Liveness skipped instances such as {model.name}: {reason}")
             if not self._are_smaller_instances_skipped(below):
                 self._mark_done_and_queue_larger(point, states)
             return None

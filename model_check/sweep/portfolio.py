@@ -10,10 +10,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
 from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.quorum import majority
+from ...spec.lang.values import SubsetOf
 from ..answers.instance_bounds import liveness_property_names
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
@@ -40,6 +43,9 @@ HEAD_START = 0.015
 """The part of the time for which the grid runs alone, because a small instance has the clearest
 counterexample."""
 BOUNDED_PART = 0.04
+
+MAX_NODES_COMPARED = 9
+"""Two quorum systems count as the same if they agree for up to this many nodes."""
 
 
 class Portfolio:
@@ -74,7 +80,7 @@ class Portfolio:
             found for found in own if not is_deliberately_failing_model(found.model, first.model)
         ]
         self._notes = [
-            f"The ranges vary {first.identity}. {other.identity} has other constants or "
+            f"The ranges vary {first.identity}. {other.identity} has other constants, quorums or "
             "properties; name it to sweep those."
             for other in own
             if _settings_not_varied_by_grid(other.model, grid)
@@ -229,7 +235,17 @@ def _settings_not_varied_by_grid(model: Model, grid: InstanceGrid) -> tuple[obje
     """Return what the safety of a model depends on, and no axis of the grid varies."""
     varied = {axis.name for axis in grid.axes if axis.kind == "const"}
     constants = {name: x for name, x in model.constants.items() if name not in varied}
-    return constants, set(safety_property_names(model)), model.deadlock
+    return constants, _quorum_settings(model), set(safety_property_names(model)), model.deadlock
+
+
+def _quorum_settings(model: Model) -> object:
+    """Return a value by which quorum systems, which are functions, can be compared."""
+    quorums: dict[tuple[type, int], set[frozenset[int]]] = {}
+    for sort in (x for x in sorts_of(model.protocol) if issubclass(x, SubsetOf)):
+        for nodes in range(1, MAX_NODES_COMPARED + 1):
+            with suppress(Exception, SystemExit):  # a user's function need not fit every size
+                quorums[sort, nodes] = set(map(frozenset, model.quorums.get(sort, majority)(nodes)))
+    return quorums
 
 
 def _is_within_ranges(
@@ -246,7 +262,8 @@ def _distinct_liveness_models(models: Sequence[FoundModel]) -> Iterator[FoundMod
     seen = []
     for found in models:
         model = found.model
-        key = liveness_property_names(model), model.fairness, model.network, model.constants
+        instance = model.network, model.constants, model.restarts, _quorum_settings(model)
+        key = liveness_property_names(model), model.fairness, model.assume, instance
         if key[0] and key not in seen:
             seen.append(key)
             yield found
