@@ -503,9 +503,21 @@ def own_or_inherited_models(
         if quick:
             return [
                 FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
-                for m in quick
+                for m in _with_unique_names(quick)
             ]
     return [FoundModel(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
+
+
+def _with_unique_names(models: Iterable[Model]) -> Iterator[Model]:
+    """Number the models that repeat a name, since a command checks each name once."""
+    taken: set[str] = set()
+    for model in models:
+        name, number = model.name, 1
+        while name in taken:
+            number += 1
+            name = f"{model.name} ({number})"
+        taken.add(name)
+        yield replace(model, name=name)
 
 
 def protocols_in(module: ModuleType) -> list[type[Protocol]]:

@@ -236,9 +236,10 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
 
     arguments = get_args(annotation)
     if get_origin(annotation) in (Union, UnionType):
-        if text.lower() == "none":
+        kind = next(a for a in arguments if a is not NoneType)
+        if text.lower() == "none" and text not in getattr(kind, "__members__", ()):
             return None
-        return parse_constant(text, next(a for a in arguments if a is not NoneType), option)
+        return parse_constant(text, kind, option)
     if get_origin(annotation) is tuple and arguments[1:] != (Ellipsis,):
         halves = text.split(":")
         if len(halves) != len(arguments):

@@ -162,6 +162,7 @@ class Model:
                         sort.subset(i, frozenset(base[j] for j in q))
                         for i, q in enumerate(self._quorum_sets(sort, len(base)))
                     )
+        self._check_namesakes(sorts, found, errors)
         universe = Universe(found, network=self.network)
         declared = constants_of(self.protocol)
         if not errors:  # otherwise a constant may name an element of a sort that failed
@@ -177,6 +178,24 @@ class Model:
                 errors.add(Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name))
         errors.raise_if_any()
         return universe
+
+    def _check_namesakes(
+        self, sorts: list[type[Sort]], found: Mapping[type, tuple[Any, ...]], errors: ErrorCollector
+    ) -> None:
+        """Refuse other elements for a class that only has the name of one of the protocol's sorts.
+        The engines find sorts by name, and plain Python by class."""
+
+        def indices(sort: type) -> list[object]:
+            return [
+                {y.index for y in x} if isinstance(x, SubsetOf) else x.index for x in found[sort]
+            ]
+
+        used = {sort.__name__: sort for sort in sorts if sort in found}
+        for sort in found:
+            name = sort.__name__
+            if sort not in sorts and name in used and indices(sort) != indices(used[name]):
+                at = self.at("quorums" if issubclass(sort, SubsetOf) else "sizes", name)
+                errors.add(Diagnostic.SAME_NAME.error(at, name=name, module=used[name].__module__))
 
     def _sort_size(self, sort: type[Sort]) -> int:
         """Return the number of elements of a sort. **Errors** BP601, BP602."""

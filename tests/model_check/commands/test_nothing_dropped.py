@@ -1,0 +1,143 @@
+"""A command checks all that its arguments name, even where names or models look alike."""
+
+import json
+from enum import Enum
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner, Result
+
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.frontend.model_overrides import parse_constant
+
+COUNTERS = """
+from ballotproof import *
+
+class Good(Protocol):
+    x: int
+
+    def init(self) -> None:
+        self.x = 0
+
+    @action
+    def up(self) -> None:
+        self.x = 1
+
+    @invariant
+    def small(self) -> bool:
+        return self.x < 2
+
+class Bad(Good):
+    @action
+    def jump(self) -> None:
+        self.x = 2
+"""
+
+QUORUMS = """
+from ballotproof import *
+
+class Node(Sort): ...
+class Group(SubsetOf[Node]): ...
+
+class Wake(Protocol):
+    awake: Map[Node, bool]
+
+    def init(self) -> None:
+        self.awake = fill(Node, False)
+
+    @action
+    def wake(self, group: Group) -> None:
+        require(not any(self.awake[n] for n in Node))
+        for n in group:
+            self.awake[n] = True
+
+    @invariant
+    def few(self) -> bool:
+        return sum(1 for n in Node if self.awake[n]) < 3
+
+    @eventually
+    def everyone(self) -> bool:
+        return all(self.awake[n] for n in Node)
+
+def model(name, system=majority, nodes=2):
+    return Model(name=name, protocol=Wake, sizes={Node: nodes}, quorums={Group: system},
+                 fairness=[weakly_fair(Wake.wake)])
+"""
+
+
+def write(folder: Path, text: str, suffix: str = "") -> Path:
+    """Write a module whose name no other test uses."""
+    file = folder / f"{folder.name}{suffix}.py"
+    file.write_text(text, encoding="utf-8")
+    return file
+
+
+def run(*words: object) -> Result:
+    return CliRunner().invoke(main, list(map(str, words)))
+
+
+def test_prove_takes_each_named_class_once(tmp_path: Path) -> None:
+    file = write(tmp_path, f"{COUNTERS}class Fine(Good): ...")
+    result = run("prove", f"{file}::Bad", f"{file}::Fine", f"{file}::Fine", "--json")
+    proofs = [(x["module"], x["exit_code"]) for x in json.loads(result.stdout)["proofs"]]
+    assert (result.exit_code, proofs) == (12, [(f"{file}::Bad", 12), (f"{file}::Fine", 0)])
+
+
+def test_prove_takes_classes_of_the_same_name(tmp_path: Path) -> None:
+    text = f"""
+from ballotproof import Model
+import {write(tmp_path, COUNTERS).stem} as old
+class Bad(old.Good): ...
+MODELS = [Model(name="old", protocol=old.Bad), Model(name="new", protocol=Bad)]
+"""
+    result = run("prove", write(tmp_path, text, "_new"), "--json")
+    assert [x["exit_code"] for x in json.loads(result.stdout)["proofs"]] == [12, 0]
+
+
+@pytest.mark.parametrize("listed", ["Good, Bad", "Bad"])
+def test_compare_finds_the_base_in_the_file_of_the_variant(tmp_path: Path, listed: str) -> None:
+    file = write(tmp_path, f"{COUNTERS}MODELS = [Model(name='m', protocol=p) for p in [{listed}]]")
+    result = run("compare", file, f"{file}::Bad", "--no-proof")
+    assert (result.exit_code, "Bad beside Good" in result.output) == (12, True)
+
+
+def test_inherited_models_of_the_same_name_are_all_checked(tmp_path: Path) -> None:
+    base = write(tmp_path, f"{QUORUMS}MODELS = [model('m', nodes=5), model('m')]")
+    file = write(tmp_path, f"from {base.stem} import Wake\nclass Mine(Wake): ...\n", "_mine")
+    assert run("check", file).exit_code == 12
+
+
+def test_liveness_is_swept_for_each_quorum_system(tmp_path: Path) -> None:
+    file = write(tmp_path, f"{QUORUMS}MODELS = [model('a', lambda n: [range(n)]), model('b')]")
+    assert run("sweep", file, "--size", "Node=3", "--property", "everyone").exit_code == 13
+
+
+@pytest.mark.parametrize(("system", "differs"), [("majority", True), ("at_least(2)", False)])
+def test_sweep_names_a_model_with_other_quorums(tmp_path: Path, system: str, differs: bool) -> None:
+    file = write(tmp_path, f"{QUORUMS}MODELS = [model('a', at_least(2)), model('b', {system})]")
+    result = run("sweep", file, "--size", "Node=5", "--property", "few")
+    assert (result.exit_code, "/b has other constants, quorums" in result.output) == (0, differs)
+
+
+def test_sweep_names_an_instance_that_liveness_skips(tmp_path: Path) -> None:
+    file = write(tmp_path, f"{QUORUMS}MODELS = [model('a', weighted([1, 1]))]")
+    result = run("sweep", file, "--size", "Node=2..3", "--property", "everyone")
+    assert "Liveness skipped instances such as Node=3" in result.output
+
+
+@pytest.mark.parametrize(("system", "code"), [("at_least(2)", 65), ("majority", 12)])
+def test_quorums_for_a_namesake_of_a_sort(tmp_path: Path, system: str, code: int) -> None:
+    text = f"""
+from ballotproof import *
+from {write(tmp_path, QUORUMS).stem} import Node, Wake
+class Group(SubsetOf[Node]): ...
+MODELS = [Model(name="m", protocol=Wake, sizes={{Node: 5}}, quorums={{Group: {system}}})]
+"""
+    assert run("check", write(tmp_path, text, "_mine")).exit_code == code
+
+
+def test_a_member_called_none_is_not_none() -> None:
+    class Sync(Enum):
+        NONE = 0
+
+    assert [parse_constant(x, Sync | None, "") for x in ("NONE", "None")] == [Sync.NONE, None]
