@@ -24,6 +24,7 @@ from .twins import TWINS, Twin, run
 
 CHECK = [
     "", "--all", "--const Capacity=4", "--property Sane", "--deadlock", "--no-deadlock",
+    "--invariant Sane",
     "--engine interpret", "--engine native", "--no-cache", "--keep-going", "--symmetry",
     "--no-symmetry", "--search dfs", "--depth 2", "--depth 4", "--depth 4 --engine native",
     "--max-states 2", "--time 1h", "--threads 2", "--memory 64GiB", "--disk OUT",
@@ -34,6 +35,7 @@ CHECK = [
 
 SIMULATE = [
     "", "--all", "--const Capacity=4", "--property Sane", "--no-deadlock", "--engine interpret",
+    "--invariant Sane",
     "--engine native", "--no-cache", "--keep-going", "--max-states 100000", "--time 1h",
     "--first 3", "--steps 2", "--itf OUT", "--json", "--quiet", "--no-diagram", "--debug",
 ]  # fmt: skip
@@ -130,7 +132,7 @@ def test_check(twin: Twin, options: str, files) -> None:
 def test_simulate(twin: Twin, options: str, files) -> None:
     """The languages draw other walks, so the lengths of their counterexamples may differ."""
     python, tla = run_both(files[twin.name], "simulate", f"{WALKS} {options} --json")
-    if twin.name == "Starved" and "--property" not in options and "--const" not in options:
+    if twin.name == "Starved" and "Sane" not in options and "--const" not in options:
         # Only the walks through a module check liveness, as those of TLC do.
         assert (python.exit_code, tla.exit_code) == (14, 13)
         return
