@@ -22,6 +22,7 @@ __all__ = [
     "ConstantAssignment",
     "escape_backslashes",
     "extract_embedded_configuration",
+    "has_parentheses",
     "read_configuration",
 ]
 
@@ -117,6 +118,11 @@ def escape_backslashes(text: str) -> str:
         return '"' + re.sub(r'["\\]', r"\\\g<0>", token.group()[1:-1]) + '"'
 
     return TOKEN.sub(escape_string, text)
+
+
+def has_parentheses(text: str) -> bool:
+    """Whether a value has a parenthesis outside strings and comments, which TLC does not accept."""
+    return any(token.text == "(" for token in _ConfigParser(text, "<expression>").tokens)
 
 
 class _ConfigParser:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Hashable, Iterator
+from copy import copy
 from dataclasses import replace
 from difflib import get_close_matches
 
@@ -14,9 +15,9 @@ from . import syntax as s
 from .config import (
     ConstantAssignment,
     escape_backslashes,
+    has_parentheses,
 )
-from .constant_order import sort_by_dependency
-from .errors import TlaError
+from .errors import TlaError, UnboundConstantError
 from .evaluate.expressions import ExpressionCompiler
 from .evaluate.levels import (
     NEXT,
@@ -63,6 +64,7 @@ class ConstantBinder:
         self.rebound: dict[str, Meaning] = {}  # the new meanings of the root module's names
         self.body_entries: dict[Hashable, ConstantAssignment] = {}
         self.right_sides: list[tuple[ConstantAssignment, Meaning]] = []
+        self.pending: dict[Constant, tuple[ConstantAssignment, s.Expr]] = {}  # yet to be computed
 
     def bind(self, constants: list[ConstantAssignment]) -> tuple[str, ...]:
         """Bind all constants, and return the names that the module does not have.
@@ -70,7 +72,7 @@ class ConstantBinder:
         TLC ignores such names. Here they are an error only on the command line, or if some constant
         is left without a value.
         """
-        waiting, unused = [], []
+        unused, overrides = [], []
         whole = self.root.constants.keys() <= {given.name for given in constants}
         for given in constants:
             self.refuse_name_in_instance(given)
@@ -87,23 +89,25 @@ class ConstantBinder:
                 if given.text != given.name:
                     unused.append(given.name)
                     continue
-            if given.at is not s.NOWHERE and is_valid_cfg_value(e):
+            is_cfg_value = is_valid_cfg_value(e) and not has_parentheses(given.text)
+            if given.at is not s.NOWHERE and is_cfg_value:
                 self.reject_nat_like_model_value(given)
                 self.assign_value(
                     given, value_of_literal(parse_expression(escape_backslashes(given.text)))
                 )
-            elif is_literal(e) and (is_valid_cfg_value(e) or not self.names_constant(e)):
+            elif is_literal(e) and (is_cfg_value or not self.names_constant(e)):
                 self.assign_value(given, value_of_literal(e))
+                overrides.append((given, e))
             else:
-                waiting.append((given, e))
+                self.pending[self.declare_unbound_constant(given)] = given, e
         for name in dict.fromkeys(x.name for x in constants if x.arguments is not None):
             self.define_operator_by_table([x for x in constants if x.name == name])
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
-        right_sides = [(x.name, self.parse_value(x)) for x, _ in self.right_sides]
-        for given, e in sort_by_dependency(waiting, right_sides, self.root.library.read.values()):
-            others = {x.name for x in constants} - {given.name}
-            self.assign_value(given, self.evaluate_configured_expression(e, given, others))
+        while self.pending:
+            self.compute_constant(next(iter(self.pending)))
+        for given, e in overrides:
+            self.warn_of_constants_read_as_model_values(given, e)
         for given in replacing:
             self.require_constant_level_replacement(given)
         self.refuse_right_sides_with_replaced_body()
@@ -195,17 +199,49 @@ class ConstantBinder:
             for found in map(self.root.scope.find, list_nullary_names(e))
         )
 
+    def warn_of_constants_read_as_model_values(self, given: ConstantAssignment, e: s.Expr) -> None:
+        """As in a .cfg, the B of ``--const A=B`` is a model value, whatever the value of B."""
+        for name in sorted({*list_nullary_names(e)} - {given.name, "TRUE", "FALSE"}):
+            if (found := self.root.scope.find(name)) and self.names_constant(s.Apply(name)):
+                found, value = self.root.apply_replacement(found), ModelValue.get_or_create(name)
+                if not (isinstance(found, Constant) and found.value is value):
+                    self.root.library.warnings.append(
+                        f"in `{given.name} = {given.text}`, {name} is a model value, as in TLC; "
+                        f"for the value of {name}, write `({name})`"
+                    )
+
+    def compute_constant(self, constant: Constant, users: tuple[Constant, ...] = ()) -> None:
+        """Evaluate a pending constant, after those that it needs. The ``users`` wait for it."""
+        given, e = self.pending[constant]
+        if constant in users:
+            cycle = " -> ".join(x.name for x in (*users[users.index(constant) :], constant))
+            what = f"{given.name} has no value, since it depends on itself: {cycle}"
+            raise TlaError(what, "give one of these a literal value", given.at, "TLA111")
+        while not constant.bound:
+            try:
+                constant.value = self.evaluate_configured_expression(e, given, constant)
+                constant.bound = True
+            except UnboundConstantError as error:
+                if error.constant not in self.pending:
+                    raise
+                self.compute_constant(error.constant, (*users, constant))
+        del self.pending[constant]
+
     def evaluate_configured_expression(
-        self, e: s.Expr, given: ConstantAssignment, configured: Collection[str]
+        self, e: s.Expr, given: ConstantAssignment, target: Constant
     ) -> Value:
-        """A name is a model value unless it has a value, or is a ``configured`` constant."""
+        """A name is a model value unless the module or another entry gives it a value. The name of
+        the definition that ``target`` replaces denotes that definition."""
         names: dict[str, Meaning] = {}
         for name in list_nullary_names(e):
             found = self.root.scope.find(name)
-            is_open = isinstance(found, Constant) and not found.bound and name not in configured
+            is_configured = name != given.name and name in self.root.replacements.names
+            is_open = isinstance(found, Constant) and not found.bound and not is_configured
             if is_open or (found is None and name not in ("TRUE", "FALSE")):
                 value = ModelValue.get_or_create(name)
                 names[name] = Constant(name, 0, given.at, value, True)
+            elif found and name == given.name and self.root.apply_replacement(found) is target:
+                names[name] = copy(found)  # replacements go by identity
         try:
             return ExpressionCompiler(self.root).evaluate_constant(
                 e, self.root.scope.child_scope(names)
@@ -285,11 +321,18 @@ class ConstantBinder:
     def assign_value(self, given: ConstantAssignment, value: Value) -> None:
         if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
             return  # a model value that only the configuration mentions
-        meaning = Constant(given.name, 0, given.at, value, True)
+        constant = self.declare_unbound_constant(given)
+        constant.value, constant.bound = value, True
+
+    def declare_unbound_constant(self, given: ConstantAssignment) -> Constant:
+        """Return the constant that takes the value of an entry, in place of any earlier entry."""
         if given.module is None and isinstance(target := self.look_up_constant(given), Constant):
-            target.value, target.bound = value, True
-        else:
-            self.rebind_name(given, meaning)
+            self.pending.pop(target, None)
+            target.bound = False
+            return target
+        constant = Constant(given.name, 0, given.at)
+        self.rebind_name(given, constant)
+        return constant
 
     def define_operator_by_table(self, entries: list[ConstantAssignment]) -> None:
         """Define an operator by entries such as ``F(0) = 1``. Other arguments are an error."""

@@ -2,10 +2,21 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ...spec.lang.errors import Span, SpecError
 from .syntax import NOWHERE
 
-__all__ = ["EvaluationError", "TlaError", "constant_needed_error", "unsupported_construct_error"]
+if TYPE_CHECKING:
+    from .names import Constant
+
+__all__ = [
+    "EvaluationError",
+    "TlaError",
+    "UnboundConstantError",
+    "constant_needed_error",
+    "unsupported_construct_error",
+]
 
 
 class TlaError(SpecError):
@@ -22,6 +33,16 @@ class EvaluationError(TlaError):
 
     def __init__(self, message: str, advice: str, at: Span | None = None) -> None:
         super().__init__(message, advice, at, "TLA300")
+
+
+class UnboundConstantError(TlaError):
+    """A constant is used that has no value, or none yet."""
+
+    def __init__(self, constant: Constant) -> None:
+        name = constant.name
+        advice = f"write `CONSTANT {name} = ...` in the configuration, or add `--const {name}=...`"
+        super().__init__(f"the constant {name} has no value", advice, constant.at, "TLA111")
+        self.constant = constant
 
 
 def unsupported_construct_error(what: str, advice: str, at: Span | None = None) -> TlaError:

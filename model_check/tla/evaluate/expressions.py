@@ -13,7 +13,13 @@ from difflib import get_close_matches
 from typing import Any
 
 from .. import syntax as s
-from ..errors import EvaluationError, TlaError, constant_needed_error, unsupported_construct_error
+from ..errors import (
+    EvaluationError,
+    TlaError,
+    UnboundConstantError,
+    constant_needed_error,
+    unsupported_construct_error,
+)
 from ..modules import RootModule
 from ..names import (
     BuiltInOperator,
@@ -368,13 +374,7 @@ class ExpressionCompiler:
         self, constant: Constant, args: Sequence[Given], e: s.Expr, frame: Frame
     ) -> ast.expr:
         if not constant.bound:
-            raise TlaError(
-                f"the constant {constant.name} has no value",
-                f"write `CONSTANT {constant.name} = ...` in the configuration, or add "
-                f"`--const {constant.name}=...`",
-                constant.at,
-                "TLA111",
-            )
+            raise UnboundConstantError(constant)
         if id(constant) not in self.values:
             self.values[id(constant)] = self.store_global(constant.value, constant.name)
         name = self.values[id(constant)]

@@ -3,6 +3,7 @@
 import pytest
 
 from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla.model import load
 from benchmarks.tlc_oracle import our_answer
 
 from .test_native import put
@@ -66,6 +67,7 @@ def test_a_replacement_in_a_module_follows_those_of_the_root(entries, formula, t
         ("Y <- A  A <- [Base]Z", "replaced itself"),
         ("A <- [Derived]Z  A <- [Base]Y", "share one A"),
         ("A = [Derived]1  A = [Base]2", "share one A"),
+        ("Y = Z + 1  Z = Y + 1", "depends on itself: Y -> Z -> Y"),
     ],
 )
 def test_an_entry_that_tlc_reads_otherwise_is_refused(entries, message, tmp_path):
@@ -96,8 +98,29 @@ Inv == x = 0 /\\ A = """
         ("A = {<<E>>}  B = 3  D = 5", "{<<6>>}"),
         ("A = <<x>>  B = x", "<<B>>"),
         ("A = [n |-> m]  B = m", "[n |-> B]"),
+        ("A <- D  B = 0  D = 2 * 3", "6"),
+        ("A = E + 0  B = 0  E <- D  D = 2 * 3", "6"),
+        ("A = D + 0  B = 0  D = D + 1", "2"),
+        ("A = 1 + 1  A = 3  B = 0", "3"),
+        ("A = 3  A = 1 + 1  B = 0", "2"),
+        ("A = {(B)}  B = 3", "{3}"),
+        ("A = {D (* (1) *)}  B = D", "{B}"),
     ],
 )
 def test_a_name_in_a_configured_expression_has_its_final_value(entries, value, tmp_path):
     given = f"INIT Init NEXT Next INVARIANT Inv CONSTANTS {entries}"
     assert our_answer(put(tmp_path, COMPUTED + value, given), Engine.AUTO).verdict == "holds"
+
+
+def test_an_equal_name_in_an_instance_is_no_dependency(tmp_path):
+    assert answer(tmp_path, "A = Y + 0  Y = I!A + 1", "A = 2").verdict == "holds"
+
+
+@pytest.mark.parametrize(
+    ("overrides", "count"),
+    [("A=B", 1), ("A={B,E,m}", 2), ("A=(B)", 0), ("A=A", 0), ("A={B} B=B", 0), ("A=TRUE", 0)],
+)
+def test_an_override_that_reads_a_constant_as_a_model_value_warns(overrides, count, tmp_path):
+    module = put(tmp_path, COMPUTED + "0", "INIT Init NEXT Next CONSTANTS B = 3")
+    warnings = load(module, constants=tuple(overrides.split())).root.library.warnings
+    assert sum("is a model value" in warning for warning in warnings) == count
