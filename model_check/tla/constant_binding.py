@@ -242,14 +242,17 @@ class ConstantBinder:
                 names[name] = Constant(name, 0, given.at, value, True)
             elif found and name == given.name and self.root.apply_replacement(found) is target:
                 names[name] = copy(found)  # replacements go by identity
+        compiler = ExpressionCompiler(self.root)
         try:
-            return ExpressionCompiler(self.root).evaluate_constant(
-                e, self.root.scope.child_scope(names)
-            )
+            result = compiler.evaluate_constant(e, self.root.scope.child_scope(names))
         except (ArithmeticError, LookupError, TypeError) as error:
             raise TlaError(
                 f"`{given.text}` has no value: {error}", "correct it", given.at, "TLA111"
             ) from error
+        self.root.drawn |= compiler.random_constants
+        if compiler.impure:
+            self.root.drawn[target] = result
+        return result
 
     def rebind_name(self, given: ConstantAssignment, meaning: Meaning) -> None:
         """Replace the meaning of a name in the root module, or in the module of ``given``."""

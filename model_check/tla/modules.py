@@ -186,6 +186,7 @@ class RootModule:
         self.instantiated: set[str] = set()  # with the modules that they extend
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
+        self.drawn: dict[Meaning, Any] = {}  # the random values that binding the constants drew
         self.scope = self.elaborate(self.module, None, {}, None, {})
 
     # --------------------------------------------------------------------------- scopes

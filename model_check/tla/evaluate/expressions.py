@@ -110,7 +110,7 @@ class ExpressionCompiler:
         self.constants: dict[tuple[int, int], str | None] = {}
         self.values: dict[int, str] = {}
         self.sorted: dict[str, frozenset[Value]] = {}
-        self.random_constants: list[Value] = []
+        self.random_constants: dict[Meaning, Value] = dict(root.drawn)
         self.kept: list[object] = []
         self.sources: dict[str, ast.FunctionDef] = {}
         self.recursive: set[str] = set()  # every cycle of calls goes through one of these
@@ -497,7 +497,7 @@ class ExpressionCompiler:
             if self.levels.level_of(body, defined.scope) & DRAWN:
                 with aborting_if_slow(False):
                     drawn = self.eval_python_ast(code)
-                self.random_constants.append(drawn)
+                drawn = self.random_constants.setdefault(defined, drawn)
                 code, self.impure = self.code.name(self.store_global(drawn, "drawn")), impure
             name = self.values[key] = self.store_evaluated_or_lazy_constant(
                 code, defined.definition.name

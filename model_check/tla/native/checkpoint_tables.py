@@ -54,7 +54,7 @@ class CheckpointTables:
         identity = _describe_model_identity(kernel, claims)
         self._model, self._environment = hash_key_parts(identity), _hash_environment(identity)
         self._reads_any_variable = _may_read_any_variable(identity)
-        self._drawn = hash_key_parts(map(show, kernel.machine.x.random_constants))
+        self._drawn = hash_key_parts(map(show, kernel.machine.x.random_constants.values()))
         self._constants: list[int] = []
 
     def remember_term_constants(self) -> None:

@@ -74,13 +74,14 @@ def test_an_entry_that_tlc_reads_otherwise_is_refused(entries, message, tmp_path
     assert message in answer(tmp_path, entries).detail
 
 
-COMPUTED = """EXTENDS Integers
+COMPUTED = """EXTENDS Integers, TLC
 CONSTANTS A, B
 VARIABLE x
 Init == x = 0
 Next == x' = x
 D == 1
 E == D + 1
+R == RandomElement(1..10000)
 Inv == x = 0 /\\ A = """
 
 
@@ -103,6 +104,7 @@ Inv == x = 0 /\\ A = """
         ("A = D + 0  B = 0  D = D + 1", "2"),
         ("A = 1 + 1  A = 3  B = 0", "3"),
         ("A = 3  A = 1 + 1  B = 0", "2"),
+        ("A = R + 1  B = 0", "R + 1"),
         ("A = {(B)}  B = 3", "{3}"),
         ("A = {D (* (1) *)}  B = D", "{B}"),
     ],
