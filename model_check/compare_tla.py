@@ -13,7 +13,7 @@ from .tla import syntax as s
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
 from .tla.evaluate.values import show, values_equal
-from .tla.model import Model, NamedFormula
+from .tla.model import Model, NamedFormula, is_action_or_temporal
 from .tla.names import DefinedOperator, Scope, Substitution
 from .tla.system import TlaState, TlaSystem, as_tla_state
 from .tla_model import TlaModel
@@ -58,6 +58,12 @@ class TlaModuleComparison(TraceInclusionChecker[TlaSystem]):
             for c in ours.constraints
             if _transitive_definitions_of_formula(c, ours) not in bounds
         ]
+        if ours.view and self.mine.formulas.view_may_merge_states:  # when properties are checked
+            self.narrowing.append(f"VIEW {ours.view.name}")
+        weaker = [c for c in ours.properties if not is_action_or_temporal(ours, c)] + ours.possible
+        moved = {c.name for c in weaker} - {*self.mine.invariants}
+        self.former_invariants = [c.name for c in theirs.invariants if c.name in moved]
+        """The invariants of the base that the variant requires of only some states."""
 
     def project_onto_base_state(self, state: State) -> State:
         if self.whole:

@@ -235,7 +235,7 @@ def format_entry_status_line(entry: ReportEntry) -> str:
     line = f"{mark}  {entry.name}: {entry.headline}, {took}"
     if entry.cross_checked:
         line += f"; {pluralise(entry.cross_checked, 'state')} cross-checked"
-    return line
+    return line + "".join(f"\n      warning: {warning}" for warning in entry.warnings)
 
 
 def write_reports(entries: list[ReportEntry], reports: Mapping[str, str | None]) -> None:

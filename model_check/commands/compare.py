@@ -186,6 +186,7 @@ def compare_modules(
         lost=build_distinguishing_run(found.lost, mine, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
+        remarked=tuple(pair.former_invariants),
     )
 
 

@@ -125,7 +125,8 @@ def _check_tla_module_as_entry(
         cross_checked=verdict.evidence.cross_checked,
     )
     if not (broken := violations_of(verdict)):
-        return changed(entry, unearned=holds_vacuously(verdict))
+        warnings = () if entry.code else tuple(x.message for x in verdict.evidence.warnings)
+        return changed(entry, unearned=holds_vacuously(verdict), warnings=warnings)
     run = broken[0].counterexample.behaviour
     steps = tuple(
         (s.call(), _span_to_project_location(s.place, at))

@@ -194,6 +194,8 @@ class TlaModelTestItem(_SpecificationTestItem):
             raise CheckFailed(f"{entry.headline}\n\n{entry.text}")
         if entry.unearned:
             warn(f"{self.name}: {entry.headline}", stacklevel=1)
+        for warning in entry.warnings:
+            warn(f"{self.name}: {warning}", stacklevel=1)
 
     def reportinfo(self) -> tuple[Path, int | None, str]:
         return self.path, 0, self.name

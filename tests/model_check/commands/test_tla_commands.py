@@ -384,6 +384,30 @@ def test_a_change_inside_an_instance_is_a_rewording() -> None:
     assert "rewords" not in run("compare", base, same).stdout
 
 
+def test_compare_counts_an_invariant_that_becomes_an_initial_condition_as_dropped() -> None:
+    base = write("INVARIANT Exclusive")
+    result = run("compare", base, write("PROPERTY Exclusive", "Mine"))
+    assert (result.exit_code, "Mine drops Exclusive" in result.output) == (14, True)
+
+
+def test_compare_names_a_view_that_may_hide_a_violation() -> None:
+    mine = write("INVARIANT Exclusive VIEW Holders", "Mine")
+    assert "under Mine's VIEW Holders" in run("compare", write("INVARIANT Exclusive"), mine).output
+
+
+def test_ci_shows_the_warnings_of_a_module_that_passes() -> None:
+    result = run("ci", write("PROPERTY Early"))
+    assert (result.exit_code, "warning: PROPERTY Early is" in result.output) == (0, True)
+
+
+def test_resume_refuses_a_configured_value_that_is_drawn_again() -> None:
+    module = write("INVARIANT Exclusive", more="INSTANCE TLC\nUnused == 0")
+    drawn = "Unused = [i \\in 1..64 |-> RandomElement({0, i})]"
+    options = "--engine", "native", "--checkpoint", "run", "--max-states", "200"
+    assert run("check", module, "--const", "Most=900", "--const", drawn, *options).exit_code == 20
+    assert "a constant has another value" in run("resume", "run").output
+
+
 def test_what_compare_refuses() -> None:
     base = write("INVARIANT Exclusive")
     python, _ = TWINS["Seats"].write(Path())
