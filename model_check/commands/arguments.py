@@ -211,7 +211,7 @@ PROPERTIES = combine_option_decorators(
         "invariants",
         metavar="NAME",
         multiple=True,
-        help="The same; a state predicate is checked in every state, even if it is a PROPERTY.",
+        help="The same; in TLA+, a state predicate under PROPERTY is checked in every state.",
     ),
 )
 
