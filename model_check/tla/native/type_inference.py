@@ -12,11 +12,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache, reduce
 
+from ..evaluate.order_dependence import model_values_in
 from ..evaluate.values import Function, ModelValue, Value
 from .kernel import layout as at
 from .terms import TRUTHS, Term, slot_numbers_in_mask
 
-__all__ = ["TypeInference", "Types", "find_unproved_operands", "may_hold_model_value"]
+__all__ = ["TypeInference", "Types", "find_unproved_operands", "has_unknown_part"]
 
 OTHER, BOOLEAN, INTEGER, STRING, SET, TUPLE, MODEL, FUNCTION = (
     1 << kind
@@ -115,11 +116,10 @@ def is_comparable(of: Type) -> bool:
 
 
 @cache
-def may_hold_model_value(of: Type) -> bool:
+def has_unknown_part(of: Type) -> bool:
     if of in (NOTHING, UNKNOWN):
         return of is UNKNOWN
-    parts = [of.keys, of.others, *of.fields.values()]
-    return bool(of.kinds & MODEL) or any(map(may_hold_model_value, parts))
+    return any(map(has_unknown_part, (of.keys, of.others, *of.fields.values())))
 
 
 def type_of_function_with_known_domain(kinds: int, items: Mapping[Value, Type]) -> Type:
@@ -147,9 +147,16 @@ def type_of_value(value: Value) -> Type:
 
 
 class TypeInference:
-    """``variables`` has a type for each variable, which it keeps in all steps of ``actions``."""
+    """``variables`` has a type for each variable, which it keeps in all steps of ``actions``.
 
-    def __init__(self, actions: Sequence[Term], width: int) -> None:
+    A constant with a ``tracked`` model value gets the unknown type. So a variable whose type has no
+    unknown part never holds such a value.
+    """
+
+    def __init__(
+        self, actions: Sequence[Term], width: int, tracked: frozenset[ModelValue] = frozenset()
+    ) -> None:
+        self._tracked = tracked
         self._known: dict[tuple[object, ...], Type] = {}
         self._assigned = dict.fromkeys(range(width), NOTHING)
         self.variables: Types = {}
@@ -172,6 +179,13 @@ class TypeInference:
     def _type_of_bound_name(self, term: Term, slots: Types) -> Type:
         given = self.type_of(term.args[0], slots)
         return given if term.op == "let" else UNKNOWN if given.kinds & MAPPING else given.keys
+
+    def _type_of_constant(self, value: Value) -> Type:
+        found = type_of_value(value)
+        may_be_tracked = self._tracked and (
+            has_unknown_part(found) or not self._tracked.isdisjoint(model_values_in(value))
+        )
+        return UNKNOWN if may_be_tracked else found
 
     def _record_assignments(self, term: Term, slots: Types) -> Type:
         if term.op == "step":
@@ -200,7 +214,7 @@ class TypeInference:
             case "slot":
                 return slots.get(term.data[0], UNKNOWN)
             case "constant":
-                return type_of_value(term.value)
+                return self._type_of_constant(term.value)
             case op if op in TRUTHS and op != "bad":
                 return make_type(BOOLEAN)
             case op if op in ARITHMETIC:

@@ -24,12 +24,13 @@ from functools import reduce
 from operator import or_
 
 from ...native.search.batch_shard import Batch, BatchShard
+from ..evaluate.values import ModelValue
 from ..side_effects import find_tlc_helper_call
 from .kernel import layout as at
 from .model_kernel import ModelKernel
 from .state_keys import view_components
 from .terms import Term, slot_numbers_in_mask
-from .type_inference import TypeInference, Types, find_unproved_operands, may_hold_model_value
+from .type_inference import TypeInference, Types, find_unproved_operands, has_unknown_part
 
 __all__ = ["ViewMergeDetector"]
 
@@ -99,17 +100,20 @@ class ViewMergeDetector:
             self.assume_distinct_states_merged()
 
 
-def _infer_types(kernel: ModelKernel) -> TypeInference:
+def _infer_types(
+    kernel: ModelKernel, tracked: frozenset[ModelValue] = frozenset()
+) -> TypeInference:
     initial = kernel.term_of_formula(kernel.machine.compile_initial())
-    return TypeInference([initial, kernel.next_action_term], kernel.width)
+    return TypeInference([initial, kernel.next_action_term], kernel.width, tracked)
 
 
 def _hidden_variable_may_permute_view(kernel: ModelKernel) -> bool:
-    """Whether the view reads model values in or after the first variable that hides some. TLC
+    """Whether the view reads permuted values in or after the first variable that hides some. TLC
     compares permuted states variable by variable."""
-    view, types = kernel.term_of_formula(kernel.formulas.view), _infer_types(kernel).variables
+    view = kernel.term_of_formula(kernel.formulas.view)
+    types = _infer_types(kernel, frozenset[ModelValue]().union(*kernel.formulas.group)).variables
     shown = view_components(view)
-    permuted = [i for i in range(kernel.width) if may_hold_model_value(types[i])]
+    permuted = [i for i in range(kernel.width) if has_unknown_part(types[i])]
     first = next((i for i in permuted if kernel.specialiser.now[i] not in shown), kernel.width)
     return any(view.slots >> i & 1 for i in permuted if i >= first)
 

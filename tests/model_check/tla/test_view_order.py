@@ -270,3 +270,13 @@ def test_a_hidden_variable_that_decides_tlcs_permutation_makes_rivals_of_any_lev
     path = put(tmp_path, REVISITED, GIVEN + "SYMMETRY All")
     with patch.object(tla, "REPEATED_STEPS", steps):
         assert [*traces_of(checked(path, "native")[0])] == ["Inv"]
+
+
+def test_a_hidden_model_value_that_is_not_permuted_needs_no_second_search(tmp_path):
+    text = REVISITED.replace("CONSTANT P", "CONSTANT P, Q, First")
+    text = text.replace("hidden = owner", "hidden = First").replace(r"P \ {owner}", r"Q \ {First}")
+    path = put(tmp_path, text, GIVEN + "Q = {q, r} First = q SYMMETRY All")
+    with patch.object(tla, "REPEATED_STEPS", 0):
+        verdict, search = checked(path, "native")
+    assert search.kernel.formulas.rival_variables == ()
+    assert "if VIEW is sound" in report_of(verdict)
