@@ -7,7 +7,7 @@ and the verdict does not list them among its properties.
 from __future__ import annotations
 
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from ..spec.lang.errors import UsageError
@@ -15,7 +15,7 @@ from ..spec.lang.model import AssumptionFails, Deadlocks, Expectation, Model, Vi
 from ..spec.lang.model import Holds as ExpectHolds
 from ..spec.lang.protocol import methods_of
 from ..spec.lang.reflection_cache import caching_reflection
-from ..spec.lang.restriction import IMPORTED_FROM, dropped_properties
+from ..spec.lang.restriction import IMPORTED_FROM, SOURCE_PROPERTIES, dropped_properties
 from .answers.phrases import pluralise
 from .answers.verdict import AssumptionFalse, Holds, Unknown, Verdict
 from .answers.verdict import Violated as IsViolated
@@ -126,7 +126,12 @@ def check_bounded(
     verdict = run_check_stages(loaded, run_solver)
     if not made:
         return verdict
-    verdict = _restrict_verdict_to_bound(verdict, made[0], {solver: solver_version(using)})
+    unchecked = [p.name for p in verdict.evidence.properties if p.name not in made[0].claims]
+    unchecked += verdict.evidence.unjudged
+    labels = _label_imported_properties(model.protocol, unchecked)
+    verdict = _restrict_verdict_to_bound(
+        verdict, made[0], {solver: solver_version(using)}, unchecked, labels
+    )
     if isinstance(verdict, Holds) and (dropped := dropped_properties(model.protocol)):
         return Unknown(replace(verdict.evidence, stopped_by=", ".join(dropped)), StopReason.IMPORT)
     if isinstance(verdict, Holds) and not verdict.evidence.properties:
@@ -137,7 +142,7 @@ def check_bounded(
         requested = _unsupported_properties(model)  # an import has no others, but renames them
     elif model.protocol in IMPORTED_FROM:  # the configuration requests these safety properties
         requested = list(methods_of(model.protocol, "refines"))
-    if skipped := [name for name in verdict.evidence.unjudged if name in requested]:
+    if skipped := dict.fromkeys(labels.get(x, x) for x in unchecked if x in requested):
         return Unknown(
             replace(verdict.evidence, stopped_by=", ".join(skipped)), StopReason.UNSUPPORTED
         )
@@ -159,6 +164,16 @@ def _unsupported_properties(model: Model) -> list[str]:
     return [name for kind in kinds for name in methods_of(model.protocol, kind)]
 
 
+def _label_imported_properties(protocol: type, unchecked: Collection[str]) -> dict[str, str]:
+    """Map each method of an imported module to its property's name, or to "a part of" it if that
+    property is checked only in part."""
+    sources = SOURCE_PROPERTIES.get(protocol, {})
+    checked = {name for method, name in sources.items() if method not in unchecked}
+    skipped = {sources.get(x, x) for x in (*unchecked, *dropped_properties(protocol))}
+    partial = checked & {name.removeprefix("a part of ") for name in skipped}
+    return {method: "a part of " * (name in partial) + name for method, name in sources.items()}
+
+
 def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Verdict:
     """Report a vacuous result as an explicit-state search would.
 
@@ -175,11 +190,18 @@ def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Ve
 
 
 def _restrict_verdict_to_bound(
-    verdict: Verdict, result: BoundedResult, solver: dict[str, str]
+    verdict: Verdict,
+    result: BoundedResult,
+    solver: dict[str, str],
+    unchecked: Collection[str],
+    labels: Mapping[str, str],
 ) -> Verdict:
-    """Restrict a verdict to the steps and properties that were checked."""
+    """Restrict a verdict to the steps and properties that were checked, under their ``labels``."""
     evidence = verdict.evidence
     looked_at = set(result.claims)
+    checked = [p for p in evidence.properties if p.name in looked_at]
+    if not isinstance(verdict, IsViolated):  # a counterexample refers to a method by its name
+        checked = [replace(p, name=labels.get(p.name, p.name)) for p in checked]
     only = evidence.bounds.only
     evidence = replace(
         evidence,
@@ -195,10 +217,9 @@ def _restrict_verdict_to_bound(
         dead=(),
         vacuous=(),
         unreached=(),
-        unjudged=tuple(p.name for p in evidence.properties if p.name not in looked_at)
-        + evidence.unjudged,
+        unjudged=tuple(dict.fromkeys(labels.get(name, name) for name in unchecked)),
         complete=False,
-        properties=tuple(p for p in evidence.properties if p.name in looked_at),
+        properties=tuple({(p.name, p.kind): p for p in checked}.values()),
         versions={**software_versions(), **solver},
     )
     match verdict:

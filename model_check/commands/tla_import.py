@@ -25,7 +25,13 @@ import click
 from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
-from ...spec.lang.restriction import IMPORTED_FROM, drop_properties, dropped_properties, restrict
+from ...spec.lang.restriction import (
+    IMPORTED_FROM,
+    SOURCE_PROPERTIES,
+    drop_properties,
+    dropped_properties,
+    restrict,
+)
 from ..answers.verdict import (
     AssumptionFalse,
     FailsWithOtherConstantsError,
@@ -136,6 +142,8 @@ def _import_module_as_model(
     # A property with a premise on the initial state becomes a subclass, which is not checked here.
     omitted += [other.name for other in others if other.protocol is not main.protocol]
     drop_properties(main.protocol, omitted)
+    marked = translation.correspondence.marked
+    SOURCE_PROPERTIES[main.protocol] = {method: x.claim for method, x in marked.items()}
     path = found.model.path
     files = [
         x for x in map(Path, (*source.root.library.files, *FILES_READ)) if x.parent != STANDARD

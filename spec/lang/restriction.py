@@ -14,6 +14,7 @@ from .errors import UsageError
 
 __all__ = [
     "IMPORTED_FROM",
+    "SOURCE_PROPERTIES",
     "drop_properties",
     "dropped_properties",
     "file_digest",
@@ -24,6 +25,8 @@ __all__ = [
 
 IMPORTED_FROM: WeakKeyDictionary[type, list[Path]] = WeakKeyDictionary()
 """The modules, data and configuration of each protocol that this process translated from TLA+."""
+SOURCE_PROPERTIES: WeakKeyDictionary[type, dict[str, str]] = WeakKeyDictionary()
+"""For each such protocol, the TLA+ property from which each method was translated."""
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
 _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()

@@ -1,5 +1,7 @@
 """``bound Foo.tla`` notices a wrong import of a part that its short search does not reach."""
 
+import re
+from pathlib import Path
 from unittest.mock import patch
 
 import pytest
@@ -61,3 +63,24 @@ def test_a_lost_error_becomes_a_condition(tmp_path):
 def test_a_model_that_was_compared_wholly_needs_no_arbitrary_states(tmp_path):
     with patch.object(tla_import, "cross_check_configured_instance", side_effect=AssertionError):
         assert bound(tmp_path, "4000", "4000", last=1).exit_code == 0
+
+
+@pytest.mark.parametrize(
+    ("other", "code", "checked", "unchecked"),
+    [
+        ("<>(x = 2)", 0, "a part of Both", ["a part of Both"]),
+        ("[](x >= 0)", 0, "Both", []),
+        ("WF_x(Next)", 14, "a part of Both", []),
+        ("(x = 0 => [](x >= 0))", 14, "a part of Both", []),
+    ],
+)
+def test_a_partly_checked_property_is_reported_as_such(tmp_path, other, code, checked, unchecked):
+    text = FAR.format(value="y", initial=0, last=1) + f"\nBoth == [](y = 0) /\\ {other}"
+    path = write(tmp_path, text, "")
+    Path(path).with_suffix(".cfg").write_text(
+        "INIT Init NEXT Next PROPERTY Both CHECK_DEADLOCK FALSE"
+    )
+    done = run("bound", path, "--depth", "2")
+    assert done.exit_code == code, done.output
+    assert re.findall(r"invariant: (.*)", done.output) == [checked]
+    assert re.findall(r"note: not checked: (.*?);", done.output) == unchecked
