@@ -166,12 +166,17 @@ def _unsupported_properties(model: Model) -> list[str]:
 
 def _label_imported_properties(protocol: type, unchecked: Collection[str]) -> dict[str, str]:
     """Map each method of an imported module to its property's name, or to "a part of" it if that
-    property is checked only in part."""
+    property is checked only in part. A predicate of initial states keeps its method's name, which
+    tells it from an invariant."""
     sources = SOURCE_PROPERTIES.get(protocol, {})
     checked = {name for method, name in sources.items() if method not in unchecked}
-    skipped = {sources.get(x, x) for x in (*unchecked, *dropped_properties(protocol))}
+    skipped = {*(sources.get(x, x) for x in unchecked), *dropped_properties(protocol)}
     partial = checked & {name.removeprefix("a part of ") for name in skipped}
-    return {method: "a part of " * (name in partial) + name for method, name in sources.items()}
+    return {
+        method: "a part of " * (name in partial) + name
+        for method, name in sources.items()
+        if method.count("_initially") <= name.count("_initially")
+    }
 
 
 def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Verdict:

@@ -140,10 +140,11 @@ def _import_module_as_model(
     view = None if source.view is None else source.view.name
     omitted = [x.claim for x in translation.left if x.reason != translator.VIEW_IS_IGNORED]
     # A property with a premise on the initial state becomes a subclass, which is not checked here.
-    omitted += [other.name for other in others if other.protocol is not main.protocol]
+    sources = {method: x.claim for method, x in translation.correspondence.marked.items()}
+    moved = [sources.pop(other.name) for other in others if other.protocol is not main.protocol]
+    omitted += ["a part of " * (name in sources.values()) + name for name in moved]
+    SOURCE_PROPERTIES[main.protocol] = sources
     drop_properties(main.protocol, omitted)
-    marked = translation.correspondence.marked
-    SOURCE_PROPERTIES[main.protocol] = {method: x.claim for method, x in marked.items()}
     path = found.model.path
     files = [
         x for x in map(Path, (*source.root.library.files, *FILES_READ)) if x.parent != STANDARD

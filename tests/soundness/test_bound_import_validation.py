@@ -70,6 +70,7 @@ def test_a_model_that_was_compared_wholly_needs_no_arbitrary_states(tmp_path):
     [
         ("<>(x = 2)", 0, "a part of Both", ["a part of Both"]),
         ("[](x >= 0)", 0, "Both", []),
+        ("x = 0", 0, "Both, Both_initially", []),
         ("WF_x(Next)", 14, "a part of Both", []),
         ("(x = 0 => [](x >= 0))", 14, "a part of Both", []),
     ],
@@ -83,4 +84,5 @@ def test_a_partly_checked_property_is_reported_as_such(tmp_path, other, code, ch
     done = run("bound", path, "--depth", "2")
     assert done.exit_code == code, done.output
     assert re.findall(r"invariant: (.*)", done.output) == [checked]
+    assert "Both2" not in done.output
     assert re.findall(r"note: not checked: (.*?);", done.output) == unchecked
