@@ -217,6 +217,8 @@ class ExpressionTranslator(BaseTranslator):
         name = constant or e.name
         if (sort := self.types.declare_sort(name, value)) is None:
             return None
+        if constant:
+            narrowing.type_conditions[constant] = "is a non-empty set of its configured type"
         owner = narrowing.aliased_constant(*narrowing.sort_sources.setdefault(sort, (e, scope)))
         if owner and (constant == owner or self.expand_aliases(e, scope)[0] == s.Apply(owner)):
             return sort
@@ -262,6 +264,7 @@ class ExpressionTranslator(BaseTranslator):
     ) -> TypedCode:
         """Declare the ``Const`` that stands for a name."""
         origin = self.narrowing.aliased_constant(e, scope) or "a definition"
+        self.narrowing.type_conditions[origin] = "has its configured type"
         made = self.declare_constant(e.name, type_, value, origin)
         self.narrowing.constant_sources.setdefault(made.text.removeprefix("self."), (e, scope))
         return made

@@ -66,6 +66,8 @@ class Restrictions:
         self.has_dependent_choice = False  # a set that must not be empty is not a constant
         self.replaced: set[str] = set()  # constants that follow a definition
         self.expanded: set[str] = set()  # constants whose definition a rule took apart
+        # What is assumed of each constant that was translated to a sort or a Const.
+        self.type_conditions: dict[str, str] = {}
         self.names = {id(constant): name for name, constant in self.root.constants.items()}
 
     def record_assumption(self, condition: str) -> None:
@@ -233,6 +235,11 @@ class Restrictions:
                     conditions.append(self.describe_assignment(given))
         # Nothing in the import can follow these, whether or not a rule has recorded their use.
         self.fixed |= used - replaced - self.constants_with_counterpart()
+        for name in sorted(replaced & self.type_conditions.keys()):
+            # Its definition is not translated, and other constants may give that another type.
+            body = definition_body_and_scope(self.meaning_of_part(s.Apply(name), self.root.scope))
+            if body and {*self.constants_in(*body)} - self.fixed:
+                conditions.append(f"{name} {self.type_conditions[name]}")
         distinct = []
         values = {
             name: self.machine.evaluate_constant(s.Apply(name), self.root.scope)
