@@ -10,11 +10,15 @@ from ..spec.lang.errors import UsageError
 from .explore.system import State
 from .system_loading import Engine, build_transition_system
 from .tla import syntax as s
+from .tla.config import ConstantAssignment, has_parentheses, split_arguments
+from .tla.constant_binding import canonical_operator_name, is_valid_cfg_value
 from .tla.errors import TlaError
 from .tla.evaluate.levels import children
 from .tla.evaluate.values import show, values_equal
 from .tla.model import Model, NamedFormula, is_action_or_temporal
 from .tla.names import DefinedOperator, Scope, Substitution
+from .tla.parse import parse_expression
+from .tla.spellings import OPERATORS
 from .tla.system import TlaState, TlaSystem, as_tla_state
 from .tla_model import TlaModel
 from .trace_inclusion import TraceInclusionChecker
@@ -123,18 +127,25 @@ def _transitive_definitions_of_formula(claim: NamedFormula, model: Model) -> lis
     while waiting:
         expression, scope = waiting.pop()
         for name in _names_used_in_expression(expression):
-            entries = [given for given in model.configuration.constants if given.name == name]
-            closure += [(given.name, given.module, given.text) for given in entries]
-            replacements = [(given.text, model.root.scope) for given in entries if given.replaces]
-            for each, where in ((name, scope), *replacements):
-                meaning = where.find(each)
-                if (
-                    isinstance(meaning, DefinedOperator | Substitution)
-                    and id(meaning) not in visited
-                ):
-                    visited.add(id(meaning))
-                    waiting += _add_definition_to_closure(meaning, model, closure)
+            for given in model.configuration.constants:
+                if given.name == name and id(given) not in visited:
+                    visited.add(id(given))
+                    closure.append((given.left_side, given.module, given.replaces, given.text))
+                    waiting += [(e, model.root.scope) for e in _expressions_of_entry(given)]
+            meaning = scope.find(name)
+            if isinstance(meaning, DefinedOperator | Substitution) and id(meaning) not in visited:
+                visited.add(id(meaning))
+                waiting += _add_definition_to_closure(meaning, model, closure)
     return closure
+
+
+def _expressions_of_entry(given: ConstantAssignment) -> Iterator[s.Expr]:
+    """Yield the arguments and the right side of an entry, unless their names are model values."""
+    for text in (*split_arguments(given.arguments or ""), given.text):
+        symbol = canonical_operator_name(text)
+        e = s.Apply(symbol) if symbol in OPERATORS.values() else parse_expression(text)
+        if given.replaces or has_parentheses(text) or not is_valid_cfg_value(e):
+            yield e
 
 
 def _add_definition_to_closure(

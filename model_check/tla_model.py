@@ -11,6 +11,7 @@ from ..spec.lang.classes import dataclass
 from ..spec.lang.model import Expectation, Model
 
 if TYPE_CHECKING:
+    from .explore.search import SimulationSettings
     from .tla.model import Model as ParsedModel
 
 __all__ = [
@@ -59,7 +60,7 @@ class TlaModel:
     def name(self) -> str:
         return self.path.stem
 
-    def load(self) -> ParsedModel:
+    def load(self, walks: SimulationSettings | None = None) -> ParsedModel:
         """Read the module and its configuration, and apply the settings.
 
         Call it on a large stack (:mod:`.tla.large_stack`). **Errors** TlaError, UsageError.
@@ -69,7 +70,14 @@ class TlaModel:
 
         REGISTERS.clear()
         REGISTERS.update(AT_FIRST)
-        model = self.parsed or load(self.path, self.configuration, self.constants, self.libraries)
+        model = self.parsed or load(
+            self.path,
+            self.configuration,
+            self.constants,
+            self.libraries,
+            deadlock=self.deadlock,
+            walks=walks,
+        )
         if self.symmetry is False:
             model.symmetry.clear()
         if self.properties:

@@ -183,8 +183,16 @@ INSTANCE = combine_option_decorators(
     ),
 )
 
+
+def _ignore_empty_config(_context: object, _parameter: object, file: str | None) -> str | None:
+    if file == "":
+        click.echo("warning: --config is empty, so the default configuration is used", err=True)
+    return file or None
+
+
 CONFIG = click.option(
     "--config",
+    callback=_ignore_empty_config,
     type=click.Path(dir_okay=False),
     metavar="FILE",
     help="The configuration of a TLA+ module. [default: the .cfg of the same name]",

@@ -30,10 +30,9 @@ from ..tla.assumptions import (
     find_false_assumption,
     missing_next_action_error,
     require_values_for_all_constants,
-    reset_registers,
 )
 from ..tla.evaluate.evaluator import Evaluator
-from ..tla.evaluate.registers import REGISTERS, CounterUnavailable
+from ..tla.evaluate.registers import REGISTERS, CounterUnavailable, reset_registers
 from ..tla.evaluate.values import Value
 from ..tla.evaluate.work_budget import BudgetExceeded, DeadlineReached, aborting_if_slow, limit_time
 from ..tla.ordered_search import TlcOrderSearch
@@ -84,7 +83,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def __init__(self, settings: TlaModel, plan: Plan) -> None:
         super().__init__(plan, EVALUATOR)
         self.settings = settings
-        self.model = settings.load()
+        self.model = settings.load(plan.walks)
         self.machine = Evaluator(self.model)
         configured = self.model.configuration.deadlock
         self.deadlock = configured if settings.deadlock is None else settings.deadlock

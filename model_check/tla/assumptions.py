@@ -1,18 +1,16 @@
-"""What precedes the search of a TLA+ model: TLCGet("config"), and the ASSUME statements."""
+"""What precedes the search of a TLA+ model: checks of its constants and ASSUME statements."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
 
-from ..explore.search import SimulationSettings
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
 from .evaluate.frames import CLOSED
 from .evaluate.printing import enable_print_operators
-from .evaluate.registers import AT_FIRST, REGISTERS
-from .evaluate.values import Function
+from .evaluate.registers import REGISTERS, reset_registers
 from .evaluate.work_budget import BudgetExceeded, aborting_if_slow
 from .model import Model
 from .system import TlaSystem
@@ -22,20 +20,9 @@ __all__ = [
     "find_false_assumption",
     "missing_next_action_error",
     "require_values_for_all_constants",
-    "reset_registers",
 ]
 
 Assumption = Callable[[], object]
-
-
-def reset_registers(*, deadlock: bool, walks: SimulationSettings | None = None) -> None:
-    """Clear the registers of TLCSet, and set what ``TLCGet("config")`` returns."""
-    mode = "bfs" if walks is None else "simulate"
-    config = Function(AT_FIRST["config"], deadlock=deadlock, mode=mode)
-    if walks is not None:
-        config.update(depth=walks.steps, traces=walks.number)
-    REGISTERS.clear()
-    REGISTERS.update(AT_FIRST, config=config)
 
 
 def require_values_for_all_constants(machine: Evaluator) -> None:

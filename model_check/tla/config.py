@@ -24,6 +24,7 @@ __all__ = [
     "extract_embedded_configuration",
     "has_parentheses",
     "read_configuration",
+    "split_arguments",
 ]
 
 LISTS = {
@@ -49,6 +50,8 @@ TOKEN = re.compile(
     r"""|(?P<other><-|<<|>>|.)""",
     re.DOTALL,
 )
+OPENING, CLOSING = ("(", "[", "{", "<<"), (")", "]", "}", ">>")
+BULLET_AND_NEXT_LINE = re.compile(r".*(/\\|\\/|[\u2227\u2228]).*\n")
 EMBEDDED = re.compile(r"^-{4,} *CONFIG +(\w+) *-{3,}.*\n((?s:.*?))^={4,}", re.MULTILINE)
 
 
@@ -64,6 +67,10 @@ class ConstantAssignment:
     at: Span
     module: str | None = None
     arguments: str | None = None
+
+    @property
+    def left_side(self) -> str:
+        return self.name if self.arguments is None else f"{self.name}({self.arguments})"
 
 
 @dataclass(slots=True)
@@ -123,6 +130,19 @@ def escape_backslashes(text: str) -> str:
 def has_parentheses(text: str) -> bool:
     """Whether a value has a parenthesis outside strings and comments, which TLC does not accept."""
     return any(token.text == "(" for token in _ConfigParser(text, "<expression>").tokens)
+
+
+def split_arguments(text: str) -> list[str]:
+    """Split a text at the commas outside brackets, strings and comments."""
+    tokens = _ConfigParser(text, "<expression>").tokens
+    parts: list[str] = []
+    depth = start = 0
+    for token in tokens:
+        depth += (token.text in OPENING) - (token.text in CLOSING)
+        if token.text == "," and not depth:
+            parts.append(text[start : token.start].strip())
+            start = token.end
+    return [*parts, text[start:].strip()] if tokens else []
 
 
 class _ConfigParser:
@@ -238,8 +258,7 @@ class _ConfigParser:
                     signs.append(i)
             if depth == 0 and token.text != "(":
                 outer = i
-            depth += token.text in ("(", "[", "{", "<<")
-            depth -= token.text in (")", "]", "}", ">>")
+            depth += (token.text in OPENING) - (token.text in CLOSING)
         if tokens and (not starts or starts[0] > 0):
             raise TlaError(
                 f"`{tokens[0].text}` is given no value",
@@ -268,6 +287,9 @@ class _ConfigParser:
                     "TLA110",
                 )
             text = self.text[value[0].start : value[-1].end]
+            if BULLET_AND_NEXT_LINE.match(text):  # a junction list depends on its column
+                before = self.text[: value[0].start].rpartition("\n")[2]
+                text = "\n" + " " * len(before.expandtabs()) + text
             given = ConstantAssignment(
                 name.text, text, how.text == "<-", self.span_of(name), module, arguments
             )

@@ -16,6 +16,7 @@ from .config import (
     ConstantAssignment,
     escape_backslashes,
     has_parentheses,
+    split_arguments,
 )
 from .errors import TlaError, UnboundConstantError
 from .evaluate.expressions import ExpressionCompiler
@@ -40,7 +41,13 @@ from .names import (
 from .parse import parse_expression
 from .spellings import OPERATORS
 
-__all__ = ["STANDARD_SETS", "ConstantBinder", "arity", "canonical_operator_name"]
+__all__ = [
+    "STANDARD_SETS",
+    "ConstantBinder",
+    "arity",
+    "canonical_operator_name",
+    "is_valid_cfg_value",
+]
 
 STANDARD_SETS = ("Nat", "Int", "Real", "STRING", "BOOLEAN")
 
@@ -65,6 +72,7 @@ class ConstantBinder:
         self.body_entries: dict[Hashable, ConstantAssignment] = {}
         self.right_sides: list[tuple[ConstantAssignment, Meaning]] = []
         self.pending: dict[Constant, tuple[ConstantAssignment, s.Expr]] = {}  # yet to be computed
+        self.literals: list[tuple[ConstantAssignment, s.Expr]] = []  # those that TLC does not read
 
     def bind(self, constants: list[ConstantAssignment]) -> tuple[str, ...]:
         """Bind all constants, and return the names that the module does not have.
@@ -72,7 +80,7 @@ class ConstantBinder:
         TLC ignores such names. Here they are an error only on the command line, or if some constant
         is left without a value.
         """
-        unused, overrides = [], []
+        unused = []
         whole = self.root.constants.keys() <= {given.name for given in constants}
         for given in constants:
             self.refuse_name_in_instance(given)
@@ -89,24 +97,16 @@ class ConstantBinder:
                 if given.text != given.name:
                     unused.append(given.name)
                     continue
-            is_cfg_value = is_valid_cfg_value(e) and not has_parentheses(given.text)
-            if given.at is not s.NOWHERE and is_cfg_value:
-                self.reject_nat_like_model_value(given)
-                self.assign_value(
-                    given, value_of_literal(parse_expression(escape_backslashes(given.text)))
-                )
-            elif is_literal(e) and (is_cfg_value or not self.names_constant(e)):
-                self.assign_value(given, value_of_literal(e))
-                overrides.append((given, e))
-            else:
-                self.pending[self.declare_unbound_constant(given)] = given, e
+            if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
+                continue  # a model value that only the configuration mentions
+            self.assign_value(self.declare_unbound_constant(given), given, e)
         for name in dict.fromkeys(x.name for x in constants if x.arguments is not None):
             self.define_operator_by_table([x for x in constants if x.name == name])
         for given in replacing:
             self.apply_replacement(given, {x.name for x in replacing if x.module == given.module})
         while self.pending:
             self.compute_constant(next(iter(self.pending)))
-        for given, e in overrides:
+        for given, e in self.literals:
             self.warn_of_constants_read_as_model_values(given, e)
         for given in replacing:
             self.require_constant_level_replacement(given)
@@ -182,7 +182,7 @@ class ConstantBinder:
 
     def parse_value(self, given: ConstantAssignment) -> s.Expr:
         try:
-            return parse_expression(given.text)
+            e = parse_expression(given.text, f"<{given.left_side}>")
         except TlaError as error:
             raise TlaError(
                 f"`{given.text}` is no value for {given.name}",
@@ -190,6 +190,9 @@ class ConstantBinder:
                 given.at,
                 "TLA111",
             ) from error
+        if given.replaces or not is_valid_cfg_value(e) or has_parentheses(given.text):
+            self.root.facts.used.update(list_applied_names(e))
+        return e
 
     def names_constant(self, e: s.Expr) -> bool:
         """Whether an expression names a constant of the module, or a constant definition."""
@@ -321,11 +324,18 @@ class ConstantBinder:
             )
         return found
 
-    def assign_value(self, given: ConstantAssignment, value: Value) -> None:
-        if given.text == given.name and not (given.module or self.root.scope.find(given.name)):
-            return  # a model value that only the configuration mentions
-        constant = self.declare_unbound_constant(given)
-        constant.value, constant.bound = value, True
+    def assign_value(self, constant: Constant, given: ConstantAssignment, e: s.Expr) -> None:
+        """Give a constant the value of a literal, or leave it to be computed."""
+        is_cfg_value = is_valid_cfg_value(e) and not has_parentheses(given.text)
+        if given.at is not s.NOWHERE and is_cfg_value:
+            self.reject_nat_like_model_value(given)
+            e = parse_expression(escape_backslashes(given.text))
+        elif is_literal(e) and (is_cfg_value or not self.names_constant(e)):
+            self.literals.append((given, e))
+        else:
+            self.pending[constant] = given, e
+            return
+        constant.value, constant.bound = value_of_literal(e), True
 
     def declare_unbound_constant(self, given: ConstantAssignment) -> Constant:
         """Return the constant that takes the value of an entry, in place of any earlier entry."""
@@ -344,16 +354,19 @@ class ConstantBinder:
         parameters = tuple(s.Parameter(f"_{i}", at=first.at) for i in range(count))
         names: dict[str, Meaning] = {}
         for i, given in enumerate(entries):
-            pair = self.parse_value(replace(given, text=f"<<<<{given.arguments}>>, {given.text}>>"))
-            valid = given.arguments is not None and not given.replaces and is_literal(pair)
-            if not valid or len((values := value_of_literal(pair))[0]) != count:
-                what = f"{given.name} needs {count} literal arguments and a literal value here"
+            keys = split_arguments(given.arguments or "")
+            if given.arguments is None or given.replaces or len(keys) != count:
+                what = f"{given.name} needs {count} arguments, `=` and a value here"
                 advice = f"define an operator in the module, and write `{given.name} <- Name`"
                 raise TlaError(what, advice, given.at, "TLA111")
-            for name, value in zip((f"key {i}", f"value {i}"), values, strict=True):
-                names[name] = Constant(given.name, 0, given.at, value, True)
+            row: list[s.Expr] = []
+            for j, text in enumerate((*keys, given.text)):
+                cell = names[f"cell {i} {j}"] = Constant(given.name, 0, given.at)
+                entry = replace(given, text=text)
+                self.assign_value(cell, entry, self.parse_value(entry))
+                row.append(s.Apply(f"cell {i} {j}"))
             arguments = s.TupleLiteral(tuple(s.Apply(p.name) for p in parameters))
-            arms.append((s.Apply("=", (arguments, s.Apply(f"key {i}"))), s.Apply(f"value {i}")))
+            arms.append((s.Apply("=", (arguments, s.TupleLiteral(tuple(row[:-1])))), row[-1]))
         body = s.Case(tuple(arms), None, at=first.at)
         definition = s.Definition(first.name, parameters, body, at=first.at)
         self.rebind_name(
@@ -448,6 +461,14 @@ def value_of_literal(e: s.Expr) -> Value:
         case _:
             pass
     raise AssertionError(e)
+
+
+def list_applied_names(e: s.Expr) -> Iterator[str]:
+    """Yield the names in an expression, with or without arguments."""
+    if isinstance(e, s.Apply):
+        yield e.name
+    for child, _ in children(e):
+        yield from list_applied_names(child)
 
 
 def list_nullary_names(e: s.Expr) -> Iterator[str]:

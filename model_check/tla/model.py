@@ -11,6 +11,7 @@ from typing import Any
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span
+from ..explore.search import SimulationSettings
 from . import syntax as s
 from .config import (
     Configuration,
@@ -30,6 +31,7 @@ from .evaluate.levels import (
     TEMPORAL,
     LevelAnalysis,
 )
+from .evaluate.registers import reset_registers
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue
 from .modules import RootModule, read_file
@@ -100,8 +102,14 @@ def load(
     configuration: Path | None = None,
     constants: tuple[str, ...] = (),
     libraries: tuple[Path, ...] = (),
+    *,
+    deadlock: bool | None = None,
+    walks: SimulationSettings | None = None,
 ) -> Model:
-    """Read a module and its configuration, which defaults to the .cfg of the same name."""
+    """Read a module and its configuration, which defaults to the .cfg of the same name.
+
+    A configured expression can read ``deadlock`` and ``walks`` through ``TLCGet("config")``.
+    """
     ModelValue.restart_numbering()
     FILES_READ.clear()
     config = load_configuration(path, configuration)
@@ -121,8 +129,9 @@ def load(
         raise
     if not root.variables and ALGORITHM.search(read_file(path)):
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
-    values = [given.text for given in config.constants if not given.replaces]
+    values = [f"{x.arguments or ''} {x.text}" for x in config.constants if not x.replaces]
     TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, values))
+    reset_registers(deadlock=config.deadlock if deadlock is None else deadlock, walks=walks)
     unused = ConstantBinder(root).bind(config.constants)
     return replace(ModelBuilder(root, config).build_model(), configured=configured, unused=unused)
 

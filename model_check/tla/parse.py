@@ -10,6 +10,7 @@ import itertools
 import re
 import warnings
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -66,8 +67,15 @@ def parse(text: str, file: str) -> list[s.Module]:
 
 
 def parse_expression(text: str, file: str = "<expression>") -> s.Expr:
-    """Parse one expression from a configuration or the command line."""
-    return parse_definitions(f"It == {text}", file)[0].body  # type: ignore[return-value]  # no INSTANCE follows `==` here
+    """Parse one expression from a configuration or the command line. **Errors** TlaError."""
+    # The second definition is lost if the text ends the module.
+    module = parse(f"---- MODULE It ----\nIt == {text}\nEnd == 0\n====", file)[0]
+    definitions = module.definitions
+    rest = replace(module, definitions=(), remarks=(), comment="")
+    if [each.name for each in definitions] == ["It", "End"] and rest == s.Module("It"):
+        if not isinstance(body := definitions[0].body, s.Instance):
+            return body
+    raise TlaError(f"`{text}` is not one expression", "remove what follows it", code="TLA101")
 
 
 def parse_definitions(text: str, file: str) -> tuple[s.Definition, ...]:

@@ -63,7 +63,7 @@ def format_constant_entry(c: ConstantAssignment) -> str:
     # After `=`, a .cfg would read these values of --const differently.
     differs = c.text in STANDARD_SETS or (c.text.startswith('"') and "\\" in c.text)
     replaces = c.replaces or (c.at is NOWHERE and differs)
-    return f"CONSTANT {c.name} {'<-' if replaces else '='} {module}{c.text}"
+    return f"CONSTANT {c.left_side} {'<-' if replaces else '='} {module}{c.text}"
 
 
 def model_values_in(value: Value) -> Iterator[ModelValue]:

@@ -166,7 +166,8 @@ def compile_choose(
 ) -> ast.expr:
     """Compile a CHOOSE. If ``field`` is given, only that field of the result is used."""
     if e.bound.domain is None:
-        where = x.code.constant(f"{e.at.line}:{e.at.column + 1}")
+        entry = e.at.file if e.at.file.startswith("<") else ""  # of the configuration
+        where = x.code.constant(f"{entry}{e.at.line}:{e.at.column + 1}")
         name = x.code.fresh_name("other")
         inside = scope.child_scope({n: LocalBinding(name) for n in e.bound.names})
         value = x.code.call("unbounded_choose", where)

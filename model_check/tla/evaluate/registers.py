@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable
 
 from ....spec.lang.errors import Span
+from ...explore.search import SimulationSettings
 from ..errors import EvaluationError, TlaError
 from .values import Function, LazyFunction, Value, make_canonical_function, show
 
@@ -28,6 +29,7 @@ __all__ = [
     "get_trace",
     "is_user_register",
     "register_or_default",
+    "reset_registers",
     "set_register",
     "unsupported_tlc_feature_error",
 ]
@@ -59,6 +61,16 @@ class CounterUnavailable(TlaError):
         advice = "use it with `check`, in an action, an invariant, a constraint or a POSTCONDITION"
         where = "in `simulate`" if _is_simulation() else "here"
         super().__init__(f"{what} is not supported {where}", advice, None, "TLA202")
+
+
+def reset_registers(*, deadlock: bool, walks: SimulationSettings | None = None) -> None:
+    """Clear the registers of TLCSet, and set what ``TLCGet("config")`` returns."""
+    mode = "bfs" if walks is None else "simulate"
+    config = Function(AT_FIRST["config"], deadlock=deadlock, mode=mode)
+    if walks is not None:
+        config.update(depth=walks.steps, traces=walks.number)
+    REGISTERS.clear()
+    REGISTERS.update(AT_FIRST, config=config)
 
 
 def _is_simulation() -> bool:

@@ -2,10 +2,16 @@
 
 import pytest
 
+from ballotproof.model_check.compare_tla import TlaModuleComparison
 from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla.config import read_configuration
+from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.model import load
+from ballotproof.model_check.tla.replay_module import format_constant_entry
+from ballotproof.model_check.tla_model import TlaModel
 from benchmarks.tlc_oracle import our_answer
 
+from .test_command import run
 from .test_native import put
 
 BASE = "---- MODULE Base ----\nA == 1\nF(a) == 1\n====\n"
@@ -126,3 +132,76 @@ def test_an_override_that_reads_a_constant_as_a_model_value_warns(overrides, cou
     module = put(tmp_path, COMPUTED + "0", "INIT Init NEXT Next CONSTANTS B = 3")
     warnings = load(module, constants=tuple(overrides.split())).root.library.warnings
     assert sum("is a model value" in warning for warning in warnings) == count
+
+
+@pytest.mark.parametrize(
+    "value", ["3 B==4", "3 ASSUME FALSE", "3 CONSTANT N", "3 ==== 4", "INSTANCE Integers"]
+)
+def test_an_override_is_one_expression(value, tmp_path):
+    module = put(tmp_path, COMPUTED + "0", "INIT Init NEXT Next CONSTANTS B = 3")
+    with pytest.raises(TlaError, match="is no value for A"):
+        load(module, constants=(f"A={value}",))
+
+
+@pytest.mark.parametrize(
+    ("entries", "formula"),
+    [
+        ("G(1) = <<C>>", "G(1) = <<0>>"),
+        ("G(<<C, 1>>) = (Y)  Y = 1 + 1", "G(<<0, 1>>) = 2"),
+        ("G(1) = C  Y = C", "G(1) = Y /\\ Y # 0"),
+        ("Y = G(1) + 1  G(1) = Z + 1", "Y = 10"),
+        (r'G("\t,") = "\n"', r'G("\\t,") = "\\n"'),
+        ("G(b) = 1  G(a) = 2  Y = {a, b}", "G(CHOOSE y \\in Y : TRUE) = 1"),
+        ("Y = CHOOSE v : v # 1  Z = CHOOSE v : v # 2", "Y # Z"),
+        ("Y <- CHOOSE v : v # 1  Z <- CHOOSE v : v # 2", "Y # Z"),
+        ("\n    Y = (/\\ FALSE => TRUE\n         /\\ FALSE)", "~Y"),
+    ],
+)
+def test_an_entry_has_the_value_that_is_written(entries, formula, tmp_path):
+    assert answer(tmp_path, entries, formula).verdict == "holds"
+
+
+def test_a_replay_module_keeps_the_arguments_of_an_entry():
+    text = "CONSTANT G(1, a) = 2"
+    assert format_constant_entry(read_configuration(text, "M.cfg").constants[0]) == text
+
+
+@pytest.mark.parametrize("entry", ["E <- D + 1", "E = D + 1", "E <- B  B = (A)  A <- D"])
+def test_compare_follows_the_names_in_a_configured_expression(entry, tmp_path):
+    def model(bound):
+        (folder := tmp_path / bound).mkdir()
+        text = f"{COMPUTED.split('D ==', maxsplit=1)[0]}D == {bound}\nE == 0\nInv == x < E"
+        text = text.replace("CONSTANTS A, B", "A == 0\nB == 0")
+        return TlaModel(put(folder, text, f"INIT Init NEXT Next INVARIANT Inv CONSTANT {entry}"))
+
+    assert TlaModuleComparison(model("1"), model("9")).reworded == ["Inv"]
+
+
+@pytest.mark.parametrize(
+    ("words", "value"),
+    [("check --no-deadlock", '<<"bfs", FALSE>>'), ("simulate --walks 1", '<<"simulate", TRUE>>')],
+)
+def test_a_configured_expression_reads_the_settings_of_the_search(words, value, tmp_path):
+    entries = 'A = <<B.mode, B.deadlock>>  B = TLCGet("config")'
+    module = put(
+        tmp_path, COMPUTED + value, f"INIT Init NEXT Next INVARIANT Inv CONSTANT {entries}"
+    )
+    assert run(*words.split(), str(module)).exit_code == (14 if "simulate" in words else 0)
+
+
+def test_a_register_that_only_the_configuration_uses_is_read_in_tlc_order(tmp_path):
+    text = """EXTENDS Integers, TLC
+VARIABLE x
+Store == TRUE
+Stored == 0
+Init == x = 0
+Next == x' \\in 0..2 /\\ Store
+Inv == x > 0 => Stored = 2"""
+    entries = "Store <- TLCSet(1, x')  Stored <- TLCGet(1)"
+    module = put(tmp_path, text, f"INIT Init NEXT Next INVARIANT Inv CONSTANTS {entries}")
+    assert run("check", str(module)).exit_code == 12
+
+
+def test_an_empty_config_option_warns(tmp_path):
+    module = put(tmp_path, COMPUTED + "0", "INIT Init NEXT Next CONSTANTS A = 0 B = 0")
+    assert "--config is empty" in run("check", str(module), "--config", "").stderr
