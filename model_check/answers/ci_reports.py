@@ -84,7 +84,7 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     unearned: bool = False
     """Whether it passes vacuously, because there is no property or no step is allowed."""
     warnings: tuple[str, ...] = ()
-    """The warnings about a TLA+ module that passes, such as a stale PlusCal translation."""
+    """The warnings about an entry that passes, such as a stale PlusCal translation."""
 
 
 def format_junit(entries: Sequence[ReportEntry]) -> str:

@@ -167,10 +167,8 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                 at = SourceLocation(at.file, definition_line_of(found, file))
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.compute_key(subject, *asked)
-                if options.strict and isinstance(found, FoundModel):  # looks at other files too
-                    name = keys.compute_key(
-                        subject, *asked, *map(repr, warn_of_unused_code(found.model))
-                    )
+                if options.strict:  # warnings depend on other files too
+                    name = keys.compute_key(subject, *asked, *describe_static_warnings(found))
                 questions.append(
                     CheckOrProofJob(found, at, name if is_cacheable(subject) else None)
                 )
@@ -193,6 +191,15 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
         reason = f"{file} has MODELS or PROOFS and does not import ballotproof"
         mistakes.append(unchecked_protocol_entry(file, reason, "`import ballotproof`"))
     return questions, mistakes
+
+
+def describe_static_warnings(found: FoundModel | FoundProof) -> Iterator[str]:
+    """Describe, for a cache key, the warnings that need no search."""
+    if isinstance(found, FoundModel):
+        return map(repr, warn_of_unused_code(found.model))
+    from .proof_runs import warn_of_unchecked_parts  # noqa: PLC0415  # for proofs only
+
+    return map(repr, warn_of_unchecked_parts(found))
 
 
 def unchecked_protocol_entry(

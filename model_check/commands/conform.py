@@ -18,7 +18,7 @@ from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode
 from ..explore.system import UnusedCodeWarning
 from ..frontend.discover import SPEC, find_models
-from ..frontend.model_overrides import Overrides, apply_overrides
+from ..frontend.model_overrides import Overrides, apply_overrides, format_constant
 from ..frontend.unchecked_code_warnings import warn_of_method_errors, warn_of_unchecked_methods
 from ..observed.logs.etcd import is_etcd_trace, read_etcd_trace
 from ..observed.logs.read import LogHeader, read_logs
@@ -156,19 +156,8 @@ def build_model_from_log_header(head: LogHeader, spec: str | None) -> Model:
     model = replace(model, network=None, lengths=None, integers=None)
     overrides = Overrides(
         sizes=tuple(f"{name}={n}" for name, n in head.sizes.items()),
-        constants=tuple(f"{name}={_format_constant(x)}" for name, x in head.constants.items()),
+        constants=tuple(f"{name}={format_constant(x)}" for name, x in head.constants.items()),
         network=head.network or None,
         restarts=head.restarts,
     )
     return apply_overrides(model, overrides)
-
-
-def _format_constant(constant: object) -> str:
-    """Format a constant as the command line takes it."""
-    match constant:
-        case None | bool():
-            return {None: "none", True: "true", False: "false"}[constant]
-        case list():
-            return ",".join(map(_format_constant, constant)) or ","  # a comma alone is empty
-        case _:
-            return str(constant)

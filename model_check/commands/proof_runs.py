@@ -122,7 +122,9 @@ def deduplicate_proofs(found: Iterable[FoundProof]) -> list[FoundProof]:
     return list(distinct.values())
 
 
-def warn_of_unchecked_parts(one: FoundProof, *, has_results: bool) -> Iterator[UnusedCodeWarning]:
+def warn_of_unchecked_parts(
+    one: FoundProof, *, has_results: bool = False
+) -> Iterator[UnusedCodeWarning]:
     """Warn of code that a proof ignores and, if it ``has_results``, of the lines of a TLA+ module
     whose translation was not validated."""
     yield from map(UnusedCodeWarning, one.module_warnings)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -14,6 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
+from ...spec.lang.network import SetNetwork
 from ..answers.ansi_colours import colouriser_for
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
@@ -48,7 +49,7 @@ from .common import (
     print_warnings,
 )
 from .options import Options
-from .proof_runs import find_target_proofs, make_target_to_proofs_resolver
+from .proof_runs import find_target_proofs, make_target_to_proofs_resolver, warn_of_unchecked_parts
 
 __all__ = ["run_bounded_induction_check"]
 
@@ -83,9 +84,9 @@ def run_bounded_induction_check(options: Options) -> int:
     errors: list[ProofErrorJson] = []
     lookup = make_target_to_proofs_resolver(options, for_every_size=False)
     for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
-        print_warnings(map(UnusedCodeWarning, found.module_warnings))
         try:
             proofs.append((found, _build_obligations(found, options)))
+            print_warnings([*warn_of_unchecked_parts(found), *_warn_of_replaced_faults(found)])
         except (SpecError, Unsupported) as error:
             errors.append(proof_error_to_json(found, error, print_error(error)))
     tasks = [
@@ -139,6 +140,18 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
         click.echo(f"{found.identity}: --bounded ignores `inherits`, so {advice}", err=True)
     conditions.select_obligations(options.cells)
     return conditions
+
+
+def _warn_of_replaced_faults(found: FoundProof) -> Iterator[UnusedCodeWarning]:
+    """Warn of instances that may have more faults than the proof, whose faults are checked."""
+    proof = found.proof
+    for model in proof.instances:
+        checked = f"the instance `{model.name}` is checked"
+        if model.restarts and not proof.restarts:
+            advice = "add `restarts=True` to the proof"
+            yield UnusedCodeWarning(f"{checked} without its restarts", model.span, advice)
+        if model.network and proof.network not in (None, SetNetwork(), model.network):
+            yield UnusedCodeWarning(f"{checked} on the proof's network, not its own", model.span)
 
 
 def _select_instances(found: FoundProof, options: Options) -> Sequence[Model]:

@@ -84,6 +84,9 @@ def _check_python_model_as_entry(
         at=at,
         cross_checked=verdict.evidence.cross_checked,
         unearned=holds_vacuously(verdict),
+        warnings=tuple(
+            x.message for x in verdict.evidence.warnings if x.urgent and not result.code
+        ),
     )
     if not result.code or not (broken := violations_of(verdict)):
         return entry
@@ -142,16 +145,20 @@ def _check_tla_module_as_entry(
 def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
+    from .proof_runs import warn_of_unchecked_parts  # noqa: PLC0415  # likewise
     from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise
 
     answer = prove(found.proof, ProverSettings(jobs=options.jobs or 1), cache=options.cache)
     said = list(told_of_proof(found, answer, ProveOptions(), PLAIN))
     took = f", {format_duration(answer.seconds)}"  # the entry has a time of its own
+    warnings = tuple(x.message for x in warn_of_unchecked_parts(found))
+    fails_strict = options.strict and warnings and not answer.code
     return ReportEntry(
         name=found.identity,
-        code=answer.code,
+        code=ExitCode.VACUOUS if fails_strict else answer.code,
         headline=said[0].partition(": ")[2].replace(took, "", 1),
-        text="\n".join(said),
+        text="\n".join([*said, *(f"warning: {x}" for x in warnings)]),
+        warnings=warnings,
         at=at,
         rule="proof",
         cross_checked=answer.validated.states,

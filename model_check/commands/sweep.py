@@ -93,7 +93,7 @@ def run_sweep(
 def restrict_models_to_properties(
     models: Sequence[FoundModel], names: Sequence[str]
 ) -> list[FoundModel]:
-    """Restrict the models to the named properties, and drop those of protocols that lack one.
+    """Restrict the models to the named properties, and drop those that have none of them.
 
     **Errors** UsageError if the first model lacks one, or if one is of a kind that is not swept.
     """
@@ -105,9 +105,9 @@ def restrict_models_to_properties(
                 f"use `ballotproof check {shlex.quote(models[0].identity)} --property {name}`"
             )
     return [
-        replace(found, model=override_model_check_options(found.model, properties=names))
+        replace(found, model=override_model_check_options(found.model, properties=own))
         for found in models
-        if set(names) <= set(property_names(found.model))
+        if (own := [x for x in names if x in property_names(found.model)]) or not names
     ]
 
 

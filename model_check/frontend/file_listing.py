@@ -11,6 +11,7 @@ from .discover import (
     FoundProof,
     find_models,
     find_proofs,
+    find_unchecked_bases,
     import_file,
     protocols_in,
     read_models_or_proofs_list,
@@ -31,12 +32,16 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
 
 def describe_unlisted_protocols(file: Path) -> list[str]:
     """Describe each protocol that is not checked, because its file has PROOFS that do not cover it
-    and no MODELS. A base class or the abstract side of a refinement counts as used.
+    and no MODELS. A base class or the abstract side of a refinement counts as used, unless the
+    file has neither list.
 
     **Errors** SpecError, UsageError.
     """
     module = import_file(file)
-    if hasattr(module, "MODELS") or not getattr(module, "PROOFS", None):
+    if not getattr(module, "PROOFS", None):
+        bases = find_unchecked_bases(find_models(str(file)))
+        return [f"{base} has no model, and the file extends it" for base in bases]
+    if hasattr(module, "MODELS"):
         return []
     protocols = protocols_in(module)
     proved = [found.proof.protocol for found in find_proofs(str(file))]

@@ -5,6 +5,7 @@ A model that was changed has no expected verdict.
 
 from __future__ import annotations
 
+import json
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -25,7 +26,14 @@ from ...spec.lang.protocol import Protocol
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Sort, SubsetOf
 
-__all__ = ["Overrides", "apply_overrides", "format_network", "parse_network", "parse_quorum"]
+__all__ = [
+    "Overrides",
+    "apply_overrides",
+    "format_constant",
+    "format_network",
+    "parse_network",
+    "parse_quorum",
+]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -175,8 +183,9 @@ def parse_network(text: str) -> NetworkModel:
     BagNetwork(capacity=2, loses=True, duplicates=False)
     """
     kind, *words = text.split(":")
-    capacity = next((int(w) for w in words if w.isascii() and w.isdigit()), None)
-    option = {w for w in words if not w.isdigit()}
+    number = next((w for w in words if w.isascii() and w.isdigit()), None)
+    capacity = None if number is None else int(number)
+    option = {w for w in words if w != number}
     match kind:
         case "set" if not words:
             return SetNetwork()
@@ -219,9 +228,14 @@ def _format_network_options(capacity: int | None, loses: bool) -> list[str]:
     return ([] if capacity is None else [str(capacity)]) + ["lossy"] * loses
 
 
+def format_constant(value: object) -> str:
+    """Format a JSON value as :func:`parse_constant` reads it."""
+    return value if isinstance(value, str) else "none" if value is None else json.dumps(value)
+
+
 def parse_constant(text: str, annotation: Any, option: str) -> Any:
     """Parse a constant of the declared type. Sort elements are given by number, collections with
-    commas, and the components of a pair with a colon.
+    commas, and the components of a pair with a colon. Either may be a JSON list, which can nest.
 
     **Errors** UsageError.
 
@@ -234,6 +248,14 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
         hint = f"; write one of {', '.join(valid)}" if valid else ""
         return UsageError(f"--const {option}: {text!r} is not a valid {shown}{hint}")
 
+    def split(separator: str) -> list[str]:
+        if not text.startswith("["):
+            return text.split(separator)
+        try:
+            return [format_constant(x) for x in json.loads(text)]
+        except ValueError:
+            raise invalid_value_error() from None
+
     arguments = get_args(annotation)
     if get_origin(annotation) in (Union, UnionType):
         kind = next(a for a in arguments if a is not NoneType)
@@ -241,12 +263,12 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
             return None
         return parse_constant(text, kind, option)
     if get_origin(annotation) is tuple and arguments[1:] != (Ellipsis,):
-        halves = text.split(":")
+        halves = split(":")
         if len(halves) != len(arguments):
             raise invalid_value_error()
         return tuple(parse_constant(h, a, option) for h, a in zip(halves, arguments, strict=True))
     if get_origin(annotation) in (tuple, frozenset):
-        parts = [parse_constant(t, arguments[0], option) for t in text.split(",") if t]
+        parts = [parse_constant(t, arguments[0], option) for t in split(",") if t]
         return get_origin(annotation)(parts)
     if annotation is bool:
         if text.lower() not in ("true", "false"):

@@ -155,9 +155,9 @@ def _source_without_strings(file: Path) -> str:
 def list_project_files(name: str, suffix: str = ".py") -> list[Path]:
     """List the files of a folder or glob pattern, except for hidden folders, installed packages and
     the old copies that the TLA+ Toolbox keeps."""
-    if Path(name).exists():
-        name = glob.escape(name) + f"/**/*{suffix}" * Path(name).is_dir()
-    found = sorted(map(Path, glob.glob(name, recursive=True)))
+    pattern = glob.escape(name) if Path(name).exists() else name
+    patterns = pattern, str(Path(pattern, "**", f"*{suffix}"))  # a pattern may match folders too
+    found = sorted({Path(x) for one in patterns for x in glob.glob(one, recursive=True)})
     found = [f for f in found if ".toolbox" in name or not is_toolbox_copy(f)]
     found = [f for f in found if not f.is_dir()]
     installed = set() if "site-packages" in name else {"site-packages"}

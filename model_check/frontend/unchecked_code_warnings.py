@@ -96,7 +96,9 @@ def _warn_of_stray_decorators(file: str, module: ModuleType) -> Iterator[UnusedC
         else:
             where = "is outside the class"
         message = f"{node.name}() {where}, so `@{ast.unparse(marks[0])}` has no effect"
-        yield UnusedCodeWarning(message, name_span(file, node), "make it a method of the protocol")
+        yield UnusedCodeWarning(
+            message, name_span(file, node), "make it a method of the protocol", urgent=True
+        )
 
 
 def _functions_with_scopes(
@@ -162,7 +164,7 @@ def _warn_of_overrides_changing_decorator(classes: list[type[Any]]) -> Iterator[
                     f"which removes the @{old} of that name in {base.__name__}"
                 )
                 advice = f"rename it; to remove the inherited one, write `{name} = None`"
-                yield UnusedCodeWarning(message, span_of(method), advice)
+                yield UnusedCodeWarning(message, span_of(method), advice, urgent=True)
                 break
 
 

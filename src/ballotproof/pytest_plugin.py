@@ -210,6 +210,7 @@ class ProofTestItem(_SpecificationTestItem):
     def runtest(self) -> None:
         from .model_check.answers.ansi_colours import PLAIN  # noqa: PLC0415  # see above
         from .model_check.commands.options import ProveOptions  # noqa: PLC0415  # likewise
+        from .model_check.commands.proof_runs import warn_of_unchecked_parts  # noqa: PLC0415  # likewise
         from .model_check.commands.prove import format_proof_report  # noqa: PLC0415  # likewise
         from .model_check.induction.prover import ProverSettings  # noqa: PLC0415  # likewise
         from .model_check.prove import prove  # noqa: PLC0415  # likewise
@@ -219,3 +220,5 @@ class ProofTestItem(_SpecificationTestItem):
             raise CheckFailed(
                 "\n".join(format_proof_report(self.proof, proved, ProveOptions(), PLAIN))
             )
+        for warning in warn_of_unchecked_parts(self.proof):
+            warn(f"{self.name}: {warning.message}", stacklevel=1)

@@ -162,3 +162,9 @@ def test_tla_modules_are_collected_and_fail_where_ci_fails(tmp_path: Path) -> No
     in_ci = CliRunner().invoke(main, ["ci", "--jobs", "1", str(tmp_path)]).stdout
     failed_in_ci = set(re.findall(r"FAIL  \S+\.tla/(\w+):", in_ci))
     assert set(re.findall(r"FAILED \S+::(\w+)", said)) == failed_in_ci == {"Spill", "Wrong"}
+
+
+def test_a_proof_warns_of_a_stray_invariant(specs: Path) -> None:
+    stray = "class Forgotten:\n    @invariant\n    def never(self) -> bool:\n        return False\n"
+    (specs / "lock.py").write_text(LEASE.format(guard="not self.held") + stray, encoding="utf-8")
+    assert "never() is in Forgotten" in run(specs, "-k", "prove")

@@ -33,6 +33,8 @@ class Bad(Good):
         self.x = 2
 """
 
+ONLY_GOOD = COUNTERS.partition("class Bad")[0]
+
 QUORUMS = """
 from ballotproof import *
 
@@ -141,3 +143,90 @@ def test_a_member_called_none_is_not_none() -> None:
         NONE = 0
 
     assert [parse_constant(x, Sync | None, "") for x in ("NONE", "None")] == [Sync.NONE, None]
+
+
+GROUPS = """
+class Groups(Good):
+    groups = Const[frozenset[frozenset[int]]]()
+
+    @invariant
+    def singletons(self) -> bool:
+        return all(len(g) == 1 for g in self.groups)
+"""
+
+
+@pytest.mark.parametrize(("groups", "code"), [([[1, 2]], 12), ([[], [1]], 12), ([[1], [2]], 0)])
+def test_conform_keeps_the_nesting_of_a_constant(tmp_path: Path, groups: object, code: int) -> None:
+    head = {
+        "spec": f"{write(tmp_path, COUNTERS + GROUPS)}::Groups",
+        "constants": {"groups": groups},
+    }
+    log = tmp_path / "log.jsonl"
+    log.write_text(json.dumps(head) + '\n{"step": "up"}\n', encoding="utf-8")
+    assert run("conform", log).exit_code == code
+
+
+def test_ci_enters_the_folders_that_a_pattern_matches(tmp_path: Path) -> None:
+    write(tmp_path, ONLY_GOOD + "MODELS = [Model(name='a', protocol=Good)]")
+    (inner := tmp_path / "folder_of_a_pattern").mkdir()
+    write(inner, COUNTERS + "MODELS = [Model(name='a', protocol=Bad)]")
+    assert run("ci", tmp_path / "*", "--jobs", 1).exit_code == 12
+
+
+def test_ci_names_an_unchecked_base(tmp_path: Path) -> None:
+    result = run("ci", write(tmp_path, COUNTERS + "class Fixed(Bad):\n    jump = None"), "--strict")
+    assert result.exit_code == 15
+    assert "::Bad has no model" in result.output
+
+
+def test_sweep_keeps_a_model_with_some_of_the_properties(tmp_path: Path) -> None:
+    models = (
+        "MODELS = [Model(name='a', protocol=Groups, constants={'groups': []}),"
+        " Model(name='b', protocol=Bad)]"
+    )
+    file = write(tmp_path, COUNTERS + GROUPS + models)
+    assert run("sweep", file, "--property", "small", "--property", "singletons").exit_code == 12
+
+
+@pytest.mark.parametrize("network", ["bag:1:3", "fifo:1:lossy:2", "bag:²"])
+def test_no_capacity_of_a_network_is_ignored(tmp_path: Path, network: str) -> None:
+    assert run("check", write(tmp_path, ONLY_GOOD), "--network", network).exit_code == 64
+
+
+STRAY_INVARIANT = """
+class Forgotten:
+    @invariant
+    def zero(self) -> bool:
+        return self.x == 0
+
+models = [Model(name=name, protocol=Good, integers=(0, 2)) for name in "ab"]
+"""
+PROOF_OF_GOOD = "PROOFS = [Proof(name='p', protocol=Good, of=Good, instances=models)]"
+
+
+@pytest.mark.parametrize(
+    ("listed", "command", "code"),
+    [
+        ("MODELS = models", "check", 0),
+        ("MODELS = models", "ci --jobs 1", 0),
+        (PROOF_OF_GOOD, "ci --jobs 1", 0),
+        (PROOF_OF_GOOD, "ci --jobs 1 --strict", 15),
+        (PROOF_OF_GOOD, "prove --jobs 1 --bounded", 0),
+    ],
+)
+def test_a_stray_invariant_is_reported(
+    tmp_path: Path, listed: str, command: str, code: int
+) -> None:
+    result = run(*command.split(), write(tmp_path, ONLY_GOOD + STRAY_INVARIANT + listed))
+    assert result.exit_code == code
+    assert "zero() is in Forgotten" in result.output
+
+
+def test_bounded_proofs_name_the_faults_that_they_replace(tmp_path: Path) -> None:
+    proofs = """
+model = Model(name='a', protocol=Good, integers=(0, 2), restarts=1, network=SetNetwork())
+PROOFS = [Proof(name='p', protocol=Good, of=Good, instances=[model], network=FifoNetwork(1))]
+"""
+    said = run("prove", "--bounded", "--quiet", write(tmp_path, ONLY_GOOD + proofs)).output
+    assert "`a` is checked without its restarts" in said
+    assert "`a` is checked on the proof's network" in said
