@@ -16,6 +16,7 @@ from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ..answers.ansi_colours import colouriser_for
+from ..answers.instance_bounds import instance_bounds_of
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
 from ..backends.z3.solver import SolverName, solver_version
 from ..check import RuntimeErrorWithTrace, check, raise_if_interrupted, software_versions
@@ -195,6 +196,8 @@ def _check_instance(
     text = "\n".join([paint("action", head), *made.report_lines(paint), ""])
     if options.quiet:
         counts = made.matrix.format_status_counts()
+        if restrictions := instance_bounds_of(model, model.universe()).restrictions:
+            counts += f", where {' and '.join(restrictions)}"
         text = f"{made.outcome.value:<33} {head}: {counts}{made.verdict_caveat_text}"
     return _InstanceResult(
         found.identity, code, text, instance_result_to_json(found, made, code, seconds)

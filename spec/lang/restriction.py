@@ -60,8 +60,8 @@ def drop_properties(protocol: type, names: Sequence[str]) -> None:
 
 
 def dropped_properties(protocol: type) -> tuple[str, ...]:
-    """The names that :func:`drop_properties` has recorded for a protocol."""
-    return _DROPPED.get(protocol, ())
+    """The names that :func:`drop_properties` has recorded for a protocol and its bases."""
+    return tuple(dict.fromkeys(x for c in reversed(protocol.__mro__) for x in _DROPPED.get(c, ())))
 
 
 def file_digest(file: Path) -> str:

@@ -165,6 +165,31 @@ def test_a_written_proof_says_that_it_rests_on_the_environment(
     assert "IOEnv is as it was" in run("prove", "-j", "1", "proof_of_flip.py").stdout
 
 
+def write_latch(configuration: str) -> None:
+    Path("Latch.tla").write_text(
+        "---- MODULE Latch ----\nVARIABLES x, y\nInit == x = FALSE /\\ y = FALSE\n"
+        "Next == x' = TRUE /\\ y' = x\nFollows == y => x\nStays == ~x => [](~x)\n====\n",
+        "utf-8",
+    )
+    Path("Latch.cfg").write_text(f"INIT Init NEXT Next INVARIANT Follows {configuration}", "utf-8")
+
+
+def test_the_class_of_a_written_proof_lacks_what_the_import_left_out() -> None:
+    write_latch("PROPERTY Stays")
+    assert run("prove", "-j", "1", "Latch.tla", "--write", "latch_proof.py").exit_code == 14
+    for command in ("prove --bounded -j 1 latch_proof.py", "bound latch_proof.py::LatchProof"):
+        result = run(*command.split())
+        assert result.exit_code == 14
+        assert "Stays" in result.stdout
+
+
+def test_the_single_line_of_a_bounded_proof_names_the_restrictions() -> None:
+    write_latch("VIEW Follows")
+    result = run("prove", "--bounded", "-q", "-j", "1", "Latch.tla")
+    assert result.exit_code == 0
+    assert "VIEW Follows is ignored" in result.stdout
+
+
 def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
     file = write("INVARIANT Exclusive\nPROPERTY Gives")
     code, said = headline("bound", file, "--property", "Exclusive")
