@@ -43,7 +43,7 @@ from .names import (
     Substitution,
 )
 from .stale_pluscal import ALGORITHM, lacks_translation
-from .tlc_intern_order import words_in_tlc_order
+from .tlc_intern_order import words_in_entries, words_in_tlc_order
 
 __all__ = ["Fairness", "Model", "NamedFormula", "bare_action_error", "load", "select_properties"]
 
@@ -115,11 +115,7 @@ def load(
     config = load_configuration(path, configuration)
     configured = config != Configuration()
     config.constants = [replace(x, name=canonical_operator_name(x.name)) for x in config.constants]
-    for text in constants:
-        name, _, value = text.partition("=")
-        name = name.strip()
-        config.constants = [x for x in config.constants if x.name != name or x.module]
-        config.constants.append(ConstantAssignment(name, value.strip(), False, s.NOWHERE))
+    config.constants = apply_overrides(config.constants, constants)
     advice = f"translate it first: java -cp tla2tools.jar pcal.trans {path.name}"
     try:
         root = RootModule(path, {given.name for given in config.constants}, libraries)
@@ -129,11 +125,25 @@ def load(
         raise
     if not root.variables and ALGORITHM.search(read_file(path)):
         raise TlaError("the PlusCal algorithm has no translation", advice, root.module.at, "TLA112")
-    values = [f"{x.arguments or ''} {x.text}" for x in config.constants if not x.replaces]
-    TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, values))
+    TlcOrder.current = root.order = TlcOrder(words_in_tlc_order(root, config.constants))
     reset_registers(deadlock=config.deadlock if deadlock is None else deadlock, walks=walks)
     unused = ConstantBinder(root).bind(config.constants)
     return replace(ModelBuilder(root, config).build_model(), configured=configured, unused=unused)
+
+
+def apply_overrides(
+    entries: list[ConstantAssignment], overrides: Sequence[str]
+) -> list[ConstantAssignment]:
+    """Apply overrides such as ``N = 3``. They come last, as checkpoints record them, unless that
+    orders names otherwise than editing the .cfg would, since CHOOSE follows that order."""
+    edited = appended = entries
+    for text in overrides:
+        name, _, value = map(str.strip, text.partition("="))
+        new = ConstantAssignment(name, value, False, s.NOWHERE)
+        appended = [*(x for x in appended if x.name != name or x.module), new]
+        edited = [*dict.fromkeys(x if x.name != name or x.module else new for x in (*edited, new))]
+    wanted, found = ([*dict.fromkeys(words_in_entries(each))] for each in (edited, appended))
+    return appended if found == wanted else edited
 
 
 def load_configuration(module: Path, given: Path | None) -> Configuration:

@@ -18,12 +18,14 @@ from typing import NamedTuple
 
 from . import syntax as s
 from .comments import blank_comments
+from .config import ConstantAssignment
 from .modules import STANDARD, RootModule, read_file
 
 __all__ = [
     "WORDS",
     "ModuleIdentifiersAndStrings",
     "read_identifiers_and_strings",
+    "words_in_entries",
     "words_in_tlc_order",
 ]
 
@@ -75,10 +77,17 @@ def read_identifiers_and_strings(text: str, name: str) -> ModuleIdentifiersAndSt
     return ModuleIdentifiersAndStrings(*([*dict.fromkeys(each)] for each in lists))
 
 
-def words_in_tlc_order(root: RootModule, configured: Iterable[str]) -> Iterator[str]:
-    """Yield the words, some more than once. ``configured`` are the texts of the constants."""
-    for text in configured:
-        yield from (m[1] if m[3] is None else m[3] for m in TOKEN.finditer(text) if m[1] or m[3])
+def words_in_entries(entries: Iterable[ConstantAssignment]) -> Iterator[str]:
+    """Yield the names and strings in the arguments and values of entries; no number is interned."""
+    for text in (f"{x.arguments or ''} {x.text}" for x in entries if not x.replaces):
+        for m in TOKEN.finditer(text):
+            if m[1] or (m[3] and not m[3].isdigit()):
+                yield m[1] or m[3]
+
+
+def words_in_tlc_order(root: RootModule, entries: Iterable[ConstantAssignment]) -> Iterator[str]:
+    """Yield the words, some more than once."""
+    yield from words_in_entries(entries)
     yield from BUILT_IN
     parsed = {n: m for n, m in root.library.read.items() if Path(m.at.file).parent != STANDARD}
     built_in = json.loads(WORDS.read_text(encoding="utf-8"))

@@ -149,6 +149,7 @@ def test_an_override_is_one_expression(value, tmp_path):
         ("G(1) = <<C>>", "G(1) = <<0>>"),
         ("G(<<C, 1>>) = (Y)  Y = 1 + 1", "G(<<0, 1>>) = 2"),
         ("G(1) = C  Y = C", "G(1) = Y /\\ Y # 0"),
+        ("Y = 72", '(CHOOSE y \\in {"71", "72"} : TRUE) = "71"'),
         ("Y = G(1) + 1  G(1) = Z + 1", "Y = 10"),
         (r'G("\t,") = "\n"', r'G("\\t,") = "\\n"'),
         ("G(b) = 1  G(a) = 2  Y = {a, b}", "G(CHOOSE y \\in Y : TRUE) = 1"),
@@ -205,3 +206,10 @@ Inv == x > 0 => Stored = 2"""
 def test_an_empty_config_option_warns(tmp_path):
     module = put(tmp_path, COMPUTED + "0", "INIT Init NEXT Next CONSTANTS A = 0 B = 0")
     assert "--config is empty" in run("check", str(module), "--config", "").stderr
+
+
+@pytest.mark.parametrize("entries", ["A = 1  B = {b, a}  D = a", "A = a  B = {a}"])
+def test_an_override_orders_names_as_an_edit_of_the_configuration_does(entries, tmp_path):
+    given = f"INIT Init NEXT Next INVARIANT Inv CONSTANTS {entries}"
+    module = put(tmp_path, COMPUTED + "CHOOSE v \\in B : TRUE", given)
+    assert run("check", str(module), "--const", "B={a,b}", "--const", "A=b").exit_code == 0
