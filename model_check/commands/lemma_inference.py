@@ -19,6 +19,7 @@ from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.ansi_colours import Colouriser
 from ..answers.phrases import pluralise
 from ..answers.progress import Progress
+from ..answers.verdict import ExitCode
 from ..frontend.discover import FoundProof, NoProofsError, find_models
 from ..induction.bounded_json import encode_itf_trace
 from ..induction.inference.starting_proof import StartingProof, build_starting_proof
@@ -127,7 +128,9 @@ class InferenceRunner:
         if options.write is not None and not made.result.witnesses.broken:
             self._written = Path(options.write)
             try:
-                text = made.source.format_proof_file(self._written.parent)
+                text = made.source.format_proof_file(
+                    self._written.parent, is_proved=made.code is ExitCode.HOLDS
+                )
                 self._written.write_text(text, encoding="utf-8")
             except OSError as error:
                 raise UsageError(f"{options.write} cannot be written: {error.strerror}") from error
@@ -241,7 +244,7 @@ def _inference_to_json(one: FoundProof, made: InferenceResult) -> InferenceJson:
             )
             for x in source.lemmas
         ],
-        text=source.format_proof_file(),
+        text=source.format_proof_file(is_proved=made.code is ExitCode.HOLDS),
         inherited=None
         if source.start.inherited is None
         else source.start.inherited.protocol.__name__,

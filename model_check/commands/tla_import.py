@@ -26,6 +26,7 @@ from ...spec.lang.errors import SOURCE_MAPS, Span
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import (
+    CONDITIONS_UNTIL_PROVED,
     IMPORTED_FROM,
     SOURCE_PROPERTIES,
     drop_properties,
@@ -151,6 +152,8 @@ def _import_module_as_model(
     ]
     IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
+    if for_proof and translation.correspondence.t.narrowing.depends_on_order:
+        CONDITIONS_UNTIL_PROVED[main.protocol] = [translator.ORDER_IS_IRRELEVANT]
     if source.fairness and not main.fairness:
         restrict(main.protocol, conditions=["fairness is left out"])
     if NOT_COMPARED in translation.warnings:

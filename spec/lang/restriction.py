@@ -13,6 +13,7 @@ from weakref import WeakKeyDictionary
 from .errors import UsageError
 
 __all__ = [
+    "CONDITIONS_UNTIL_PROVED",
     "IMPORTED_FROM",
     "SOURCE_PROPERTIES",
     "drop_properties",
@@ -27,6 +28,8 @@ IMPORTED_FROM: WeakKeyDictionary[type, list[Path]] = WeakKeyDictionary()
 """The modules, data and configuration of each protocol that this process translated from TLA+."""
 SOURCE_PROPERTIES: WeakKeyDictionary[type, dict[str, str]] = WeakKeyDictionary()
 """For each such protocol, the TLA+ property from which each method was translated."""
+CONDITIONS_UNTIL_PROVED: WeakKeyDictionary[type, list[str]] = WeakKeyDictionary()
+"""For each such protocol, the undeclared conditions that a successful proof establishes."""
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
 _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()

@@ -50,10 +50,18 @@ from .types import (
     short_error_message,
 )
 
-__all__ = ["VIEW_IS_IGNORED", "ImportResult", "OmittedProperty", "import_as_text", "import_model"]
+__all__ = [
+    "ORDER_IS_IRRELEVANT",
+    "VIEW_IS_IGNORED",
+    "ImportResult",
+    "OmittedProperty",
+    "import_as_text",
+    "import_model",
+]
 
 MOST_ROUNDS = 25
 MOST_ATTEMPTS = 100
+ORDER_IS_IRRELEVANT = "no error depends on the order of a quantifier's elements"
 VIEW_IS_IGNORED = "a VIEW: the states that it merges stay distinct"
 
 
@@ -421,7 +429,8 @@ class _ModuleTranslator:
             if x in blocks
         ]
         general = t.narrowing.constants_represented_by(sorts, constants)
-        classes += self.format_restrict_call(general, is_searched=bool(expected))
+        is_searched = bool(expected) and not (sorts or constants)
+        classes += self.format_restrict_call(general, is_searched=is_searched)
         text = "\n\n\n".join(
             [*classes, "\n".join(self.format_models_list(settings, expected, compared))]
         )
@@ -448,14 +457,12 @@ class _ModuleTranslator:
 
     def format_restrict_call(self, general: set[str], *, is_searched: bool) -> list[str]:
         """Generate the ``restrict`` call that lists what the import fixed or left out, if any. The
-        module ``is_searched`` if its verdict is known."""
+        module ``is_searched`` if its verdict is known for every instance of the text."""
         if self.lessons.mixes_kinds:
             self.t.narrowing.record_assumption("no values of different kinds are compared")
             self.t.narrowing.assumes_values = True
         if self.t.narrowing.depends_on_order and not self.for_proof:
-            self.t.narrowing.record_assumption(
-                "no error depends on the order of a quantifier's elements"
-            )
+            self.t.narrowing.record_assumption(ORDER_IS_IRRELEVANT)
         sizes, conditions = self.t.narrowing.collect_fixed_sizes_and_conditions(general, self.types)
         model = self.model
         checked = (*model.invariants, *model.properties, *model.postconditions, *model.possible)
@@ -467,7 +474,7 @@ class _ModuleTranslator:
         )
         if model.action_constraints and model.configuration.deadlock:
             conditions.append("deadlock is left out")
-        if model.configuration.deadlock and not (is_searched or self.for_proof):
+        if model.configuration.deadlock and not is_searched:
             # A step that Next does not have could hide a deadlock.
             conditions += [f"{name} adds no step to Next" for name in self.fairness.added]
         if not sizes and not conditions:

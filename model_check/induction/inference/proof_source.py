@@ -18,6 +18,7 @@ from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import (
+    CONDITIONS_UNTIL_PROVED,
     IMPORTED_FROM,
     dropped_properties,
     file_digest,
@@ -108,7 +109,7 @@ class ProofSource:
         )
         return replace(made, instances=[adapt_model_to_proof(made, m) for m in start.instances])
 
-    def format_proof_file(self, folder: Path | None = None) -> str:
+    def format_proof_file(self, folder: Path | None = None, *, is_proved: bool = False) -> str:
         """Return a file in ``folder`` that defines the proof. It imports the protocol; one that was
         translated from TLA+ has no lasting file, so its text comes first."""
         of = self.start.proof.of
@@ -116,7 +117,10 @@ class ProofSource:
         home = getattr(sys.modules[of.__module__], "__file__", "")
         if home in SOURCE_MAPS:
             text = Path(home).read_text(encoding="utf-8")
-            body = [*_format_tla_import_limitations(of, folder or Path()), *body]
+            body = [
+                *_format_tla_import_limitations(of, folder or Path(), is_proved=is_proved),
+                *body,
+            ]
             imports = import_lines(body, self._classes_in_scope, vars(sys.modules[of.__module__]))
             future = "from __future__ import annotations\n\n"
             added = "".join(f"{line}\n" for line in imports)
@@ -169,7 +173,7 @@ class ProofSource:
                 yield from _format_wrapped_argument(f"{name}=", value, 16)
 
 
-def _format_tla_import_limitations(protocol: type, folder: Path) -> list[str]:
+def _format_tla_import_limitations(protocol: type, folder: Path, *, is_proved: bool) -> list[str]:
     """Declare what an import has read and left out, so that the file claims no more than it."""
     name, lines = protocol.__name__, []
     originals = {
@@ -183,7 +187,8 @@ def _format_tla_import_limitations(protocol: type, folder: Path) -> list[str]:
             *_format_wrapped_argument("", originals, 4),
             ")",
         ]
-    if conditions := restrictions_of(protocol)[1]:
+    unproved = [] if is_proved else CONDITIONS_UNTIL_PROVED.get(protocol, [])
+    if conditions := (*restrictions_of(protocol)[1], *unproved):
         lines += [f"restrict({name}, conditions={_format_value(conditions)})"]
     if dropped := dropped_properties(protocol):
         lines += [f"drop_properties({name}, {_format_value(dropped)})"]

@@ -173,9 +173,22 @@ Init == x = [s \in S |-> Nil]
 Next == \E s \in S : x' = [x EXCEPT ![s] = [f |-> 1]]
 Inv == \A s \in S : x[s] # Nil => x[s].f > 0"""
     path = put(tmp_path, text, "INIT Init NEXT Next INVARIANT Inv CONSTANTS S = {a, b} Nil = Nil")
-    done = run("prove", str(path), "--jobs", "1")
+    done = run("prove", str(path), "--jobs", "1", "--write", str(tmp_path / "written.py"))
+    assert ORDER not in (tmp_path / "written.py").read_text("utf-8")
     assert (done.exit_code, ORDER in " ".join(done.output.split())) == (0, False), done.output
     assert ORDER in imported(path)
+
+
+def test_a_written_proof_has_the_condition_on_order_while_it_is_open(tmp_path):
+    text = r"""EXTENDS Integers  CONSTANTS N, M  VARIABLE x
+Init == x = 0
+Next == UNCHANGED x
+Index == IF 7 * N + 3 * M = 5444 /\ 2 * N - 5 * M = -723 THEN x ELSE 1
+Inv == \E i, j \in 0..1 : i < j \/ (i = 1 /\ <<5, 6>>[Index] > 100)"""
+    path = put(tmp_path, text, "INIT Init NEXT Next INVARIANT Inv CONSTANTS N = 1 M = 1")
+    file = tmp_path / "written.py"
+    assert run("prove", str(path), "--jobs", "1", "--write", str(file)).exit_code == 14
+    assert ORDER in file.read_text("utf-8")
 
 
 def test_a_built_in_operator_cannot_replace_another(tmp_path):

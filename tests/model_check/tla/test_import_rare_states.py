@@ -254,6 +254,17 @@ Claim == <>(x = 0)"""
     assert ("Back_fair adds no step to Next" in result.text) != is_searched
 
 
+@pytest.mark.parametrize("for_proof", [False, True])
+def test_a_fair_action_could_hide_a_deadlock_for_other_constants(for_proof, tmp_path):
+    text = r"""EXTENDS Integers  CONSTANT N  VARIABLE x
+Back == x = 1 /\ x' = 0
+Spec == x = 0 /\ [][x < N /\ x' = 1 - x]_x /\ WF_x(Back)
+Claim == <>(x = 0)"""
+    model = load(put(tmp_path, text, "SPECIFICATION Spec PROPERTY Claim CONSTANT N = 2"))
+    result = run_on_large_stack(lambda: import_model(model, for_proof=for_proof))
+    assert "Back_fair adds no step to Next" in result.text
+
+
 TAGGED = """y' = IF Far THEN [type |-> "c"] ELSE IF x = 0 THEN [type |-> "b"] ELSE y"""
 EQUAL_ARMS = {
     "the tag after an EXCEPT": (
