@@ -206,9 +206,14 @@ def base_protocol_of(protocol: type[Protocol]) -> type[Protocol] | None:
 
 
 def same_instance_for_protocol(model: Model, protocol: type[Protocol]) -> Model:
-    """Return the same instance for another protocol, without an expected verdict."""
+    """Return the same instance for another protocol, without an expected verdict. Fairness of a
+    disjunction of actions applies to those that the protocol has."""
     constants = {x: v for x, v in model.constants.items() if x in constants_of(protocol)}
-    fair = [f for f in model.fairness if all(_has_action(model, protocol, a) for a in f.actions)]
+    fair = [
+        f if kept == f.actions else replace(f, actions=kept, functions=())
+        for f in model.fairness
+        if (kept := tuple(a for a in f.actions if _has_action(model, protocol, a))) or not f.actions
+    ]
     return replace(
         model, protocol=protocol, constants=constants, fairness=fair, expect=None, properties=None
     )

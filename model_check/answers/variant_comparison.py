@@ -14,6 +14,7 @@ from .text_report import align_columns
 from .verdict import AssumptionFalse, ExitCode, Verdict, exit_code_of_kind, worst_exit_code
 
 __all__ = [
+    "UNKNOWN",
     "Comparison",
     "DistinguishingRun",
     "InstanceComparison",

@@ -13,7 +13,7 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError, UsageError
 from ...spec.lang.model import Model, sorts_of
-from ...spec.lang.protocol import Protocol, fields_of
+from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ...spec.lang.restriction import dropped_properties
 from ..answers.ansi_colours import PLAIN, Colouriser, colouriser_for
 from ..answers.counterexample import Behaviour
@@ -21,6 +21,7 @@ from ..answers.instance_bounds import liveness_property_names
 from ..answers.progress import Progress
 from ..answers.replay import replay
 from ..answers.variant_comparison import (
+    UNKNOWN,
     Comparison,
     DistinguishingRun,
     InstanceComparison,
@@ -258,6 +259,14 @@ def compare_protocols_in_instance(
         here = check_variant_with_early_stop(
             partial(check_with_cache, replace(ours, symmetry=orbits), options), there
         )
+    if has_fair_replacement_action(base, model):
+        # The base may fail only for lack of that fairness, which does not excuse the variant.
+        unknown = {
+            name: UNKNOWN
+            for name in liveness_property_names(theirs)
+            if all(side.claims.get(name, UNKNOWN).is_violated for side in (there, here))
+        }
+        there = msgspec.structs.replace(there, claims=there.claims | unknown)
     return InstanceComparison(
         name=model.name,
         base=there,
@@ -272,6 +281,12 @@ def compare_protocols_in_instance(
             if method_decorator_kind(base, x) != method_decorator_kind(model.protocol, x)
         ),
     )
+
+
+def has_fair_replacement_action(base: type[Protocol], model: Model) -> bool:
+    """Whether the variant lacks an action of the base, and assumes fairness of a new one."""
+    theirs, ours = (methods_of(x, "action").keys() for x in (base, model.protocol))
+    return bool(theirs - ours) and any(a not in theirs for f in model.fairness for a in f.actions)
 
 
 def check_variant_with_early_stop(

@@ -124,3 +124,27 @@ def test_only_what_the_change_touches_is_proved_again():
     assert left
     assert proof["untouched"]
     assert not [name for name in proof["untouched"] if name.startswith(f"{action}/")]
+
+
+@pytest.mark.parametrize(
+    ("removal", "fair", "in_base"),
+    [("", "Resets.up, Resets.reset", "holds"), ("up = None", "Resets.reset", "unknown")],
+)
+def test_fairness_of_a_new_action_does_not_excuse_lost_liveness(tmp_path, removal, fair, in_base):
+    file = tmp_path / "resets.py"
+    file.write_text(f"""{TEXT.partition("class Leaps")[0]}
+    @eventually
+    def done(self) -> bool:
+        return self.count == 2
+
+class Resets(Counter):
+    {removal}
+    @action
+    def reset(self) -> None:
+        self.count = 0
+
+MODELS = [Model(name="m", protocol=Resets, fairness=[weakly_fair({fair})])]
+""")
+    run = CliRunner().invoke(main, ["compare", str(file), "-j1", "--no-proof", "--json"])
+    assert run.exit_code == 13
+    assert json.loads(run.stdout)["instances"][0]["base"]["claims"]["done"]["text"] == in_base
