@@ -83,11 +83,19 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     refuse_oversized_trace_files(paths)
     records: list[_LocatedEvent] = []
     cut: list[str] = []
+    ignored: list[str] = []
     for path in paths:
         reader = JsonObjectReader(path, dict[str, Any])
+        before, has_log_lines = len(records), False
         for number, raw in reader:
             if (event := _unwrap_logger_envelope(raw)) is not None:
                 records.append(_parse_located_event(event, f"{path}:{number}", raw.get("ts")))
+            elif raw.keys() <= {*LINE_KEYS}:
+                has_log_lines |= "step" in raw or "state" in raw
+        if len(records) == before:
+            if has_log_lines:
+                raise UsageError(f"{path} is not an etcd trace as {paths[0]} is; validate it alone")
+            ignored.append(f"{path} has no event of etcd's Raft library, and is not checked")
         cut += [f"{path}:{reader.cut}"] * (reader.cut is not None)
     if len(paths) > 1:
         for record in records:
@@ -106,7 +114,7 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     ]
     if any(name != f"s{number}" for number, name in converter.servers.items()):
         notes.append(", ".join(f"{name} is {number}" for number, name in converter.servers.items()))
-    return MergedLogs(converter.build_log_header(), lines, cut, notes)
+    return MergedLogs(converter.build_log_header(), lines, cut, notes + ignored)
 
 
 def _parse_located_event(raw: Any, place: str, time: Any) -> _LocatedEvent:

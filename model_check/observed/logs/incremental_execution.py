@@ -9,7 +9,8 @@ import ast
 import inspect
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, get_args
+from types import UnionType
+from typing import Any, Union
 
 from ....spec.lang.execute import DomainSource, Execution, Snapshot, enumerate_type, has_type
 from ....spec.lang.model import Model
@@ -79,7 +80,8 @@ class LoggedValuePattern:
         only = decode_if_unambiguous(said, annotation)
         if only or not isinstance(said, dict):
             return cls(said, only)
-        kinds = [annotation, *get_args(annotation)]
+        origin, parts = type_origin_and_args(annotation)
+        kinds = parts if origin in (Union, UnionType) else (annotation,)
         records = [kind for kind in kinds if getattr(kind, "__record__", False)]
         if "is" in said:
             records = [kind for kind in records if kind.__name__ == said["is"]]

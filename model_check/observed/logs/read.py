@@ -65,7 +65,7 @@ class LogLine(msgspec.Struct, rename={"arguments": "with"}):
 
 class MergedLogs(msgspec.Struct):
     """The header and the lines of all files, in order. ``cut`` has the locations of truncated
-    lines, which are skipped. ``notes`` say how another format was converted."""
+    lines, which are skipped. ``notes`` say how the files were converted or reordered."""
 
     head: LogHeader
     lines: list[LogLine]
@@ -83,15 +83,18 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
     heads: list[LogHeader] = []
     lines: list[LogLine] = []
     cut: list[str] = []
+    notes: dict[Path, str] = {}
     for path in paths:
         found = JsonObjectReader(path, dict[str, Any])
-        clock = 0
+        clock, first = 0, len(lines)
         for number, raw in found:
             place = f"{path}:{number}"
             if not set(raw).isdisjoint(HEADER_KEYS[:-1]):
                 heads.append(_parse_header(raw, place))
             else:
                 lines.append(_parse_line({"at": clock, **raw}, place))
+                if lines[-1].at < clock and len(lines) > first + 1:
+                    notes.setdefault(path, f"{place}: `at` decreases, so this file is reordered")
                 clock = lines[-1].at
         if found.cut is not None:
             cut.append(f"{path}:{found.cut}")
@@ -106,7 +109,7 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
         if msgspec.structs.replace(head, place=heads[0].place) != heads[0]:
             raise UsageError(f"{head.place}: this header differs from the one at {heads[0].place}")
     lines.sort(key=lambda line: line.at)
-    return MergedLogs(heads[0], lines, cut)
+    return MergedLogs(heads[0], lines, cut, list(notes.values()))
 
 
 def _parse_header(raw: dict[str, Any], place: str) -> LogHeader:

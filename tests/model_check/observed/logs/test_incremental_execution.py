@@ -17,7 +17,11 @@ from ballotproof.impl.host.simulator.runs import KINDS, run_of
 from ballotproof.impl.refine.raft.log import RaftLog
 from ballotproof.impl.refine.raft.replication import ReplicationCluster
 from ballotproof.model_check.frontend.discover import shipped_models
-from ballotproof.model_check.observed.logs.incremental_execution import IncrementalExecution
+from ballotproof.model_check.observed.logs.incremental_execution import (
+    IncrementalExecution,
+    LoggedValuePattern,
+    contains_matching_element,
+)
 from ballotproof.model_check.observed.logs.read import LogLine
 from ballotproof.model_check.observed.logs.shared_collections import (
     IndexedMultiset,
@@ -25,6 +29,7 @@ from ballotproof.model_check.observed.logs.shared_collections import (
     merge_common_changes_into_base,
 )
 from ballotproof.model_check.observed.logs.trace_validation import TraceAccepted, validate_trace
+from ballotproof.spec.lang import record
 from ballotproof.spec.lang.execute import Execution, Snapshot
 
 SOME, STEPS, FEW, SEED = 25, 6, 8, 1
@@ -84,3 +89,20 @@ def test_states_share_what_they_agree_on() -> None:
     assert (one == two, hash(one) == hash(two)) == (True, True)
     merge_common_changes_into_base([one, two])
     assert (shared.counts, one.own) == ({"b": 1}, {})
+
+
+@record
+class Item:
+    number: int
+
+
+@pytest.mark.parametrize(
+    ("annotation", "value", "logged"),
+    [
+        (tuple[Item, ...], (Item(1),), {"length": 1}),
+        (frozenset[Item], frozenset({Item(1)}), {"has": [{"number": 1}]}),
+    ],
+)
+def test_a_collection_of_records_is_not_a_record(annotation: Any, value: Any, logged: Any) -> None:
+    held = MultisetOverlay(IndexedMultiset(), {value: 1})
+    assert contains_matching_element(held, LoggedValuePattern.from_json(logged, annotation))

@@ -76,3 +76,23 @@ def test_a_head_alone_is_not_called_explained(tmp_path: Path) -> None:
     (tmp_path / "s1.ndjson").write_bytes(HEAD)
     said = CliRunner().invoke(main, ["conform", str(tmp_path / "s1.ndjson")]).output
     assert said.endswith("nothing to explain: the log has no step and no state\n")
+
+
+def test_a_decreasing_clock_is_reported(tmp_path: Path) -> None:
+    file = tmp_path / "s1.ndjson"
+    file.write_bytes(HEAD + LAST + FIRST)
+    assert read_logs([file]).notes == [f"{file}:3: `at` decreases, so this file is reordered"]
+
+
+@pytest.mark.parametrize(
+    ("text", "code", "message"),
+    [(HEAD + LAST, 64, "is not an etcd trace"), (b'{"level": "info"}\n', 0, "has no event")],
+)
+def test_a_file_after_an_etcd_trace_is_not_dropped_silently(
+    tmp_path: Path, text: bytes, code: int, message: str
+) -> None:
+    trace, file = Path(__file__).parents[3] / "data/version_1/logs/etcd.ndjson", tmp_path / "s1"
+    file.write_bytes(text)
+    result = CliRunner().invoke(main, ["conform", str(trace), str(file)])
+    assert result.exit_code == code
+    assert f"{file} {message}" in result.output
