@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from numbers import Real
 from os import PathLike, fspath
@@ -87,7 +87,7 @@ def check(
         "network": network,
         "restarts": restarts,
         "symmetry": symmetry,
-        "fairness": fairness,
+        "fairness": tuple(fairness) if isinstance(fairness, Iterator) else fairness,
         "properties": tuple(properties) if isinstance(properties, Iterable) else properties,
     }
     given = {name: value for name, value in given.items() if value is not None}

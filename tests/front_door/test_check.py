@@ -13,6 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof import Deadlocks, Holds, Model, Violated, api, check, verify
+from ballotproof.examples import seat_liveness
 from ballotproof.model_check.answers import verdict as verdicts
 from ballotproof.model_check.check import check as check_model
 from ballotproof.model_check.commands.group import main
@@ -244,3 +245,8 @@ def test_resources_reach_machine_code(monkeypatch) -> None:
     for wrong in ({"threads": 0}, {"threads": "2"}, {"memory": "much"}, {"memory": 4}):
         with pytest.raises(UsageError, match="; write "):
             check(Repaired, {Client: 2}, **wrong)
+
+
+def test_fairness_may_be_an_iterator() -> None:
+    model = seat_liveness.MODELS[-1]
+    assert check(model.protocol, model.sizes, fairness=iter(model.fairness))
