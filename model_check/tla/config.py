@@ -23,6 +23,7 @@ __all__ = [
     "escape_backslashes",
     "extract_embedded_configuration",
     "has_parentheses",
+    "keep_alignment",
     "read_configuration",
     "split_arguments",
 ]
@@ -130,6 +131,13 @@ def escape_backslashes(text: str) -> str:
 def has_parentheses(text: str) -> bool:
     """Whether a value has a parenthesis outside strings and comments, which TLC does not accept."""
     return any(token.text == "(" for token in _ConfigParser(text, "<expression>").tokens)
+
+
+def keep_alignment(before: str, value: str) -> str:
+    """Indent a value to its column after the text ``before``, if a junction list depends on it."""
+    if not BULLET_AND_NEXT_LINE.match(value):
+        return value
+    return "\n" + " " * len(before.rpartition("\n")[2].expandtabs()) + value
 
 
 def split_arguments(text: str) -> list[str]:
@@ -273,6 +281,9 @@ class _ConfigParser:
                 if tokens[sign - 1].text != ")":
                     what = f"the arguments of {name.text} are not closed"
                     raise TlaError(what, "end them with `)`", self.span_of(name), "TLA110")
+                if sign == i + 3:
+                    what = f"`{name.text}()` has no arguments"
+                    raise TlaError(what, "remove the parentheses", self.span_of(name), "TLA110")
                 arguments = self.text[tokens[i + 1].end : tokens[sign - 1].start]
             while value and value[-1].text == ",":
                 value.pop()
@@ -287,9 +298,7 @@ class _ConfigParser:
                     "TLA110",
                 )
             text = self.text[value[0].start : value[-1].end]
-            if BULLET_AND_NEXT_LINE.match(text):  # a junction list depends on its column
-                before = self.text[: value[0].start].rpartition("\n")[2]
-                text = "\n" + " " * len(before.expandtabs()) + text
+            text = keep_alignment(self.text[: value[0].start], text)
             given = ConstantAssignment(
                 name.text, text, how.text == "<-", self.span_of(name), module, arguments
             )

@@ -17,6 +17,7 @@ from .config import (
     Configuration,
     ConstantAssignment,
     extract_embedded_configuration,
+    keep_alignment,
     read_configuration,
 )
 from .constant_binding import ConstantBinder, arity, canonical_operator_name
@@ -139,6 +140,7 @@ def apply_overrides(
     edited = appended = entries
     for text in overrides:
         name, _, value = map(str.strip, text.partition("="))
+        value = keep_alignment(text.rstrip().removesuffix(value), value)
         new = ConstantAssignment(name, value, False, s.NOWHERE)
         appended = [*(x for x in appended if x.name != name or x.module), new]
         edited = [*dict.fromkeys(x if x.name != name or x.module else new for x in (*edited, new))]

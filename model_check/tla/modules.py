@@ -1,15 +1,17 @@
 """Load TLA+ modules and elaborate EXTENDS and INSTANCE into scopes.
 
-A module is looked up first in the enclosing modules, then in the folder of the root file, then
-among the built-in modules, then in the given library folders and those of the environment variable
-``TLA_PATH``, and last among the modules that we ship as TLA+ text in ``standard/``.
+As in TLC, a module is looked up in the enclosing modules, the folder of the root file, the given
+library folders and those of ``TLA_PATH``. Then come the modules that follow the root module in its
+file, the built-in ones, and those in ``standard/``. A warning says where TLC may read another.
 """
 
 from __future__ import annotations
 
 import inspect
+import json
 import math
 import os
+import re
 from collections.abc import Collection, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
@@ -51,7 +53,7 @@ __all__ = [
 
 STANDARD = Path(__file__).parent / "standard"
 OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")
-"""As in TLC, these modules are always the built-in ones, even if a file has the same name."""
+"""These modules are always the built-in ones, even if a file has the same name."""
 
 
 def read_file(path: Path) -> str:
@@ -114,48 +116,90 @@ class ModuleLoader:
         self.folder = folder
         self.libraries = [*libraries, *folders_in_tla_path()]
         self.read: dict[str, s.Module] = {}
-        self.files: list[str] = []
+        self.files: dict[str, str] = {}  # the text that was parsed; the file may change later
+        self.appended: dict[str, s.Module] = {}  # those that follow the root module in its file
+        self.built_in: set[str] = set()
         self.warnings: list[str] = []
 
     def load(self, path: Path) -> s.Module:
-        """Parse a file and return its first module. Later modules in the file are registered
-        too."""
+        """Parse a file and return its first module. The first file is the root."""
         text = read_file(path)
         module, *others = parse(text, str(path))
         if "BEGIN TRANSLATION" in text and (stale := describe_stale_translation(text)):
             advice = f"translate it again: java -cp tla2tools.jar pcal.trans {path.name}"
             self.warnings.append(f"{path.name}: {stale}; {advice}")
-        self.files.append(str(path))
+        if not self.files:
+            self.appended = {other.name: other for other in reversed(others)}
+        self.files[str(path)] = text
         if module.name != path.stem:
             self.warnings.append(
                 f"{path.name} contains the module {module.name}, which TLC rejects; "
                 f"write `MODULE {path.stem}`, or rename the file"
             )
-        for other in others:
-            self.read.setdefault(other.name, other)
         return module
 
     def find_module(self, name: str, at: Span | None) -> s.Module | None:
         """Find and parse the module with this name. Return None if it is built in."""
-        if name in OURS_FIRST:
+        if name in self.built_in:
             return None
-        if name not in self.read:
-            folders = [self.folder] if name in MODULES else [self.folder, *self.libraries, STANDARD]
-            path = next((p for x in folders if (p := x / f"{name}.tla").is_file()), None)
-            if path is None:
-                if name in MODULES:
-                    return None
-                beside = [p.stem for p in self.folder.glob("*.tla")]
-                close = get_close_matches(name, [*beside, *MODULES], n=1)
-                advice = f"put {name}.tla beside the file, or name its folder in TLA_PATH"
-                raise TlaError(
-                    f"there is no module {name}",
-                    f"did you mean {close[0]}? If not, {advice}" if close else advice,
-                    at,
-                    "TLA102",
+        if name in self.read and name not in OURS_FIRST:
+            return self.read[name]
+        path, shipped = self.find_file(name), STANDARD / f"{name}.tla"
+        if self.is_built_in(name, path):
+            self.built_in.add(name)
+            self.warn_of_ignored_files(name)
+            return None
+        if path is None and name in self.appended:
+            if name in MODULES or shipped.is_file():
+                self.warnings.append(
+                    f"TLC may use its own module {name}, and not the one that follows the root "
+                    f"module; move that to {name}.tla"
                 )
-            self.read[name] = self.load(path)
+            self.read[name] = self.appended[name]
+        elif path or shipped.is_file():
+            self.read[name] = self.load(path or shipped)
+        else:
+            beside = [p.stem for p in self.folder.glob("*.tla")]
+            close = get_close_matches(name, [*beside, *MODULES], n=1)
+            advice = f"put {name}.tla beside the file, or name its folder in TLA_PATH"
+            raise TlaError(
+                f"there is no module {name}",
+                f"did you mean {close[0]}? If not, {advice}" if close else advice,
+                at,
+                "TLA102",
+            )
         return self.read[name]
+
+    def find_file(self, name: str) -> Path | None:
+        paths = (folder / f"{name}.tla" for folder in (self.folder, *self.libraries))
+        return next(filter(Path.is_file, paths), None)
+
+    def is_built_in(self, name: str, path: Path | None) -> bool:
+        """Whether to use a built-in module. A library file with a quarter of its operators counts
+        as a release of it, whose definitions may be mere placeholders for TLC's Java code."""
+        if name in OURS_FIRST or name not in MODULES:
+            return name in OURS_FIRST
+        if path is None:
+            return name not in self.appended
+        if path.parent == self.folder:
+            return False
+        shared = MODULES[name].keys() & re.findall(r"\w+", read_file(path))
+        return 4 * len(shared) >= len(MODULES[name])
+
+    def warn_of_ignored_files(self, built_in: str) -> None:
+        """Warn of the files that TLC reads for a built-in module, and for those that it imports."""
+        if not MODULES.get(built_in):
+            return  # only proofs use it
+        words = json.loads((STANDARD / "words.json").read_text(encoding="utf-8"))
+        names = [built_in]
+        for name in names:  # grows while it is read
+            imports = re.findall(r"\w+", " ".join(words.get(name, [])[:2]))
+            names += [x for x in dict.fromkeys(imports) if x not in names]
+        if files := [str(path) for path in map(self.find_file, names) if path]:
+            self.warnings.append(
+                f"the built-in module {built_in} ignores {', '.join(files)}, which TLC reads; "
+                "remove an unchanged copy, and rename a changed one"
+            )
 
 
 class RootModule:

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from . import syntax as s
 from .comments import blank_comments
 from .config import ConstantAssignment
-from .modules import STANDARD, RootModule, read_file
+from .modules import STANDARD, RootModule
 
 __all__ = [
     "WORDS",
@@ -98,7 +98,7 @@ def words_in_tlc_order(root: RootModule, entries: Iterable[ConstantAssignment]) 
             return ModuleIdentifiersAndStrings(
                 *(x.split("|") if x else [] for x in built_in.get(name, [""] * 4))
             )
-        found = read_identifiers_and_strings(read_file(Path(parsed[name].at.file)), name)
+        found = read_identifiers_and_strings(root.library.files[parsed[name].at.file], name)
         found.extends.extend([IMPLICIT] * (name == root.module.name))
         return found
 

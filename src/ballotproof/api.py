@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import sys
+import threading
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import nullcontext
 from dataclasses import replace
 from numbers import Real
 from os import PathLike, fspath
@@ -37,6 +39,9 @@ Consistency = Literal[
     "linearizable", "sequential", "causal", "pram", "monotonic-reads", "monotonic-writes",
     "writes-follow-reads", "read-your-writes", "eventual",
 ]  # fmt: skip
+
+_TLA_LOCK = threading.Lock()
+"""Threads check TLA+ modules in turn, since registers and the order of values are global."""
 
 
 def check(
@@ -99,13 +104,14 @@ def check(
     else:
         model = _model_from_arguments(what, given)
     try:
-        verdict = examine(
-            model,
-            limits=Limits(states=max_states, seconds=timeout),
-            report=_InfiniteStateSpaceWarner().warn_once_if_growing,
-            resources=_parse_thread_and_memory_options(threads, memory, forget_outside),
-            coverage=True,
-        )
+        with nullcontext() if isinstance(model, Model) else _TLA_LOCK:
+            verdict = examine(
+                model,
+                limits=Limits(states=max_states, seconds=timeout),
+                report=_InfiniteStateSpaceWarner().warn_once_if_growing,
+                resources=_parse_thread_and_memory_options(threads, memory, forget_outside),
+                coverage=True,
+            )
     except InternalError:
         raise
     except BallotproofError as error:  # the author's error: our traceback would not help
@@ -238,9 +244,9 @@ def _tla_model_from_arguments(
         raise UsageError('properties= names one or more definitions: properties=["TypeOK"]')
     if not isinstance(config, str | PathLike | None):
         raise UsageError(f'config={config!r} is not a path; write config="Small.cfg"')
-    assignments = tuple(
-        f"{name} = {str(value).upper() if isinstance(value, bool) else value}"
-        for name, value in constants.items()
+    texts = {k: str(v).upper() if isinstance(v, bool) else f"{v}" for k, v in constants.items()}
+    assignments = tuple(  # a value of several lines keeps its columns
+        f"{name} =\n{text}" if "\n" in text else f"{name} = {text}" for name, text in texts.items()
     )
     configuration = None if config is None else Path(config)
     return TlaModel(path, configuration, assignments, properties, symmetry=given.get("symmetry"))

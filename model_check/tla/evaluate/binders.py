@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Callable, Sequence
+from pathlib import Path
 from typing import Any
 
 from .. import syntax as s
@@ -161,13 +163,24 @@ def compile_quantifier_loops_in_tlc_order(
     return as_comprehension_clauses(x, found[::-1], e), inside
 
 
+def label_unbounded_choose(e: s.Choose, files: dict[str, str]) -> str:
+    """Name a CHOOSE by its position. The file is added only if one that was read later may have the
+    same label, so that a module and its variants agree on the value."""
+    file, line = e.at.file, e.at.line
+    later = [*files.values()][[*files].index(file) + 1 :] if file in files else []
+    lines = (found for text in later for found in text.split("\n")[line - 1 : line])
+    prefix = file if file.startswith("<") else ""  # an entry of the configuration
+    if any(re.search(r"CHOOSE(?!\s+\w+\s*\\in)", text) for text in lines):
+        prefix = f"{Path(file).stem}:"
+    return f"{prefix}{line}:{e.at.column + 1}"
+
+
 def compile_choose(
     x: Compiler, e: s.Choose, scope: Scope, frame: Frame, field: str = ""
 ) -> ast.expr:
     """Compile a CHOOSE. If ``field`` is given, only that field of the result is used."""
     if e.bound.domain is None:
-        entry = e.at.file if e.at.file.startswith("<") else ""  # of the configuration
-        where = x.code.constant(f"{entry}{e.at.line}:{e.at.column + 1}")
+        where = x.code.constant(label_unbounded_choose(e, x.root.library.files))
         name = x.code.fresh_name("other")
         inside = scope.child_scope({n: LocalBinding(name) for n in e.bound.names})
         value = x.code.call("unbounded_choose", where)

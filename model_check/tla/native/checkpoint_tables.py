@@ -163,7 +163,7 @@ def _describe_model_identity(kernel: ModelKernel, claims: PropertyChecker) -> li
     model = kernel.machine.model
     configuration = model.configuration
     return [
-        *(Path(file).read_text("utf-8", "replace") for file in model.root.library.files),
+        *model.root.library.files.values(),
         repr([_non_empty_fields(constant, "at") for constant in configuration.constants]),
         repr(_non_empty_fields(configuration, "constants", "places")),
         repr((claims.invariants, claims.step_invariants, claims.liveness, claims.deadlock)),

@@ -1,0 +1,119 @@
+"""Which text a check reads: the lookup of modules, overrides, edited files and other threads."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ballotproof import api, check
+from ballotproof.model_check.answers.verdict import violations_of
+from ballotproof.model_check.check import check as check_model
+from ballotproof.model_check.explore.resources import Resources
+from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.system_loading import Engine
+from ballotproof.model_check.tla.config import read_configuration
+from ballotproof.model_check.tla.errors import TlaError
+from ballotproof.model_check.tla_model import TlaModel
+from ballotproof.spec.lang.errors import CheckpointError
+
+ROOT = Path("R.tla")
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("TLA_PATH", "lib")
+    Path("lib").mkdir()
+    Path("R.cfg").write_text("INIT Init NEXT Next INVARIANT Inv", encoding="utf-8")
+
+
+def append_module(file: str, body: str, name: str = "") -> None:
+    with Path(f"{file}.tla").open("a", encoding="utf-8") as out:
+        out.write(f"---- MODULE {name or Path(file).name} ----\n{body}\n====\n")
+
+
+def write_root(head: str, invariant: str, step: str = "x") -> None:
+    append_module(
+        "R", f"{head}\nVARIABLE x\nInit == x = 0\nNext == x' = {step}\nInv == {invariant}"
+    )
+
+
+@pytest.mark.parametrize(("host", "file"), [("R", "H"), ("R", "lib/H"), ("G", "H")])
+def test_a_file_hides_an_appended_module(host: str, file: str) -> None:
+    write_root("EXTENDS G, H", "K")
+    append_module("G", "")
+    append_module(host, "K == TRUE", "H")
+    if host == "R":
+        assert check(ROOT)
+    else:
+        with pytest.raises(TlaError, match="no module H"):
+            check(ROOT)
+    append_module(file, "K == FALSE")
+    assert violations_of(check(ROOT).verdict)
+
+
+def test_a_library_module_hides_an_unrelated_built_in_one() -> None:
+    write_root("EXTENDS Functions", "Range(<<1>>) = {1}")
+    append_module("lib/Functions", "Range(f) == {}")
+    assert violations_of(check(ROOT).verdict)
+
+
+@pytest.mark.parametrize(
+    ("extended", "file", "name"),
+    [
+        ("Bags", "Bags", ""),
+        ("BagsExt", "Folds", ""),
+        ("Json", "lib/Json", ""),
+        ("Json", "R", "Json"),
+    ],
+)
+def test_a_warning_says_that_tlc_reads_another_module(extended: str, file: str, name: str) -> None:
+    write_root(f"EXTENDS {extended}", "TRUE")
+    assert not TlaModel(ROOT).load().root.library.warnings
+    append_module(file, "ToJson(v) == TRUE\nToJsonArray(v) == TRUE", name)
+    (warning,) = TlaModel(ROOT).load().root.library.warnings
+    assert f"module {extended}" in warning
+
+
+def test_unbounded_chooses_at_one_position_of_two_modules_differ() -> None:
+    write_root("EXTENDS G, H", "A = B")
+    append_module("G", r"A == CHOOSE v : v \notin {1}")
+    append_module("H", r"B == CHOOSE v : v \notin {2}")
+    assert violations_of(check(ROOT).verdict)
+
+
+def test_an_entry_with_empty_parentheses_is_rejected() -> None:
+    with pytest.raises(TlaError, match="no arguments"):
+        read_configuration("CONSTANT K() = 2", "R.cfg")
+
+
+def test_an_override_keeps_its_alignment() -> None:
+    write_root("CONSTANT Enabled", "Enabled")
+    first, second = r"/\ FALSE", r"/\ TRUE => TRUE"
+    for text in (f"Enabled = {first}\n          {second}", f"Enabled =\n{first}\n{second}"):
+        assert violations_of(check_model(TlaModel(ROOT, constants=(text,))))
+    assert violations_of(check(ROOT, constants={"Enabled": f"{first}\n{second}"}).verdict)
+
+
+def test_a_checkpoint_belongs_to_the_text_that_was_parsed() -> None:
+    write_root("EXTENDS Naturals", "x # 500 \\/ 1 = 1", "(x + 1) % 5000")
+    parsed, folder = TlaModel.from_parsed(TlaModel(ROOT).load()), Path("run")
+    ROOT.write_bytes(ROOT.read_bytes().replace(b"1 = 1", b"1 = 0"))
+    saving, resuming = Resources(checkpoint=folder), Resources(checkpoint=folder, resume=True)
+    check_model(parsed, engine=Engine.NATIVE, limits=Limits(states=2000), resources=saving)
+    with pytest.raises(CheckpointError, match="has changed"):
+        check_model(TlaModel(ROOT), engine=Engine.NATIVE, resources=resuming)
+
+
+def test_a_check_of_a_module_excludes_other_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+    write_root("", "TRUE")
+    load, lock, held = TlaModel.load, vars(api)["_TLA_LOCK"], list[bool]()
+
+    def load_and_record(*arguments: Any) -> Any:
+        held.append(lock.locked())
+        return load(*arguments)
+
+    monkeypatch.setattr(TlaModel, "load", load_and_record)
+    assert check(ROOT)
+    assert held == [True]
+    assert not lock.locked()
