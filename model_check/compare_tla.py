@@ -160,12 +160,20 @@ def _add_definition_to_closure(
     if not isinstance(body, s.Instance):
         return [(body, meaning.scope)]
     modules = [m for m in model.root.library.read.values() if m is not model.root.module]
+    inner = list(model.root.module.modules)
+    for module in inner:  # grows while it is read
+        inner += module.modules
+    modules += inner
     closure += modules
-    implicit = [
+    implicit: list[s.Expr] = [
         s.Apply(name)
         for name in meaning.scope.names
         if name in _constant_and_variable_names(modules)
     ]
+    defined = {d.name for module in modules for d in module.definitions}
+    implicit += [s.Apply(x.name) for x in model.configuration.constants if x.name in defined]
+    # An inner module sees the definitions around it.
+    implicit += [d.body for m in inner for d in m.definitions if not isinstance(d.body, s.Instance)]
     return [(e, meaning.scope) for e in (*implicit, *(e for _, e in body.substitutions))]
 
 

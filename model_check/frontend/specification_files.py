@@ -31,6 +31,7 @@ __all__ = [
 ]
 
 TLA_IMPORT = re.compile(r"\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)")
+TLA_CONFIG = re.compile(r"^-{4,} *CONFIG ", re.MULTILINE)
 OURS = re.compile(r"^\s*(?:from\s+|import\s+(?:.*,\s*)?)ballotproof\b", re.MULTILINE)
 LISTS = re.compile(
     r"^[ \t]*(?:MODELS|PROOFS)(?:\s*(?::[^=\n]*)?\+?=|\.(?:append|extend|insert)\()", re.MULTILINE
@@ -218,15 +219,19 @@ def files_without_models(named: Sequence[str], checked: Sequence[Path]) -> list[
 
 def explain_unpaired_tla_files(files: Sequence[Path], checked: Sequence[Path]) -> Iterator[str]:
     """Explain each unused TLA+ module without a configuration, and each .cfg without a module."""
-    modules = [file for file in files if file.suffix == ".tla" and file.is_file()]
+    modules = {
+        file: file.read_text(encoding="utf-8", errors="ignore")
+        for file in files
+        if file.suffix == ".tla" and file.is_file()
+    }
     used = {
         module.with_stem(name)
-        for module in modules
-        for names in TLA_IMPORT.findall(module.read_text(encoding="utf-8", errors="ignore"))
+        for module, text in modules.items()
+        for names in TLA_IMPORT.findall(text)
         for name in re.findall(r"\w+", names)
     }
-    for module in modules:
-        if module not in checked and module not in used:
+    for module, text in modules.items():
+        if module not in checked and (module not in used or TLA_CONFIG.search(text)):
             yield f"{module} has no {module.stem}.cfg"
     folders = {module.parent for module in modules}
     for file in files:

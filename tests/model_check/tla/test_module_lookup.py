@@ -8,8 +8,10 @@ import pytest
 from ballotproof import api, check
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.check import check as check_model
+from ballotproof.model_check.compare_tla import TlaModuleComparison
 from ballotproof.model_check.explore.resources import Resources
 from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.frontend.specification_files import explain_skipped_files
 from ballotproof.model_check.system_loading import Engine
 from ballotproof.model_check.tla.config import read_configuration
 from ballotproof.model_check.tla.errors import TlaError
@@ -117,3 +119,21 @@ def test_a_check_of_a_module_excludes_other_threads(monkeypatch: pytest.MonkeyPa
     assert check(ROOT)
     assert held == [True]
     assert not lock.locked()
+
+
+def test_a_skipped_module_with_a_config_section_is_named_even_if_extended() -> None:
+    write_root("EXTENDS H", "TRUE")
+    append_module("H", "====\n---- CONFIG H ----")
+    assert list(explain_skipped_files(["."], [ROOT])) == ["H.tla has no H.cfg"]
+
+
+@pytest.mark.parametrize(("old", "new"), [("y # 5", "y # 6"), ("N == 7", "N == 8"), ("]1", "]2")])
+def test_compare_sees_a_rewording_behind_an_instance(old: str, new: str) -> None:
+    inner = "---- MODULE I ----\nEXTENDS H\nK(y) == y # 5 /\\ y # N /\\ y # M\n===="
+    write_root(f"N == 7\n{inner}\nJ == INSTANCE I", "J!K(x)")
+    append_module("lib/H", "M == 3")
+    Path("R.cfg").write_bytes(b"INIT Init NEXT Next INVARIANT Inv CONSTANT M = [H]1")
+    for file in (ROOT, Path("R.cfg")):
+        ("lib" / file).write_bytes(file.read_bytes().replace(old.encode(), new.encode()))
+    assert not TlaModuleComparison(TlaModel(ROOT), TlaModel(ROOT)).reworded
+    assert TlaModuleComparison(TlaModel(ROOT), TlaModel("lib" / ROOT)).reworded == ["Inv"]
