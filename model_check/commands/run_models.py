@@ -487,9 +487,11 @@ class ModelCommandRunner:
         try:
             name, found = found.model.name, apply_options_to_model(found, self.options)
             if self.command == "bound" and isinstance(found, DiscoveredTlaModel):
-                from .tla_import import import_model, import_within_time  # noqa: PLC0415  # loads both front ends
+                from .tla_import import import_model_ignoring_deadlock, import_within_time  # noqa: PLC0415  # loads both front ends
 
-                found = import_within_time(import_model, found, self.options.time_s)
+                found = import_within_time(
+                    import_model_ignoring_deadlock, found, self.options.time_s
+                )
                 self.import_s = time.monotonic() - start_s
             known = (
                 self.find_verdict_of_same_instance(found) if found.model.name != name else None

@@ -32,14 +32,12 @@ from ...spec.lang.restriction import (
     drop_properties,
     dropped_properties,
     restrict,
+    withdraw_conditions,
 )
 from ..answers.verdict import (
-    AssumptionFalse,
     FailsWithOtherConstantsError,
-    FalseAssumptionError,
     ImportTimeoutError,
 )
-from ..check import check, raise_if_interrupted
 from ..convert.from_tla import module as translator
 from ..convert.from_tla.comparison import NOT_COMPARED
 from ..convert.from_tla.cross_check import (
@@ -49,7 +47,6 @@ from ..convert.from_tla.cross_check import (
     cross_check_configured_instance,
     cross_check_import,
 )
-from ..explore.search import Limits
 from ..frontend.discover import FoundModel, FoundProof, find_models
 from ..tla import model as tla
 from ..tla.errors import TlaError
@@ -60,7 +57,12 @@ from ..tla.modules import STANDARD
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
 
-__all__ = ["import_model", "import_module_as_inductive_proof", "import_within_time"]
+__all__ = [
+    "import_model",
+    "import_model_ignoring_deadlock",
+    "import_module_as_inductive_proof",
+    "import_within_time",
+]
 
 T = TypeVar("T")
 _ValidatedImport = tuple[FoundModel, translator.ImportResult, CrossCheckSummary]
@@ -95,6 +97,13 @@ def import_model(found: DiscoveredTlaModel) -> FoundModel:
     FalseAssumptionError if an ASSUME is false; ImportDisagrees.
     """
     return _import_configured_instance(found)[0]
+
+
+def import_model_ignoring_deadlock(found: DiscoveredTlaModel) -> FoundModel:
+    """Like :func:`import_model`, but without the conditions that only a deadlock check needs."""
+    imported = import_model(found)
+    withdraw_conditions(imported.model.protocol, translator.ADDS_NO_STEP)
+    return imported
 
 
 def _import_configured_instance(found: DiscoveredTlaModel) -> _ValidatedImport:
@@ -176,6 +185,7 @@ def import_module_as_inductive_proof(
     importer = _import_for_every_size if for_every_size else _import_configured_instance
     imported, translation, done = importer(found)
     protocol = imported.model.protocol
+    withdraw_conditions(protocol, translator.ADDS_NO_STEP)  # it stays in the text, for --write
     parts = translation.correspondence.marked.values()
     unproved = [x.claim for x in parts if x.is_liveness or x.mark == "refines"]  # not by induction
     drop_properties(protocol, [*dropped_properties(protocol), *unproved])
@@ -218,14 +228,6 @@ def _declare_lost_errors(model: Model, done: CrossCheckSummary) -> None:
 def _translate_to_python(
     model: TlaModel, *, careful: bool, for_proof: bool
 ) -> tuple[tla.Model, translator.ImportResult]:
-    verdict = raise_if_interrupted(check(replace(model, symmetry=False), limits=Limits(states=1)))
-    check_deadline()
-    if isinstance(verdict, AssumptionFalse):
-        raise FalseAssumptionError(
-            f"{model.path} cannot be imported, because the assumption {verdict.assumption} is "
-            f"false of its constants; `ballotproof check {model.path}` shows it"
-        )
-
     def translate() -> tuple[tla.Model, translator.ImportResult]:
         source = model.load()
         return source, translator.import_model(

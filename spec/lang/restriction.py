@@ -22,6 +22,7 @@ __all__ = [
     "require_unchanged",
     "restrict",
     "restrictions_of",
+    "withdraw_conditions",
 ]
 
 IMPORTED_FROM: WeakKeyDictionary[type, list[Path]] = WeakKeyDictionary()
@@ -52,6 +53,12 @@ def restrict(
         known_sizes, known_conditions = _DECLARED.setdefault(protocol, ({}, []))
         known_sizes.update(sizes or {})
         known_conditions += [conditions] if isinstance(conditions, str) else conditions
+
+
+def withdraw_conditions(protocol: type, ending: str) -> None:
+    """Remove the conditions with this ending, for a command whose verdict does not need them."""
+    _, conditions = _DECLARED.get(protocol, ({}, []))
+    conditions[:] = [x for x in conditions if not x.endswith(ending)]
 
 
 def drop_properties(protocol: type, names: Sequence[str]) -> None:

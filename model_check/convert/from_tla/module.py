@@ -10,6 +10,7 @@ from pathlib import Path
 from ....spec import lang
 from ....spec.lang.errors import Span
 from ....spec.lang.recursion import MAX_DEPTH
+from ...answers.verdict import AssumptionFalse, FalseAssumptionError
 from ...check import check, raise_if_interrupted
 from ...explore.search import Limits
 from ...tla import syntax as s
@@ -51,6 +52,7 @@ from .types import (
 )
 
 __all__ = [
+    "ADDS_NO_STEP",
     "ORDER_IS_IRRELEVANT",
     "VIEW_IS_IGNORED",
     "ImportResult",
@@ -61,6 +63,7 @@ __all__ = [
 
 MOST_ROUNDS = 25
 MOST_ATTEMPTS = 100
+ADDS_NO_STEP = "adds no step to Next"
 ORDER_IS_IRRELEVANT = "no error depends on the order of a quantifier's elements"
 VIEW_IS_IGNORED = "a VIEW: the states that it merges stay distinct"
 
@@ -106,11 +109,18 @@ def import_model(
     ``with_expectation`` searches the whole module for the model's ``expect``. ``careful`` leaves
     out the shortcuts for undefined values, even if the configured instance allows them. A text
     ``for_proof`` needs no condition on the order of elements: the prover lets none fail."""
-    if model.next is None:
-        raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     # Reports the module's own errors first.
     without_symmetry = TlaModel.from_parsed(replace(model, symmetry=[]))
-    raise_if_interrupted(check(without_symmetry, limits=Limits(states=1)))
+    verdict = raise_if_interrupted(check(without_symmetry, limits=Limits(states=1)))
+    check_deadline()
+    if isinstance(verdict, AssumptionFalse):
+        path = without_symmetry.path
+        raise FalseAssumptionError(
+            f"{path} cannot be imported, because the assumption {verdict.assumption} is "
+            f"false of its constants; `ballotproof check {path}` shows it"
+        )
+    if model.next is None:
+        raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
     with attach_location_to_errors(model.next[0]), machine.translating_errors():
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
@@ -476,7 +486,7 @@ class _ModuleTranslator:
             conditions.append("deadlock is left out")
         if model.configuration.deadlock and not is_searched:
             # A step that Next does not have could hide a deadlock.
-            conditions += [f"{name} adds no step to Next" for name in self.fairness.added]
+            conditions += [f"{name} {ADDS_NO_STEP}" for name in self.fairness.added]
         if not sizes and not conditions:
             return []
         lines = [

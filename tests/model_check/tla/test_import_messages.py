@@ -1,0 +1,33 @@
+"""The commands that import a module name the conditions and the errors that concern them."""
+
+import pytest
+
+from .test_command import run
+from .test_native import put
+
+FAIR = r"""EXTENDS Integers  CONSTANT N  VARIABLE x
+Back == x = 1 /\ x' = 0
+Spec == x = 0 /\ [][x < N /\ x' = 1 - x]_x /\ WF_x(Back)
+Small == x \in {0, 1}
+Claim == <>(x = 0)"""
+
+
+@pytest.mark.parametrize("command", ["bound", "prove"])
+def test_a_command_that_checks_no_deadlock_needs_no_condition_for_it(command, tmp_path):
+    text = FAIR + "\nASSUME N > 1"
+    path = put(tmp_path, text, "SPECIFICATION Spec INVARIANT Small PROPERTY Claim CONSTANT N = 2")
+    result = run(
+        command, str(path), *["--write", str(tmp_path / "proof.py")] * (command == "prove")
+    )
+    assert result.exit_code in (0, 14), result.output
+    assert "adds no step" not in " ".join(result.output.split())
+    if command == "prove":
+        (written,) = tmp_path.glob("*.py")
+        assert "Back_fair adds no step to Next" in written.read_text("utf-8")
+
+
+def test_import_names_a_false_assumption(tmp_path):
+    path = put(tmp_path, FAIR + "\nASSUME Large == N > 2", "SPECIFICATION Spec CONSTANT N = 2")
+    result = run("import", str(path))
+    assert result.exit_code == 10
+    assert "the assumption Large is false" in " ".join(result.output.split())
