@@ -5,7 +5,6 @@ A model that was changed has no expected verdict.
 
 from __future__ import annotations
 
-import json
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
@@ -230,6 +229,8 @@ def _format_network_options(capacity: int | None, loses: bool) -> list[str]:
 
 def format_constant(value: object) -> str:
     """Format a JSON value as :func:`parse_constant` reads it."""
+    import json  # noqa: PLC0415  # slow to load
+
     return value if isinstance(value, str) else "none" if value is None else json.dumps(value)
 
 
@@ -251,6 +252,8 @@ def parse_constant(text: str, annotation: Any, option: str) -> Any:
     def split(separator: str) -> list[str]:
         if not text.startswith("["):
             return text.split(separator)
+        import json  # noqa: PLC0415  # slow to load
+
         try:
             return [format_constant(x) for x in json.loads(text)]
         except ValueError:
