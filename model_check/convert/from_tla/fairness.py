@@ -21,6 +21,7 @@ from ...tla.temporal import TemporalDecomposer
 from .actions import ActionMethodInProgress, ActionTranslator
 from .base_translator import BaseTranslator
 from .identifiers import attribute_name
+from .lost_evaluation_errors import untranslated_part_may_be_undefined
 from .protocol import ProtocolWriter
 from .sets import ComprehensionBuilder
 from .statements import written_fields
@@ -36,7 +37,8 @@ class FairnessTranslator:
 
     ``texts`` are the conditions for the model. ``added`` are the actions created for them, which
     happens only if they are ``needed``. ``owed`` are the invariants that the module must then
-    satisfy.
+    satisfy. The result ``may_skip_error`` if no action evaluates some partial expression of a
+    condition where TLC does.
     """
 
     def __init__(self, protocol: ProtocolWriter, *, needed: bool) -> None:
@@ -49,6 +51,7 @@ class FairnessTranslator:
         self.texts: list[str] = []
         self.added: list[str] = []
         self.owed: list[NamedFormula] = []
+        self.may_skip_error = False
 
     def translate(self) -> None:
         """Translate all fairness conditions. **Errors** TlaError for any other temporal
@@ -89,10 +92,14 @@ class FairnessTranslator:
         assert self.model.next is not None
         if self.model.action_constraints:
             raise cannot_import_error("fairness under an ACTION_CONSTRAINT")
+        risks = self.t.risks
         ways, seen = (
             self.methods.translate_conjunct(e.action, scope, m),
             set(subscript_variables(self.t, e.subscript, scope)),
         )
+        # The cases whose errors show only if they become actions.
+        unevaluated = [x for x in ways if self.t.risks > risks and not self.is_action(x)]
+        self.may_skip_error |= not all(any(map(written_fields, x.body)) for x in unevaluated)
         if partial := any(len(x.nexts) < len(self.t.names) for x in ways):
             ways = [
                 replace(y, name=x.name)
@@ -102,6 +109,10 @@ class FairnessTranslator:
         if any(written_fields(part) - seen for x in ways for part in x.body):
             ways = self.methods.translate_conjuncts(
                 [s.Apply("~", (s.Apply("UNCHANGED", (e.subscript,)),))], scope, ways
+            )
+        if "" in seen:
+            self.may_skip_error |= untranslated_part_may_be_undefined(
+                self.t, e.subscript, scope, lambda _: False
             )
         ways = [x for x in ways if any(map(written_fields, x.body))]
         if not ways:
@@ -125,12 +136,21 @@ class FairnessTranslator:
             )
             self.added += names
             self.add_implies_next_invariant(e, partial)
+        elif unevaluated:
+            self.may_skip_error = True
         given = [f"{self.protocol.name}.{name}" for name in dict.fromkeys(names)]
         if each := [name for name in each if name]:
             given.append(f"each={json.dumps(each if each[1:] else each[0])}")
         self.texts.append(f"{'strongly' if e.strong else 'weakly'}_fair({', '.join(given)})")
 
-    def find_action_with_same_body(self, body: Body, each: Sequence[str]) -> tuple[str, list[str]]:
+    def is_action(self, m: ActionMethodInProgress) -> bool:
+        """Whether some action has the same body, with its guards in the same order."""
+        body = self.protocol.used_parameters_and_body_lines(m)
+        return bool(self.find_action_with_same_body(body, [], ordered=True)[0])
+
+    def find_action_with_same_body(
+        self, body: Body, each: Sequence[str], *, ordered: bool = False
+    ) -> tuple[str, list[str]]:
         """Find the action with this body. Return its name, or an empty string, and its names for
         the parameters in ``each``."""
         given, lines = body
@@ -141,8 +161,8 @@ class FairnessTranslator:
             for order in itertools.islice(itertools.product(*choices), 256):
                 names = dict(zip(given, order, strict=True))
                 if len(set(order)) == len(order) and normalise_body_for_comparison(
-                    lines, names
-                ) == normalise_body_for_comparison(other, {n: n for n in theirs}):
+                    lines, names, ordered=ordered
+                ) == normalise_body_for_comparison(other, {n: n for n in theirs}, ordered=ordered):
                     return name, [names.get(n, "") for n in each]
         return "", []
 
@@ -184,14 +204,15 @@ def make_apply_node(name: str, *args: s.Expr) -> s.Expr:
 
 
 def normalise_body_for_comparison(
-    lines: list[str], names: Mapping[str, str]
+    lines: list[str], names: Mapping[str, str], *, ordered: bool
 ) -> tuple[set[str], list[str]]:
-    """Normalise a body for comparison: rename parameters apart, and ignore the order of guards."""
+    """Normalise a body for comparison: rename parameters apart, and ignore the order of guards
+    unless it is ``ordered``."""
     lines = [
         re.sub(
             r"(?<![\w.])\w+\b(?!=)", lambda x: f"${names[x[0]]}" if x[0] in names else x[0], line
         )
         for line in lines
     ]
-    guards = {line for line in lines if line.startswith("require(")}
+    guards = {line for line in lines if line.startswith("require(") and not ordered}
     return guards, [line for line in lines if line not in guards]

@@ -229,14 +229,14 @@ class _ModuleTranslator:
         risks = self.t.risks
         try:
             self.fairness.translate()
-            may_fail = self.t.risks > risks
+            may_fail = self.fairness.may_skip_error or (self.t.risks > risks and not needed)
         except TlaError as error:
             if needed:
                 lessons.unfair = short_error_message(error)
                 raise RetryTranslation from error
             self.fairness.texts, may_fail = [], True
             self.t.notes.add("The fairness is not carried over; no property here depends on it.")
-        if may_fail and not needed and self.tlc_checks_liveness():
+        if may_fail and (needed or self.tlc_checks_liveness()):
             self.t.narrowing.partial.add("the fairness conditions")
 
     def tlc_checks_liveness(self) -> bool:

@@ -31,3 +31,24 @@ def test_import_names_a_false_assumption(tmp_path):
     result = run("import", str(path))
     assert result.exit_code == 10
     assert "the assumption Large is false" in " ".join(result.output.split())
+
+
+@pytest.mark.parametrize(("fairness", "is_declared"), [
+    (r"WF_x(9 \div (K - x) >= 0 /\ x < 2 /\ x' = x + 1)", True),
+    (r"WF_<<x, 1 \div (K - 2)>>(Step)", True),
+    (r"WF_x(Step) /\ WF_x(x \div (K - 2) = 5 /\ UNCHANGED x)", True),
+    ("WF_x(Step)", False),
+    ("WF_x(Next)", False),
+    ("WF_<<x, K + 1>>(Next)", False),
+])  # fmt: skip
+def test_an_error_that_only_the_fairness_has_is_declared(fairness, is_declared, tmp_path):
+    text = rf"""EXTENDS Integers  CONSTANT K  VARIABLE x
+Step == x < 2 /\ 9 \div (K - x) >= 0 /\ x' = x + 1
+Next == Step \/ (x = 2 /\ UNCHANGED x)
+Spec == x = 0 /\ [][Next]_x /\ {fairness}
+Claim == <>(x = 2)"""
+    result = run(
+        "import", str(put(tmp_path, text, "SPECIFICATION Spec PROPERTY Claim CONSTANT K = 3"))
+    )
+    assert result.exit_code == 0
+    assert ("the fairness conditions has a value" in result.output) == is_declared
