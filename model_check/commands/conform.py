@@ -21,7 +21,7 @@ from ..frontend.discover import SPEC, find_models
 from ..frontend.model_overrides import Overrides, apply_overrides, format_constant
 from ..frontend.unchecked_code_warnings import warn_of_method_errors, warn_of_unchecked_methods
 from ..observed.logs.etcd import is_etcd_trace, read_etcd_trace
-from ..observed.logs.read import LogHeader, read_logs
+from ..observed.logs.read import LogHeader, LogLine, read_logs
 from ..observed.logs.trace_validation import (
     TraceRejected,
     validate_trace,
@@ -60,7 +60,9 @@ def run_conform(
                 *_false_assumption_warnings(model),
             ]
         )
-    found = validate_trace(model, lines, hidden, head.unseen, invariants=invariants)
+    # A header alone still claims that the system was in some initial state.
+    claims = lines or [LogLine(place=head.place)]
+    found = validate_trace(model, claims, hidden, head.unseen, invariants=invariants)
     shown = ", ".join(files)
     click.echo(
         f"{shown}: {pluralise(len(lines), 'line')}, validated against {model.protocol.__name__}"

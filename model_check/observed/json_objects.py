@@ -3,6 +3,8 @@ with or without trailing commas."""
 
 from __future__ import annotations
 
+import json
+import math
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -14,13 +16,31 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
 from ..text_files import make_decoding_error, read_byte_lines
 
-__all__ = ["JsonObjectReader"]
+__all__ = ["JsonObjectReader", "encode_json"]
 
 T = TypeVar("T")
 MOST_LINES = 100_000
 """An object that spans more lines than this is assumed to be unterminated."""
 STRING = re.compile(rb'"(?:[^"\\]|\\.)*"?')
 """A JSON string, which ends on its line, or the start of an unterminated one."""
+
+
+def encode_json(value: object) -> bytes:
+    """Encode a value for the reader. NaN and the infinities, which JSON lacks, become strings:
+    msgspec would write null, which means that there is no value."""
+    return msgspec.json.encode(_spell_non_finite_floats(msgspec.to_builtins(value)))
+
+
+def _spell_non_finite_floats(value: Any) -> Any:
+    match value:
+        case dict():
+            return {key: _spell_non_finite_floats(x) for key, x in value.items()}
+        case list() | tuple():
+            return [_spell_non_finite_floats(x) for x in value]
+        case float() if not math.isfinite(value):
+            return json.dumps(value)
+        case _:
+            return value
 
 
 @dataclass(slots=True)

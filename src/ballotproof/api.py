@@ -12,6 +12,7 @@ from os import PathLike, fspath
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Literal, get_args
+from warnings import warn
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
 from .spec.lang.model import Model, constants_of, is_class, sorts_of
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
     from .model_check.explore.search import Exploration
     from .model_check.observed.history.objects import SharedObject
     from .model_check.observed.history.operation import History
+    from .model_check.observed.history.read import HistoryFile
     from .model_check.tla_model import TlaModel
     from .proving import ProofOutcome
     from .spec.lang.fairness import Fairness
@@ -351,9 +353,16 @@ def read_history(path: str | PathLike[str]) -> History:
 
     **Errors** UsageError with file and line.
     """
-    from .model_check.observed.history.read import read_history as read  # noqa: PLC0415  # light
+    return _read_history_and_warn_if_cut(Path(path), None).history
 
-    return read(Path(path))
+
+def _read_history_and_warn_if_cut(path: Path, shared: SharedObject | None) -> HistoryFile:
+    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # light
+
+    found = read_history_file(path, shared)
+    if found.cut is not None:
+        warn(f"{path}:{found.cut}: the last event is cut off, and not read", stacklevel=3)
+    return found
 
 
 def check_history(
@@ -382,7 +391,6 @@ def check_history(
         detect_object_type,
     )
     from .model_check.observed.history.operation import History  # noqa: PLC0415  # likewise
-    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
     from .model_check.observed.history.weak_consistency import check_consistency  # noqa: PLC0415  # likewise
 
     _require_numeric_limits(timeout=timeout)
@@ -393,7 +401,7 @@ def check_history(
     shared = OBJECTS[model] if isinstance(model, str) else model
     if isinstance(history, str | PathLike):
         path = Path(history)
-        found = read_history_file(path, shared)
+        found = _read_history_and_warn_if_cut(path, shared)
         history, shared = found.history, shared or found.detect_object_type(path)
     elif not isinstance(history, History):
         history, shared = _history_from_events(history, shared)
@@ -412,13 +420,12 @@ def _history_from_events(
     events: Iterable[Mapping[str, object]], shared: SharedObject | None
 ) -> tuple[History, SharedObject]:
     """Parse in-memory events, by writing them to a temporary file with one event per line."""
-    import msgspec  # noqa: PLC0415  # keeps the import light
-
-    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # likewise
+    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # light
+    from .model_check.observed.json_objects import encode_json  # noqa: PLC0415  # likewise
 
     with TemporaryDirectory() as folder:
         file = Path(folder) / "event"
-        file.write_bytes(b"\n".join(msgspec.json.encode(dict(event)) for event in events))
+        file.write_bytes(b"\n".join(encode_json(dict(event)) for event in events))
         try:
             found = read_history_file(file, shared)
             return found.history, shared or found.detect_object_type(file)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from math import inf, nan
 from pathlib import Path
 from typing import get_args
 
@@ -9,6 +11,7 @@ import pytest
 
 from ballotproof import check_history, read_history
 from ballotproof.api import Consistency
+from ballotproof.histories import Operation, SharedObject
 from ballotproof.model_check.observed.history.weak_consistency import WEAK_MODELS
 from ballotproof.spec.lang.errors import UsageError
 
@@ -72,3 +75,54 @@ def test_the_weaker_models_are_those_of_the_command(model) -> None:
         check_history(STALE, model)
     with pytest.raises(UsageError, match="there is no model 'strong'"):
         check_history(STALE, consistency="strong")
+
+
+def call(f: str, value: object, **more: object) -> list[dict[str, object]]:
+    event = {"process": 0, "f": f, "value": value, **more}
+    return [
+        {**event, "type": "invoke", "value": None if f == "read" else value},
+        {**event, "type": "ok"},
+    ]
+
+
+@pytest.mark.parametrize("value", [inf, -inf, nan])
+def test_a_non_finite_float_is_a_value(value: float) -> None:
+    assert check_history(call("write", value) + call("read", value))
+    assert not check_history(call("write", value) + call("read", None))
+    assert not check_history(call("write", (value,)) + call("read", [None]))
+
+
+@pytest.mark.parametrize("consistency", WEAK_MODELS)
+def test_weak_models_respect_a_user_defined_object(consistency: Consistency) -> None:
+    def overwrite(state: tuple[object], op: Operation) -> tuple[object] | None:
+        if op.name == "write":
+            return (op.argument,)
+        return state if op.result == state[0] else None
+
+    def write_once(state: tuple[object], op: Operation) -> tuple[object] | None:
+        return state if op.name == "write" and state != (None,) else overwrite(state, op)
+
+    names = frozenset({"read", "write"})
+    once = SharedObject("write-once register", names, (None,), write_once)
+    events = call("write", 1) + call("write", 2) + call("read", 2)
+    assert not check_history(events, once, consistency=consistency)
+    zero = SharedObject("register", names, (0,), overwrite)
+    assert not check_history(call("read", None), zero, consistency=consistency)
+    plain = SharedObject("register", names, (None,), overwrite)
+    late = STALE + call("read", 1, process=1, key="x")
+    assert check_history(late, plain, consistency=consistency)
+
+
+def test_a_key_must_agree_with_a_key_value_pair() -> None:
+    first = call("txn", [1, [["w", "x", 5]]], key=1)
+    assert check_history(first)
+    with pytest.raises(UsageError, match="has key 2, but its key-value pair"):
+        check_history(first + call("txn", [1, [["r", "x", 5]]], key=2))
+
+
+def test_a_truncated_event_is_reported(tmp_path: Path) -> None:
+    file = tmp_path / "h.ndjson"
+    file.write_text("\n".join(map(json.dumps, STALE))[:-1], encoding="utf-8")
+    for read in (check_history, read_history):
+        with pytest.warns(UserWarning, match="4: the last event is cut off"):
+            read(file)

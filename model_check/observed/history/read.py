@@ -295,8 +295,15 @@ class _HistoryBuilder:
                 "the value is not a key-value pair, but clients call with such pairs "
                 "(jepsen.independent)",
             )
-        key, value = event.value
-        return _normalise_unicode_name(to_hashable_value(key)), to_hashable_value(value)
+        key, value = map(to_hashable_value, event.value)
+        named = to_hashable_value(event.key)
+        if named is not None and not values_equal(named, key):
+            raise self.error_at(
+                line,
+                f"the event has key {format_value(named)}, but its key-value pair "
+                f"(jepsen.independent) has key {format_value(key)}",
+            )
+        return _normalise_unicode_name(key), value
 
     def check_call_arguments(self, line: int, event: Event, value: Value) -> None:
         """Check that a call has exactly the arguments that its operation takes."""

@@ -20,10 +20,10 @@ from ....spec.consistency.sessions import missed_writes
 from ....spec.lang.errors import UsageError
 from .client_views import ConsistencyOrderingRules, find_client_without_valid_order
 from .linearize import Budget, BudgetExhausted, Linearizable, linearize
-from .objects import SharedObject
+from .objects import REGISTER, SharedObject
 from .operation import History, Operation
 from .sequential_consistency import InterleavingSearch
-from .values import equality_key, format_value
+from .values import equality_key, format_value, values_equal
 
 __all__ = ["WEAK_MODELS", "ConsistencyVerdict", "check_consistency"]
 
@@ -125,6 +125,14 @@ class _ConsistencyChecker:
             return ConsistencyVerdict(
                 None, f"it covers only read and write; for {others} use sequential"
             )
+        if not self.is_plain_register():
+            if model == "sequential":
+                return self.check_sequential(self.budget)
+            return ConsistencyVerdict(
+                None,
+                "it covers only registers that start empty and keep the last write; "
+                f"for a {self.shared.name} use sequential",
+            )
         if reads := invented(self.accesses):
             return self.make_violation_verdict("a value is read that nobody wrote", reads[:1])
         if model == "eventual":
@@ -140,6 +148,30 @@ class _ConsistencyChecker:
         return self.refute_by_unambiguous_reads(RULES[model]) or self.try_all_reads_from_relations(
             RULES[model]
         )
+
+    def is_plain_register(self) -> bool:
+        """Return whether the object treats this history's reads and writes as the definitions do.
+
+        A user-defined object is tried with each operation on a key after each write of that key.
+        """
+        step, initial = self.shared.step, self.shared.initial
+        if step is REGISTER.step:
+            return bool(initial == REGISTER.initial)
+        by_key: dict[Hashable, dict[Hashable, Operation]] = {}
+        for a, op in self.operation.items():
+            by_key.setdefault(a.key, {})[a.writes, a.value, equality_key(op.key)] = op
+        for distinct in by_key.values():
+            ops = distinct.values()
+            written = {op: step(initial, op) for op in ops if op.name == "write"}
+            if None in written.values():
+                return False
+            for value, state in [(None, initial), *((w.argument, x) for w, x in written.items())]:
+                for op in ops:
+                    self.budget.spend()
+                    after_read = state if values_equal(op.result, value) else None
+                    if step(state, op) != written.get(op, after_read):
+                        return False
+        return True
 
     def budget_for_stronger_model_check(self) -> Budget:
         """Return a small budget for trying a stronger model, which may decide at once."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TextIO
 
-import msgspec
+from ..json_objects import encode_json
 
 __all__ = ["Recorder"]
 
@@ -37,5 +37,5 @@ class Recorder:
         self._write({**line, "state": {name: {server: x} for name, x in state.items()}})
 
     def _write(self, line: Mapping[str, Any]) -> None:
-        self._file.write(msgspec.json.encode(line).decode() + "\n")
+        self._file.write(encode_json(line).decode() + "\n")
         self._file.flush()  # a crash must not lose the steps that led to it

@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.observed.logs.read import read_logs
+from ballotproof.model_check.observed.logs.recorder import Recorder
 from ballotproof.spec.lang.errors import UsageError
 
 HEAD = b'{"spec": "raft.election", "sizes": {"Server": 3, "Term": 2}}\n'
@@ -96,3 +97,41 @@ def test_a_file_after_an_etcd_trace_is_not_dropped_silently(
     result = CliRunner().invoke(main, ["conform", str(trace), str(file)])
     assert result.exit_code == code
     assert f"{file} {message}" in result.output
+
+
+STARTS_WRONG = """
+from ballotproof import Model, Protocol, action, invariant
+
+class Counter(Protocol):
+    x: int
+
+    def init(self) -> None:
+        self.x = 0
+
+    @action
+    def repair(self) -> None:
+        self.x = 1
+
+    @invariant
+    def positive(self) -> bool:
+        return self.x > 0
+
+MODELS = [Model(name="m", protocol=Counter)]
+"""
+
+
+@pytest.mark.parametrize("head", ['{"sizes": {}}', '{"unseen": []}'])
+def test_a_header_alone_needs_a_valid_initial_state(tmp_path: Path, head: str) -> None:
+    spec, log = tmp_path / "starts_wrong.py", tmp_path / "s1.ndjson"
+    spec.write_text(STARTS_WRONG, encoding="utf-8")
+    log.write_text(head, encoding="utf-8")
+    result = CliRunner().invoke(main, ["conform", str(log), "--spec", str(spec)])
+    assert result.exit_code == 12
+    assert f"{log}:1: positive is violated" in result.output
+
+
+def test_nan_is_not_recorded_as_none(tmp_path: Path) -> None:
+    log = tmp_path / "s1.ndjson"
+    with log.open("w", encoding="utf-8") as file:
+        Recorder(file, "raft.election").record("s1", voted_for=float("nan"))
+    assert read_logs([log]).lines[0].state == {"voted_for": {"s1": "NaN"}}
