@@ -10,9 +10,10 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.counterexample import Behaviour, ViolatedProperty
 from ..answers.evidence import Evidence, software_versions
 from ..answers.instance_bounds import InstanceBounds
-from ..answers.verdict import ExitCode, Unknown, Verdict, violations_of
+from ..answers.verdict import ExitCode, FalseAssumptionError, Unknown, Verdict, violations_of
 from ..explore.search import StopReason
 from ..explore.system import UnusedCodeWarning
+from ..tla.errors import TlaError
 from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, run_with_large_stack_if_tla
 from .common import echo_lines, print_warnings
 from .options import Options
@@ -117,7 +118,10 @@ def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int
 
     configuration = None if config is None else Path(config)
     source = run_on_large_stack(lambda: load(Path(file), configuration, constants))
-    made = run_on_large_stack(lambda: import_model(source))
+    try:
+        made = run_on_large_stack(lambda: import_model(source))
+    except FalseAssumptionError as error:  # `import` gives no verdict, so this is a refusal
+        raise TlaError(str(error), "change the constants with --const") from None
     echo_lines(made.text.rstrip("\n"))
     print_warnings(map(UnusedCodeWarning, (*source.root.library.warnings, *made.warnings)))
     return int(ExitCode.HOLDS)

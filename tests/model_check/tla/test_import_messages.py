@@ -29,7 +29,7 @@ def test_a_command_that_checks_no_deadlock_needs_no_condition_for_it(command, tm
 def test_import_names_a_false_assumption(tmp_path):
     path = put(tmp_path, FAIR + "\nASSUME Large == N > 2", "SPECIFICATION Spec CONSTANT N = 2")
     result = run("import", str(path))
-    assert result.exit_code == 10
+    assert result.exit_code == 65
     assert "the assumption Large is false" in " ".join(result.output.split())
 
 
