@@ -13,7 +13,6 @@ from ..answers.instance_bounds import InstanceBounds
 from ..answers.verdict import ExitCode, FalseAssumptionError, Unknown, Verdict, violations_of
 from ..explore.search import StopReason
 from ..explore.system import UnusedCodeWarning
-from ..tla.errors import TlaError
 from ..tla_model import AnyModel, DiscoveredTlaModel, TlaModel, run_with_large_stack_if_tla
 from .common import echo_lines, print_warnings
 from .options import Options
@@ -112,8 +111,9 @@ def write_counterexample_files(
 
 def run_import(file: str, config: str | None, constants: tuple[str, ...]) -> int:
     """``ballotproof import Foo.tla``."""
-    from ..convert.from_tla.module import import_model  # noqa: PLC0415  # likewise
-    from ..tla.large_stack import run_on_large_stack  # noqa: PLC0415  # loads the front ends
+    from ..convert.from_tla.module import import_model  # noqa: PLC0415  # loads the front ends
+    from ..tla.errors import TlaError  # noqa: PLC0415  # likewise
+    from ..tla.large_stack import run_on_large_stack  # noqa: PLC0415  # likewise
     from ..tla.model import load  # noqa: PLC0415  # likewise
 
     configuration = None if config is None else Path(config)
