@@ -51,25 +51,25 @@ Made by `python -m benchmarks real-memory --repeats 1` on Linux, Intel(R) Xeon(R
 | pingcap+tla-plus: ConcurrentPercolator/Test1 | 208 bytes a state: 378 MiB for 1,905,970 states |
 | peak memory, median of 3 | 128 bytes a state; worst 208 |
 
-Made by `python -m benchmarks validation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
+Made by `python -m benchmarks validation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| validation in `check commit.two_phase/3-resource-managers` | 0.03 s of 0.34 s, 8.5 % |
-| validation in `check paxos.single_decree/3-acceptors-2-ballots` | 0.07 s of 0.57 s, 11.7 % |
-| validation in `check paxos.single_decree/3-acceptors-2-ballots --size Ballot=4 --no-symmetry` | 0.08 s of 3.05 s, 2.7 % |
-| validation in `check raft.replication/2-servers-2-terms-log-1` | 0.05 s of 1.68 s, 2.9 % |
-| validation in `check raft.snapshots/in-parts-3-servers-1-term-log-1` | 0.09 s of 1.10 s, 8.0 % |
-| validation in `check raft.replication/2-servers-2-terms-log-1 --size Server=3 --max-states 20000000` | 0.14 s of 13.69 s, 1.1 % |
-| validation in `check paxos.duel/one-proposer-in-the-end` | 0.04 s of 0.53 s, 6.7 % |
-| validation in `check benchmarks/peers/TwoPhase.tla` | 0.04 s of 0.52 s, 7.8 % |
-| validation in `check benchmarks/peers/Paxos.tla` | 0.05 s of 1.18 s, 4.1 % |
-| validation in `check benchmarks/peers/Raft.tla` | 0.04 s of 0.73 s, 5.5 % |
-| validation in `simulate raft.replication/2-servers-2-terms-log-1 --size Server=3 --walks 20000 --seed 1` | 0.07 s of 2.85 s, 2.5 % |
-| validation in `bound paxos.single_decree/3-acceptors-2-ballots --depth 8` | 0.05 s of 0.63 s, 7.3 % |
-| validation in `prove paxos.single_decree --no-cache --jobs 1` | 0.10 s of 1.06 s, 9.0 % |
-| validation in `prove paxos.multi --no-cache --jobs 1` | 0.17 s of 1.70 s, 10.3 % |
-| validation in `prove raft.replication --no-cache --jobs 1` | 0.34 s of 9.81 s, 3.4 % |
+| validation in `check commit.two_phase/3-resource-managers` | 0.06 s of 0.69 s, 8.2 % |
+| validation in `check paxos.single_decree/3-acceptors-2-ballots` | 0.06 s of 0.97 s, 6.7 % |
+| validation in `check paxos.single_decree/3-acceptors-2-ballots --size Ballot=4 --no-symmetry` | 0.21 s of 7.71 s, 2.7 % |
+| validation in `check raft.replication/2-servers-2-terms-log-1` | 0.13 s of 2.65 s, 4.8 % |
+| validation in `check raft.snapshots/in-parts-3-servers-1-term-log-1` | 0.13 s of 2.15 s, 6.2 % |
+| validation in `check raft.replication/2-servers-2-terms-log-1 --size Server=3 --max-states 20000000` | 1.19 s of 34.91 s, 3.4 % |
+| validation in `check paxos.duel/one-proposer-in-the-end` | 0.10 s of 1.32 s, 7.9 % |
+| validation in `check benchmarks/peers/TwoPhase.tla` | 0.09 s of 1.14 s, 7.6 % |
+| validation in `check benchmarks/peers/Paxos.tla` | 0.10 s of 2.85 s, 3.6 % |
+| validation in `check benchmarks/peers/Raft.tla` | 0.15 s of 2.15 s, 6.8 % |
+| validation in `simulate raft.replication/2-servers-2-terms-log-1 --size Server=3 --walks 20000 --seed 1` | 0.23 s of 3.89 s, 5.9 % |
+| validation in `bound paxos.single_decree/3-acceptors-2-ballots --depth 8` | 0.12 s of 1.51 s, 7.9 % |
+| validation in `prove paxos.single_decree --no-cache --jobs 1` | 0.16 s of 2.21 s, 7.2 % |
+| validation in `prove paxos.multi --no-cache --jobs 1` | 0.31 s of 3.27 s, 9.3 % |
+| validation in `prove raft.replication --no-cache --jobs 1` | 0.53 s of 17.55 s, 3.0 % |
 
 Made by `python -m benchmarks prove-paxos --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
