@@ -64,7 +64,8 @@ def test_an_interrupt_in_any_search_of_an_import_ends_the_command(
 ) -> None:
     write_module(COUNTER.replace("MOST", str(most)))
     codes = exit_codes_by_interrupted_search(words, monkeypatch)
-    assert codes[1:5] == [130] * 4
+    assert len(codes) > 3
+    assert set(codes[1:]) == {130}, codes
 
 
 def test_an_interrupt_is_not_lost_at_a_callback(monkeypatch: pytest.MonkeyPatch) -> None:
