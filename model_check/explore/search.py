@@ -222,6 +222,12 @@ class Exploration:
         """Every state within the bounds was expanded: neither a limit nor a finding ended it."""
         return self.stopped is None and not self.halted
 
+    def raise_if_interrupted(self) -> Exploration:
+        """Return this search, for a task that must not continue with a part of it after Ctrl-C."""
+        if self.stopped is StopReason.INTERRUPTED:
+            raise KeyboardInterrupt
+        return self
+
     def leave_liveness_undecided(self, names: Sequence[str], why: StopReason) -> None:
         """Record that behaviours are missing, so none of these properties is known to hold."""
         if self.findings:

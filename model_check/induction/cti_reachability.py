@@ -203,7 +203,7 @@ class ReachabilityChecker:
     def _search_breadth_first(self, system: Interpreter, states: int) -> Exploration:
         return breadth_first(
             system, PropertyChecker(system), Limits(states=states), keep_going=True
-        )
+        ).raise_if_interrupted()
 
     def _summarise_exploration(
         self, system: Interpreter, found: Exploration
@@ -248,6 +248,7 @@ class ReachabilityChecker:
                 from ..native.search.breadth_first_search import explore_natively  # noqa: PLC0415  # brings the compiler
 
                 found = explore_natively(system, PropertyChecker(system), limits)
+                found.raise_if_interrupted()
         if found.findings:
             return self._replay_path_in_python(
                 system, found.findings[0].path, state, found.states, apart=True

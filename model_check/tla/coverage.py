@@ -71,7 +71,7 @@ def _search_and_count_line_hits(
                 found = breadth_first(system, PropertyChecker(system), limits)
     finally:
         sys.settrace(before)
-    return system.machine, found, counts
+    return system.machine, found.raise_if_interrupted(), counts
 
 
 def _line_numbers_with_generated_code(machine: Evaluator) -> Iterator[int]:

@@ -278,6 +278,7 @@ class _InstanceSearch:
         except RuntimeErrorFound as mistake:
             broken = self.build_runtime_error_violation(mistake.path)
             return SearchSummary(name, 0, False, frozenset(), frozenset(), broken)
+        made.raise_if_interrupted()
         finding = next((f for f in made.findings if f.path is not None), None)
         return SearchSummary(
             name,
@@ -324,7 +325,7 @@ class _InstanceSearch:
         limits = Limits(states=self.effort.deep)
         return explore_natively(
             system, PropertyChecker(system, claims), limits, symmetry=system.symmetry()
-        )
+        ).raise_if_interrupted()
 
     def replay_reduced_path(self, path: Path | None) -> MutantViolation | None:
         """Replay a path of the reduced system in this one, and return its violation, if any."""

@@ -124,6 +124,7 @@ PROOFS = [Proof(name="flags", protocol=Flags, of=Flags, instances=[MODEL])]
         "compare flags.py::Flags flags.py::Same --size Node=2 --no-cache --jobs 1",
         "compare flags.py::Flags flags.py::Once --size Node=2 --no-cache --jobs 1",
         "prove --bounded flags.py --jobs 1",
+        "mutate flags.py --no-cache --jobs 1",
     ],
 )
 def test_an_interrupt_in_any_search_of_a_python_model_ends_the_command(
@@ -133,3 +134,17 @@ def test_an_interrupt_in_any_search_of_a_python_model_ends_the_command(
     codes = exit_codes_by_interrupted_search(words, monkeypatch)
     assert codes[0] == 0
     assert set(codes[1:]) == {130}, codes
+
+
+def test_an_interrupt_in_the_search_for_a_counterexample_to_induction(monkeypatch) -> None:
+    true = "all(n in self.up or n not in self.up for n in Node)"
+    Path("weak.py").write_text(FLAGS.replace(true, "len(self.up) < 2"))
+    codes = exit_codes_by_interrupted_search("prove --bounded weak.py --jobs 1", monkeypatch)
+    assert (codes[0], set(codes[1:])) == (12, {130})
+
+
+def test_an_interrupt_in_the_search_for_coverage(monkeypatch) -> None:
+    write_module(COUNTER.replace("MOST", "5"))
+    codes = exit_codes_by_interrupted_search("check M.tla --coverage", monkeypatch)
+    assert len(codes) > 2
+    assert set(codes[1:]) == {130}
