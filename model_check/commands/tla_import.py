@@ -17,6 +17,7 @@ import tempfile
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
@@ -131,19 +132,33 @@ def _import_configured_instance(found: DiscoveredTlaModel) -> _ValidatedImport:
 
 
 def _import_for_every_size(found: DiscoveredTlaModel) -> _ValidatedImport:
-    imported, translation = _import_module_as_model(found, for_proof=True)
+    def validate(imported: FoundModel, translation: translator.ImportResult) -> _ValidatedImport:
+        done = _cross_check_translation(found.model, translation, imported.model)
+        return imported, translation, done
+
+    translate = partial(_import_module_as_model, found, for_proof=True)
+    first = translate()
+    with suppress(ImportDisagrees, TlaError):
+        return validate(*first)
     try:
-        done = _cross_check_translation(found.model, translation, imported.model)
-    except (ImportDisagrees, TlaError):
-        imported, translation = _import_module_as_model(found, careful=True, for_proof=True)
-        done = _cross_check_translation(found.model, translation, imported.model)
-    return imported, translation, done
+        return validate(*translate(careful=True))
+    except ImportDisagrees:
+        if not first[0].model.fairness:
+            raise
+    # The actions that were added for fairness may have further steps with other constants.
+    return validate(*translate(careful=True, with_liveness=False))
 
 
 def _import_module_as_model(
-    found: DiscoveredTlaModel, *, careful: bool = False, for_proof: bool = False
+    found: DiscoveredTlaModel,
+    *,
+    careful: bool = False,
+    for_proof: bool = False,
+    with_liveness: bool = True,
 ) -> tuple[FoundModel, translator.ImportResult]:
-    source, translation = _translate_to_python(found.model, careful=careful, for_proof=for_proof)
+    source, translation = _translate_to_python(
+        found.model, careful=careful, for_proof=for_proof, with_liveness=with_liveness
+    )
     for warning in () if careful else translation.warnings:
         click.echo(f"warning: {warning}", err=True)
     main, *others = _load_translated_models(translation.text, source)
@@ -226,12 +241,16 @@ def _declare_lost_errors(model: Model, done: CrossCheckSummary) -> None:
 
 
 def _translate_to_python(
-    model: TlaModel, *, careful: bool, for_proof: bool
+    model: TlaModel, *, careful: bool, for_proof: bool, with_liveness: bool
 ) -> tuple[tla.Model, translator.ImportResult]:
     def translate() -> tuple[tla.Model, translator.ImportResult]:
         source = model.load()
         return source, translator.import_model(
-            source, with_expectation=False, careful=careful, for_proof=for_proof
+            source,
+            with_expectation=False,
+            careful=careful,
+            for_proof=for_proof,
+            with_liveness=with_liveness,
         )
 
     return run_on_large_stack(translate)

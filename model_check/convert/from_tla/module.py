@@ -103,7 +103,12 @@ class ImportResult:
 
 
 def import_model(
-    model: Model, *, with_expectation: bool = True, careful: bool = False, for_proof: bool = False
+    model: Model,
+    *,
+    with_expectation: bool = True,
+    careful: bool = False,
+    for_proof: bool = False,
+    with_liveness: bool = True,
 ) -> ImportResult:
     """Translate a model, and return the text together with what was left out.
     ``with_expectation`` searches the whole module for the model's ``expect``. ``careful`` leaves
@@ -122,6 +127,8 @@ def import_model(
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
+    if not with_liveness:
+        lessons.unfair = "a fair action that does not imply Next for all constants"
     with attach_location_to_errors(model.next[0]), machine.translating_errors():
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
             raise cannot_import_error("an operator that is replaced by a built-in one")

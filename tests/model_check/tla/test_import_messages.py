@@ -26,6 +26,13 @@ def test_a_command_that_checks_no_deadlock_needs_no_condition_for_it(command, tm
         assert "Back_fair adds no step to Next" in written.read_text("utf-8")
 
 
+def test_prove_leaves_out_a_fair_action_that_adds_steps_with_other_constants(tmp_path):
+    path = put(tmp_path, FAIR, "SPECIFICATION Spec INVARIANT Small PROPERTY Claim CONSTANT N = 2")
+    result = run("prove", str(path))
+    assert result.exit_code == 14, result.output
+    assert "leaves out Claim; the rest is proved" in " ".join(result.output.split())
+
+
 def test_import_names_a_false_assumption(tmp_path):
     path = put(tmp_path, FAIR + "\nASSUME Large == N > 2", "SPECIFICATION Spec CONSTANT N = 2")
     result = run("import", str(path))
