@@ -14,14 +14,15 @@ from ...spec.lang.errors import BallotproofError, UsageError
 from ..answers.progress import Progress
 from ..answers.verdict import ExitCode
 from ..explore.system import UnusedCodeWarning
-from ..frontend.discover import FoundProof, find_proofs, shipped_proofs
+from ..frontend.discover import FoundProof, find_proofs, import_target_module, shipped_proofs
+from ..frontend.file_listing import protocols_without_proof
 from ..frontend.unchecked_code_warnings import (
     warn_of_overwritten_model_list,
     warn_of_unchecked_methods,
 )
 from ..induction.proof_reuse import put_lemma_base_class_first
 from ..tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
-from .common import print_error
+from .common import print_error, print_warnings
 from .options import Options, ProveOptions
 from .targets import resolve_targets
 
@@ -85,7 +86,7 @@ def find_target_proofs(
     including the slow ones only if ``slow`` is set. **Errors** UsageError."""
     if not targets:
         return [f for f in shipped_proofs() if slow or not f.proof.slow]
-    named = resolve_targets(lookup, targets).values()
+    named = _resolve_proof_targets(lookup, targets)
     return deduplicate_proofs(f for some in named for f in some)
 
 
@@ -98,11 +99,28 @@ def select_proofs_skipping_slow(
         return find_target_proofs(targets, slow=slow), 0
     taken: list[FoundProof] = []
     named: list[FoundProof] = []
-    for found in resolve_targets(lookup, targets).values():
+    for found in _resolve_proof_targets(lookup, targets):
         taken += [f for f in found if slow or not f.proof.slow] or found
         named += found
     chosen = deduplicate_proofs(taken)
     return chosen, len(deduplicate_proofs(named)) - len(chosen)
+
+
+def _resolve_proof_targets(lookup: Lookup, targets: Sequence[str]) -> list[list[FoundProof]]:
+    """Return the proofs of each target, with a warning for the protocols that a file leaves out."""
+    named = resolve_targets(lookup, targets)
+    proofs = [f for some in named.values() for f in some]
+    for file in (x for x in targets if x.lower().endswith(".py")):
+        print_warnings(
+            [
+                UnusedCodeWarning(
+                    f"{protocol.__name__} is not in the PROOFS of {file}, so it is left out",
+                    advice=f"run `ballotproof prove --auto {file}::{protocol.__name__}`",
+                )
+                for protocol in protocols_without_proof(import_target_module(file), proofs)
+            ]
+        )
+    return list(named.values())
 
 
 def deduplicate_proofs(found: Iterable[FoundProof]) -> list[FoundProof]:

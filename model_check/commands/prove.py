@@ -591,8 +591,11 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colourise
 
 
 def proof_verdict_label(code: ExitCode, p: ProofResult) -> str:
-    """The verdict in the table. Only a missing certificate changes the code of a proof."""
-    return WORDS.get(code, "open") if code is p.code else "not certified"
+    """The verdict in the table. The command's ``code`` may be worse than that of the proof."""
+    if code is p.code:
+        return WORDS.get(code, "open")
+    reasons = {ExitCode.VACUOUS: "proved with warnings", ExitCode.INTERRUPTED: "interrupted"}
+    return reasons.get(code, "not certified")
 
 
 WORDS = {

@@ -132,9 +132,8 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
         if options.candidates and error.code == Diagnostic.PROOF_CANDIDATE.code:
             raise UsageError(f"--candidate: {error.message}; {error.advice}") from error
         raise
-    if (proof.rankings or proof.refinements) and not options.json:
+    if proof.rankings or proof.refinements:
         rest = " or the ".join(x for x in ("rankings", "refinements") if getattr(proof, x))
-        rest += ", and ignores `inherits`" * (proof.inherits is not None)
         click.echo(f"{found.identity}: --bounded checks the invariants, not the {rest}", err=True)
     if proof.inherits is not None and not options.json:
         advice = "inherited invariants may fail here; leave out --bounded"

@@ -66,6 +66,7 @@ __all__ = [
     "find_protocol",
     "find_unchecked_bases",
     "import_file",
+    "import_target_module",
     "is_shipped",
     "protocols_in",
     "read_models_or_proofs_list",
@@ -230,9 +231,10 @@ class NoProofsError(UsageError):
     """A file has no ``PROOFS``."""
 
 
-def find_proofs(target: str) -> list[FoundProof]:
+def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]:
     """All proofs that a target names: a module of ``proofs`` or a folder there, a protocol or the
-    class of a proof, or a file. **Errors** UsageError when there is none, SpecError."""
+    class of a proof, or a file. Unless ``keep_imported`` is set, proofs that a file has imported
+    do not stand for its own protocols. **Errors** UsageError when there is none, SpecError."""
     _refuse_tla_target(target)
     left, separator, name = target.partition("::")
     name, _, slug = name.partition("/")
@@ -241,6 +243,9 @@ def find_proofs(target: str) -> list[FoundProof]:
     if separator or left.lower().endswith(".py") or left in example_modules():
         shown, module = _import_target(left)
         proofs = _read_and_validate_proofs(module, shown)
+        is_named = slug or any(name in _protocol_and_proof_class_names(p) for p in proofs)
+        if not (keep_imported or is_named) and _has_only_imported_proofs(module, proofs):
+            proofs = []
         chosen = [
             p
             for p in proofs
@@ -279,6 +284,19 @@ def find_proofs(target: str) -> list[FoundProof]:
     raise UsageError(
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"
         f"there are proofs of {', '.join(modules) or 'nothing'}"
+    )
+
+
+def _has_only_imported_proofs(module: ModuleType, proofs: Sequence[FoundProof]) -> bool:
+    """Whether a module defines protocols, but has its PROOFS unchanged from another module."""
+    listed = vars(module).get("PROOFS")
+    homes = {sys.modules.get(f.proof.protocol.__module__) for f in proofs}
+    received = recorded_import_effects(module).received.get(id(listed), listed or ())
+    return (
+        bool(protocols_in(module))
+        and module not in homes
+        and len(received) == len(proofs)
+        and any(getattr(home, "PROOFS", None) is listed for home in homes)
     )
 
 
@@ -555,6 +573,11 @@ def import_file(file: Path) -> ModuleType:
         refuse_module_name_clash(name, path)
     refuse_cross_file_interference(module)
     return module
+
+
+def import_target_module(place: str) -> ModuleType:
+    """Import a single file or shipped module. **Errors** SpecError, UsageError."""
+    return _import_target(place)[1]
 
 
 def _import_target(place: str) -> tuple[str, ModuleType]:

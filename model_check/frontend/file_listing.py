@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterable
 from pathlib import Path
+from types import ModuleType
 
 from ...spec.lang.errors import UsageError, shown_path
+from ...spec.lang.protocol import Protocol
 from .discover import (
     FoundModel,
     FoundProof,
@@ -18,7 +21,12 @@ from .discover import (
 )
 from .unchecked_code_warnings import is_used_in_sibling_file
 
-__all__ = ["definition_line_of", "describe_unlisted_protocols", "list_models_and_proofs"]
+__all__ = [
+    "definition_line_of",
+    "describe_unlisted_protocols",
+    "list_models_and_proofs",
+    "protocols_without_proof",
+]
 
 
 def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
@@ -26,7 +34,8 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     if file.suffix != ".py":
         raise UsageError(f"{file} is not a Python file")
     module = import_file(file)
-    proofs = find_proofs(str(file)) if read_models_or_proofs_list(module, "PROOFS") else []
+    has_proofs = read_models_or_proofs_list(module, "PROOFS")
+    proofs = find_proofs(str(file), keep_imported=True) if has_proofs else []
     return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 
@@ -43,16 +52,24 @@ def describe_unlisted_protocols(file: Path) -> list[str]:
         return [f"{base} has no model, and the file extends it" for base in bases]
     if hasattr(module, "MODELS"):
         return []
+    return [
+        f"{shown_path(str(file))} has the protocol {p.__name__} in neither MODELS nor PROOFS"
+        for p in protocols_without_proof(module, find_proofs(str(file), keep_imported=True))
+        if not is_used_in_sibling_file(rf"\b{p.__name__}\b", file)
+    ]
+
+
+def protocols_without_proof(
+    module: ModuleType, proofs: Iterable[FoundProof]
+) -> list[type[Protocol]]:
+    """Return the protocols of a module that have none of these proofs, and that no protocol there
+    extends or refines."""
     protocols = protocols_in(module)
-    proved = [found.proof.protocol for found in find_proofs(str(file))]
+    proved = [found.proof.protocol for found in proofs]
     used: set[object] = {*proved, *(base for p in (*protocols, *proved) for base in p.__mro__[1:])}
     members = (x for p in (*protocols, *proved) for base in p.__mro__ for x in vars(base).values())
     used |= {getattr(x, "__abstract__", None) for x in members}
-    return [
-        f"{shown_path(str(file))} has the protocol {p.__name__} in neither MODELS nor PROOFS"
-        for p in protocols
-        if p not in used and not is_used_in_sibling_file(rf"\b{p.__name__}\b", file)
-    ]
+    return [p for p in protocols if p not in used]
 
 
 def definition_line_of(found: FoundModel | FoundProof, file: Path) -> int:

@@ -46,7 +46,7 @@ class ImportEffects:
         self.changes: dict[ModuleType, str] = {}
         """The other modules in which it has changed a global or a part of one, with one name."""
         self.received: dict[int, tuple[object, ...]] = {}
-        """What the ``MODELS`` of each imported module held at first, by the id of that list."""
+        """What the ``MODELS`` and ``PROOFS`` of imported modules held at first, by list id."""
         self.lists: dict[str, tuple[object, ...]] = {}
         """Its ``MODELS`` and ``PROOFS`` at its end; a later ``import *`` may share the lists."""
 
@@ -153,8 +153,9 @@ class _ImportEffectRecorder:
             return
         effects = _effects[self.executing[-1]]
         effects.imports[module] = None
-        models = _global_list_or_empty(module, "MODELS")
-        effects.received.setdefault(id(models), tuple(models))
+        for list_name in ("MODELS", "PROOFS"):
+            listed = _global_list_or_empty(module, list_name)
+            effects.received.setdefault(id(listed), tuple(listed))
         for x in imported_modules(module):
             if x not in self._bindings and x not in self.executing and _is_specification_code(x):
                 self._bindings[x] = dict(_assignable_values_by_path(x))

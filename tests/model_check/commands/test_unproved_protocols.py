@@ -1,0 +1,47 @@
+"""The proof of one protocol does not pass for that of another in the same file."""
+
+import pytest
+
+from .test_nothing_dropped import COUNTERS, ONLY_GOOD, STRAY_INVARIANT, run, write
+
+BAD = COUNTERS.removeprefix(ONLY_GOOD)
+PROVED = f"""{ONLY_GOOD}
+instances = [Model(name="m", protocol=Good, integers=(0, 2))]
+PROOFS = [Proof(name="p", protocol=Good, of=Good, instances=instances)]
+"""
+SECOND_PROOF = 'PROOFS += [Proof(name="q", protocol=Good, of=Good, instances=instances)]'
+
+
+def write_importer(folder, text):
+    return write(folder, f"from {write(folder, PROVED, '_base').stem} import *\n{text}")
+
+
+@pytest.mark.parametrize(
+    ("suffix", "flags", "code"),
+    [("", [], 12), ("", ["--auto"], 12), ("::Bad", [], 12), ("::Good", [], 0), ("/p", [], 0),
+     ("", ["--bounded"], 64)],
+)  # fmt: skip
+def test_imported_proofs_do_not_stand_for_a_variant(tmp_path, suffix, flags, code):
+    result = run("prove", f"{write_importer(tmp_path, BAD)}{suffix}", *flags)
+    assert result.exit_code == code, result.output
+
+
+def test_a_file_without_protocols_keeps_imported_proofs(tmp_path):
+    assert "/p of Good: proved" in run("prove", write_importer(tmp_path, "")).output
+
+
+def test_extended_proofs_are_kept(tmp_path):
+    said = run("prove", write_importer(tmp_path, BAD + SECOND_PROOF)).output
+    assert "/q of Good: proved" in said
+    assert "Bad is not in the PROOFS" in said
+
+
+@pytest.mark.parametrize(("suffix", "warns"), [("", True), ("::Good", False)])
+def test_a_protocol_without_a_proof_is_named(tmp_path, suffix, warns):
+    result = run("prove", f"{write(tmp_path, PROVED + BAD)}{suffix}")
+    assert (result.exit_code, "Bad is not in the PROOFS" in result.output) == (0, warns)
+
+
+def test_the_table_says_why_strict_fails(tmp_path):
+    result = run("prove", "--strict", write(tmp_path, PROVED + STRAY_INVARIANT + SECOND_PROOF))
+    assert (result.exit_code, result.output.count("proved with warnings")) == (15, 2)
