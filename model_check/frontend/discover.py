@@ -39,8 +39,9 @@ from ...spec.lang.errors import (
 )
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
-from ...spec.lang.protocol import Protocol
+from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
+from ..explore.system import TemporalOperator
 from .import_effects import recorded_import_effects
 from .importing import (
     PROOFS,
@@ -521,9 +522,30 @@ def own_or_inherited_models(
         if quick:
             return [
                 FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
-                for m in _with_unique_names(quick)
+                for m in _with_unique_names(_select_new_properties(quick, protocol))
             ]
     return [FoundModel(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
+
+
+def _select_new_properties(models: Sequence[Model], variant: type[Protocol]) -> Iterator[Model]:
+    """Add a variant's new properties to the selections of its base's models. Reachability and
+    liveness need a suitable instance, so they go to the models that check their kind, if any."""
+
+    def names(protocol: type[Protocol], kinds: Iterable[str]) -> list[str]:
+        return [name for kind in kinds for name in methods_of(protocol, kind)]
+
+    safety = ["invariant", "step_invariant", "refines"]
+    for model in models:
+        if model.properties is None:
+            yield model
+            continue
+        selected = list(model.properties)
+        for kinds in (safety, ["reachable"], [form.value for form in TemporalOperator]):
+            old = set(names(model.protocol, kinds))
+            suitable = [m for m in models if m.properties is None or old & set(m.properties)]
+            if kinds is safety or model in (suitable or models):
+                selected += [x for x in names(variant, kinds) if x not in {*old, *selected}]
+        yield replace(model, properties=tuple(selected))
 
 
 def _with_unique_names(models: Iterable[Model]) -> Iterator[Model]:

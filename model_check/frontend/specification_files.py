@@ -42,6 +42,7 @@ PROTOCOL = re.compile(
 PROTOCOL_ARGUMENT = re.compile(r"\bprotocol\s*=")
 SHIPPED = re.compile(r"ballotproof\.spec\.(?!lang)")
 BASE = re.compile(r"^class \w+\((\w+)", re.MULTILINE)
+ANY_BASE = re.compile(r"^class \w+\((?:\w+\.)*(\w+)", re.MULTILINE)
 STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
 IMPORT = re.compile(
     r"^[ \t]*(?:from[ \t]+(\.*)([\w.]*)[ \t]+)?import[ \t]+(\([^)]*|[^#;\n]*)", re.MULTILINE
@@ -102,9 +103,20 @@ def is_protocol_file_without_models(file: Path) -> bool:
     shipped = " ".join(names for _, home, names in IMPORT.findall(text) if SHIPPED.match(home))
     varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
     return (
-        bool(varies or PROTOCOL.search(text))
+        bool(varies or PROTOCOL.search(text) or _extends_local_protocol(file, text))
         and not defines_model_list(file)
         and imports_ballotproof(file)
+    )
+
+
+def _extends_local_protocol(file: Path, text: str) -> bool:
+    """Whether a file extends a class for which an imported sibling has a model."""
+    bases = "|".join(ANY_BASE.findall(text))
+    imported = {x for parts in IMPORT.findall(text) for x in re.findall(r"\w+", " ".join(parts))}
+    return bool(bases) and any(
+        re.search(rf"\bprotocol\s*=\s*(?:{bases})\b", _source_without_strings(other))
+        and has_models(other)
+        for other in map(file.with_stem, imported)
     )
 
 

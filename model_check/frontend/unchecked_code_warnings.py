@@ -13,7 +13,7 @@ from types import ModuleType
 from typing import Any, get_origin
 
 from ...spec.lang.errors import SpecError
-from ...spec.lang.model import Model, is_class
+from ...spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ...spec.lang.network import Network
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.source import (
@@ -34,6 +34,7 @@ __all__ = [
     "warn_of_overwritten_model_list",
     "warn_of_unchecked_methods",
     "warn_of_unlisted_models",
+    "warn_of_unselected_properties",
     "warn_of_unused_network",
 ]
 
@@ -180,6 +181,33 @@ def warn_of_unused_network(model: Model) -> Iterator[UnusedCodeWarning]:
         )
 
 
+def warn_of_unselected_properties(model: Model) -> Iterator[UnusedCodeWarning]:
+    """Warn of a variant's properties that none of its models checks, because they are copies of
+    models whose ``properties`` were chosen for the base."""
+    if model.properties is None or model.span is None:
+        return
+    classes = [c for c in model.protocol.__mro__ if c not in (Protocol, object)]
+    bases = [c for c in classes if class_ast(c)[0] == model.span.file]
+    listed = getattr(sys.modules.get(model.protocol.__module__), "MODELS", ())
+    if not bases or not isinstance(listed, list | tuple):
+        return
+    models = [m for m in listed if isinstance(m, Model)]
+    if not any(m.protocol is model.protocol for m in models):
+        return
+    for kind in (x for x in PROPERTY_KINDS if x not in ("assumption", "constraint", "terminal")):
+        for name, method in methods_of(model.protocol, kind).items():
+            selections = [m.properties for m in (model, *models) if hasattr(m.protocol, name)]
+            is_selected = any(names is None or name in names for names in selections)
+            if not is_selected and not any(hasattr(base, name) for base in bases):
+                yield UnusedCodeWarning(
+                    f"{name} is not checked: the models of {bases[0].__name__} select other "
+                    "properties",
+                    span_of(method),
+                    f"add it to their `properties`, or check it with `--property {name}`",
+                    urgent=True,
+                )
+
+
 def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
     """Warn of models that are created at the top level of a file but never added to MODELS."""
     tree = tree_of(file)
@@ -191,7 +219,7 @@ def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
             case ast.Expr(value) if _creates_model(value):
                 message = "this model is not added to MODELS, so it is not checked"
                 yield UnusedCodeWarning(
-                    message, span_in(file, value), "write `MODELS += [Model(...)]`"
+                    message, span_in(file, value), "write `MODELS += [Model(...)]`", urgent=True
                 )
             case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(
                 ast.Name(name), _, ast.expr() as value
@@ -201,7 +229,7 @@ def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
                 ):
                     message = f"{name} is not in MODELS, so it is not checked"
                     yield UnusedCodeWarning(
-                        message, span_in(file, value), "add it to MODELS, or remove it"
+                        message, span_in(file, value), "add it to MODELS, or remove it", urgent=True
                     )
             case ast.For(body=body) if not _is_name_read("MODELS", statement):
                 if not any(isinstance(x, ast.Break) for x in ast.walk(statement)):
@@ -210,7 +238,7 @@ def warn_of_unlisted_models(file: str) -> Iterator[UnusedCodeWarning]:
                             "MODELS is replaced in each iteration, so only the last is checked"
                         )
                         yield UnusedCodeWarning(
-                            message, span_in(file, x), "write `MODELS += [...]`"
+                            message, span_in(file, x), "write `MODELS += [...]`", urgent=True
                         )
             case _:
                 pass
@@ -229,7 +257,7 @@ def warn_of_overwritten_model_list(file: str, name: str) -> Iterator[UnusedCodeW
                 if filled and not reads:
                     message = f"{name} is replaced, so the entries of line {filled} are not checked"
                     yield UnusedCodeWarning(
-                        message, span_in(file, target), f"write `{name} += [...]`"
+                        message, span_in(file, target), f"write `{name} += [...]`", urgent=True
                     )
                 empty = isinstance(value, ast.List | ast.Tuple) and not value.elts
                 filled = 0 if empty else statement.lineno

@@ -32,6 +32,7 @@ from .unchecked_code_warnings import (
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
     warn_of_unlisted_models,
+    warn_of_unselected_properties,
     warn_of_unused_network,
 )
 
@@ -44,6 +45,7 @@ Part = tuple[str, list[ast.Attribute]]
 def warn_of_unused_code(model: Model) -> Iterator[UnusedCodeWarning]:
     """Yield warnings for the parts of a protocol and its model that have no effect."""
     yield from _protocol_warnings(model.protocol)
+    yield from warn_of_unselected_properties(model)
     yield from warn_of_unused_network(model)
     yield from warn_of_cross_step_aliases(model)
     if model.span is not None:
@@ -98,7 +100,7 @@ def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[U
             if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
                 message = f"{node.name}() is outside the class, so it is not part of the protocol"
                 advice = f"indent it like the methods of {protocol.__name__}"
-                yield UnusedCodeWarning(message, name_span(file, node), advice)
+                yield UnusedCodeWarning(message, name_span(file, node), advice, urgent=True)
 
 
 def _warn_of_missing_self(protocol: type[Protocol]) -> Iterator[UnusedCodeWarning]:
