@@ -23,7 +23,7 @@ from ..check import override_model_check_options, property_names
 from ..explore.search import StopReason
 from ..frontend.discover import FoundModel, find_models
 from ..frontend.model_overrides import format_network, parse_network
-from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
+from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..sweep.grid import GridPoint, InstanceGrid, ParameterRange, safety_property_names
 from ..sweep.known_bugs import known_bugs_needing_larger_instances
 from ..sweep.portfolio import Portfolio
@@ -70,7 +70,7 @@ def run_sweep(
         missed = known_bugs_needing_larger_instances(grid.model.protocol, swept.verified_models())
     else:
         again = format_reproduction_command(failure, options, networks, restarts, seed)
-    print_warnings(warn_of_cross_step_aliases(grid.model))
+    print_warnings(x for x in warn_of_unused_code(grid.model) if x.urgent)
     if options.json:
         echo_json(sweep_result_to_json(swept, missed, again))
         return code
@@ -201,14 +201,17 @@ def format_searches_outside_table(portfolio: Portfolio) -> Iterator[str]:
     """List the searches besides those of the table, under headings that say what they show."""
     headings = {
         "models": "Exhaustive, the models as written:",
+        "exhaustive": "Exhaustive, with the settings of other models:",
         "liveness": "Exhaustive, liveness:",
         "bounded": "Bounded in depth:",
         "random": "Sampled by random search, not exhaustive:",
     }
     for strategy, heading in headings.items():
-        if attempts := [a for a in portfolio.attempts() if a.strategy == strategy]:
+        if attempts := [a for a in portfolio.attempts_outside_table() if a.strategy == strategy]:
             yield heading
-            yield from (f"  {a.model.name}: {describe_search_extent(a)}{a.note}" for a in attempts)
+            for a in attempts:
+                origin = f"{a.origin.model.name} with " * (strategy == "exhaustive")
+                yield f"  {origin}{a.model.name}: {describe_search_extent(a)}{a.note}"
             yield ""
     yield from (line for note in portfolio.notes() for line in (note, ""))
 
@@ -291,7 +294,7 @@ def sweep_result_to_json(portfolio: Portfolio, missed: Sequence[FoundModel], aga
         return {"values": values, "network": point.network or None}
 
     verdicts = list(swept.verdicts.items())
-    if failure is not None and failure.strategy != swept.name:  # it is always the last instance
+    if failure is not None and failure not in swept.attempts.values():  # it is listed last
         values = tuple(axis.value_in_model(failure.model) for axis in grid.axes)
         verdicts.append((GridPoint(values, format_network(failure.model.network)), failure.verdict))
 
@@ -312,9 +315,7 @@ def sweep_result_to_json(portfolio: Portfolio, missed: Sequence[FoundModel], aga
         "not_covered": {
             found.module: describe_known_bug_instance(grid, found.model) for found in missed
         },
-        "searches": [
-            search_attempt_to_json(a) for a in portfolio.attempts() if a.strategy != "exhaustive"
-        ],
+        "searches": [search_attempt_to_json(a) for a in portfolio.attempts_outside_table()],
         "notes": portfolio.notes(),
         "failure": failure and found_failure_to_json(failure, again),
     }

@@ -102,7 +102,7 @@ class InstanceGridSearch(PortfolioSearch):
 
     def __init__(self, name: str, origin: FoundModel, grid: InstanceGrid) -> None:
         super().__init__()
-        self.name, self.grid, self._origin = name, grid, origin
+        self.name, self.grid, self.origin = name, grid, origin
         self.verdicts: dict[GridPoint, Verdict] = {}
         self.skipped: dict[GridPoint, str] = {}
         start = tuple(axis.low for axis in grid.axes)
@@ -142,7 +142,7 @@ class InstanceGridSearch(PortfolioSearch):
         verdict = _check_instance_choosing_engine(model, seconds, states)
         attempt = SearchAttempt(
             self.name,
-            self._origin,
+            self.origin,
             grid.model_overrides_at(point),
             model,
             verdict,

@@ -15,9 +15,11 @@ from dataclasses import replace
 from functools import partial
 
 from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.protocol import methods_of
 from ...spec.lang.quorum import majority
 from ...spec.lang.values import SubsetOf
 from ..answers.instance_bounds import liveness_property_names
+from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode, Holds, Unknown, exit_code_of_verdict, worst_exit_code
 from ..frontend.discover import FoundModel
 from ..frontend.model_overrides import Overrides, apply_overrides, format_network
@@ -27,7 +29,9 @@ from .grid import (
     ParameterRange,
     build_grid,
     build_liveness_grid,
+    explain_invalid_instance,
     safety_property_names,
+    strip_to_safety_model,
 )
 from .incomplete_searches import BoundedModelCheckSearch, RandomSearch
 from .large_instances import generate_large_instances
@@ -79,33 +83,31 @@ class Portfolio:
         own = [
             found for found in own if not is_deliberately_failing_model(found.model, first.model)
         ]
-        self._notes = [
-            f"The ranges vary {first.identity}. {other.identity} has other constants, quorums or "
-            "properties; name it to sweep those."
-            for other in own
-            if _settings_not_varied_by_grid(other.model, grid)
-            != _settings_not_varied_by_grid(first.model, grid)
-        ][:1]
-        self._notes += [
-            f"The ranges vary {first.model.protocol.__name__}, not "
-            f"{other.model.protocol.__name__}; name {other.identity} to sweep that."
-            for other in models
-            if other.model.protocol is not first.model.protocol
-            and not is_deliberately_failing_model(other.model, first.model)
-        ][:1]
+        self._first, self._other_settings = first, list(_models_with_other_settings(own, grid))
+        self._notes = list(_describe_omissions(models, written))
         self.failure: SearchAttempt | None = None
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
         self._instances = partial(generate_large_instances, own, grid, given, seed)
         self.safety = InstanceGridSearch("exhaustive", first, grid)
-        if given or networks:
-            written = [
-                f for f in written if f in own and _is_within_ranges(f.model, given, networks)
+        self._other_grids: list[InstanceGridSearch] = []
+        if given or networks:  # otherwise random search covers the other settings
+            written = [f for f in written if _is_within_ranges(f.model, given, networks)]
+            written = [f for f in written if f in own or not explain_invalid_instance(f.model)]
+            self._other_grids = [
+                InstanceGridSearch(
+                    "exhaustive", f, replace(grid, model=strip_to_safety_model(f.model))
+                )
+                for f in self._other_settings
             ]
         self._written = DeclaredModelSearch(written, first.model, completion)
         self._has_safety = bool(grid.model.properties or grid.model.deadlock)
         self._required = [self.safety] * self._has_safety
-        self._strategies: list[PortfolioSearch] = [self._written, *self._required]
+        self._strategies: list[PortfolioSearch] = [
+            self._written,
+            *self._required,
+            *self._other_grids,
+        ]
         requested = requires_liveness or not self._has_safety
         liveness = dict.fromkeys(x for found in own for x in liveness_property_names(found.model))
         if liveness and (given or networks) and not requested:
@@ -169,6 +171,8 @@ class Portfolio:
         )
 
     def _time_budget_weight(self, strategy: PortfolioSearch) -> float:
+        if strategy in self._other_grids:
+            return SHARES[strategy.name] / len(self._other_grids)
         is_owed = any(
             x is strategy and not x.has_checked_required_instances for x in self._required
         )
@@ -178,8 +182,24 @@ class Portfolio:
     def attempts(self) -> list[SearchAttempt]:
         return [x for strategy in self._strategies for x in strategy.attempts.values()]
 
+    def attempts_outside_table(self) -> list[SearchAttempt]:
+        """Return the attempts of all searches but ``safety``."""
+        return [x for s in self._strategies if s is not self.safety for x in s.attempts.values()]
+
     def notes(self) -> list[str]:
-        return [*self._notes, *(note for x in self._strategies for note in x.notes)]
+        covered = [
+            x.origin
+            for x in self._other_grids
+            if x.has_checked_required_instances and x.verified_points
+        ]
+        names = [f.identity for f in self._other_settings if f not in covered]
+        uncovered = [
+            f"The ranges vary {self._first.identity}. {name} has other constants, quorums or "
+            "properties; name it to sweep those."
+            for name in names
+            if self.failure is None
+        ]
+        return [*uncovered, *self._notes, *(note for x in self._strategies for note in x.notes)]
 
     def verified_models(self) -> list[Model]:
         """Return the instances of the protocol that were searched to the end, and hold."""
@@ -231,11 +251,48 @@ def _fill_missing_parameters(found: FoundModel, given: Sequence[ParameterRange])
     )
 
 
+def _describe_omissions(
+    models: Sequence[FoundModel], written: Sequence[FoundModel]
+) -> Iterator[str]:
+    """Name the protocols, properties and models that no range covers."""
+    first = models[0].model
+    seen = {first.protocol}
+    for other in models:
+        protocol = other.model.protocol
+        if protocol not in seen and not is_deliberately_failing_model(other.model, first):
+            seen.add(protocol)
+            yield (
+                f"The ranges vary {first.protocol.__name__}, not {protocol.__name__}; "
+                f"name {other.identity} to sweep that."
+            )
+    if reachable := [
+        name
+        for name in methods_of(first.protocol, "reachable")
+        if any(f.model.properties is None or name in f.model.properties for f in models)
+    ]:
+        yield f"The ranges do not cover @reachable: {', '.join(reachable)}. For that, use `check`."
+    if slow := len(models) - len(written):
+        yield f"{pluralise(slow, 'slow model')} not checked as written; use `check --all`."
+
+
+def _models_with_other_settings(
+    models: Sequence[FoundModel], grid: InstanceGrid
+) -> Iterator[FoundModel]:
+    """Yield the first model for each choice of safety settings that the grid does not have."""
+    seen = [_settings_not_varied_by_grid(grid.model, grid)]
+    for found in models:
+        settings = _settings_not_varied_by_grid(found.model, grid)
+        if settings not in seen and (safety_property_names(found.model) or found.model.deadlock):
+            seen.append(settings)
+            yield found
+
+
 def _settings_not_varied_by_grid(model: Model, grid: InstanceGrid) -> tuple[object, ...]:
     """Return what the safety of a model depends on, and no axis of the grid varies."""
     varied = {axis.name for axis in grid.axes if axis.kind == "const"}
     constants = {name: x for name, x in model.constants.items() if name not in varied}
-    return constants, _quorum_settings(model), set(safety_property_names(model)), model.deadlock
+    properties = set(safety_property_names(model))
+    return constants, _quorum_settings(model), properties, model.deadlock, model.assume
 
 
 def _quorum_settings(model: Model) -> object:

@@ -114,11 +114,11 @@ def test_liveness_is_swept_for_each_quorum_system(tmp_path: Path) -> None:
     assert run("sweep", file, "--size", "Node=3", "--property", "everyone").exit_code == 13
 
 
-@pytest.mark.parametrize(("system", "differs"), [("majority", True), ("at_least(2)", False)])
-def test_sweep_names_a_model_with_other_quorums(tmp_path: Path, system: str, differs: bool) -> None:
+@pytest.mark.parametrize(("system", "code"), [("majority", 12), ("at_least(2)", 0)])
+def test_sweep_varies_a_model_with_other_quorums(tmp_path: Path, system: str, code: int) -> None:
     file = write(tmp_path, f"{QUORUMS}MODELS = [model('a', at_least(2)), model('b', {system})]")
     result = run("sweep", file, "--size", "Node=5", "--property", "few")
-    assert (result.exit_code, "/b has other constants, quorums" in result.output) == (0, differs)
+    assert (result.exit_code, "/b has other constants, quorums" in result.output) == (code, False)
 
 
 def test_sweep_names_an_instance_that_liveness_skips(tmp_path: Path) -> None:

@@ -310,11 +310,12 @@ MODELS = [
 """
 
 
-def test_a_model_that_the_ranges_do_not_vary_is_named(tmp_path):
+def test_a_model_with_other_constants_is_swept_or_named(tmp_path):
     (file := tmp_path / "switched.py").write_text(SWITCHED, encoding="utf-8")
     sweep = ["sweep", "--size", "Node=1..3"]
     first = CliRunner().invoke(main, [*sweep, str(file)])
-    assert (first.exit_code, "switched.py/b has other constants" in first.output) == (0, True)
+    assert (first.exit_code, first.output.endswith("switched.py/b --size Node=3\n")) == (12, True)
+    assert "switched.py/b has other constants" in run("sweep switched.py --strategy models").output
     assert CliRunner().invoke(main, [*sweep, f"{file}/b"]).exit_code == 12
 
 
