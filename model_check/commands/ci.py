@@ -165,6 +165,10 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                     slow += 1
                     continue
                 at = SourceLocation(at.file, definition_line_of(found, file))
+                if isinstance(found, FoundProof) and len(subject.protocol.__bases__) > 1:
+                    from .proof_runs import with_lemmas_first  # noqa: PLC0415  # brings the solver
+
+                    subject = with_lemmas_first(found).proof
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 name = keys.compute_key(subject, *asked)
                 if options.strict:  # warnings depend on other files too

@@ -34,6 +34,7 @@ __all__ = [
     "run_on_each_proof_catching_errors",
     "select_proofs_skipping_slow",
     "warn_of_unchecked_parts",
+    "with_lemmas_first",
 ]
 
 T = TypeVar("T")
@@ -65,9 +66,7 @@ def make_target_to_proofs_resolver(
 
     def lookup(target: str) -> list[FoundProof]:
         if not is_tla_target(target):
-            return [
-                replace(f, proof=put_lemma_base_class_first(f.proof)) for f in find_proofs(target)
-            ]
+            return list(map(with_lemmas_first, find_proofs(target)))
         from .tla_import import import_module_as_inductive_proof, import_within_time  # noqa: PLC0415  # loads the parser
 
         configuration = Path(options.config) if options.config else None
@@ -77,6 +76,11 @@ def make_target_to_proofs_resolver(
         return [import_within_time(importer, DiscoveredTlaModel(target, model), left_s)]
 
     return lookup
+
+
+def with_lemmas_first(found: FoundProof) -> FoundProof:
+    """Return a proof as every command attempts it; see :func:`put_lemma_base_class_first`."""
+    return replace(found, proof=put_lemma_base_class_first(found.proof))
 
 
 def find_target_proofs(

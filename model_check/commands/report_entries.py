@@ -145,9 +145,10 @@ def _check_tla_module_as_entry(
 def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
     from ..induction.prover import ProverSettings  # noqa: PLC0415  # brings the solver
     from ..prove import prove  # noqa: PLC0415  # likewise
-    from .proof_runs import warn_of_unchecked_parts  # noqa: PLC0415  # likewise
+    from .proof_runs import warn_of_unchecked_parts, with_lemmas_first  # noqa: PLC0415  # likewise
     from .prove import format_proof_report as told_of_proof  # noqa: PLC0415  # likewise
 
+    found = with_lemmas_first(found)
     answer = prove(found.proof, ProverSettings(jobs=options.jobs or 1), cache=options.cache)
     said = list(told_of_proof(found, answer, ProveOptions(), PLAIN))
     took = f", {format_duration(answer.seconds)}"  # the entry has a time of its own

@@ -38,7 +38,7 @@ from ..prove import ProofResult
 from .common import echo_lines, print_count_of_skipped_slow
 from .options import Options, ProveOptions
 from .parallel_models import ModelSummary, check_models
-from .proof_runs import ProofAttempt, deduplicate_proofs
+from .proof_runs import ProofAttempt, deduplicate_proofs, with_lemmas_first
 from .prove import format_headline, format_proof_report, run_proofs
 from .run_models import build_bounded_check_runner, build_check_runner, select_python_models
 
@@ -104,7 +104,7 @@ def proofs_for_models(found: Sequence[FoundModel], options: Options) -> list[Fou
     chosen = [p for p in shipped_proofs() if p.proof.of.__module__ in modules]
     for target in specification_files_in_targets(options.targets):
         try:
-            chosen += find_proofs(target)
+            chosen += map(with_lemmas_first, find_proofs(target))
         except UsageError:  # a file need not have any
             continue
     return [p for p in deduplicate_proofs(chosen) if options.every_model or not p.proof.slow]

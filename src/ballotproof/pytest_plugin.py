@@ -210,11 +210,12 @@ class ProofTestItem(_SpecificationTestItem):
     def runtest(self) -> None:
         from .model_check.answers.ansi_colours import PLAIN  # noqa: PLC0415  # see above
         from .model_check.commands.options import ProveOptions  # noqa: PLC0415  # likewise
-        from .model_check.commands.proof_runs import warn_of_unchecked_parts  # noqa: PLC0415  # likewise
+        from .model_check.commands.proof_runs import warn_of_unchecked_parts, with_lemmas_first  # noqa: PLC0415  # likewise
         from .model_check.commands.prove import format_proof_report  # noqa: PLC0415  # likewise
         from .model_check.induction.prover import ProverSettings  # noqa: PLC0415  # likewise
         from .model_check.prove import prove  # noqa: PLC0415  # likewise
 
+        self.proof = with_lemmas_first(self.proof)
         proved = prove(self.proof.proof, ProverSettings())
         if proved.code:
             raise CheckFailed(
