@@ -264,6 +264,7 @@ class Comparison(msgspec.Struct, kw_only=True):
         lost = {
             name for one in self.instances for name in one.mine.newly_violated_properties(one.base)
         }
+        shared = [head.removeprefix("both: ") for head in rows if head.startswith("both: ")]
         if lost:
             least = "at least " * (not all(one.mine.complete for one in self.instances))
             noun = "property" if len(lost) == 1 else "properties"
@@ -285,7 +286,9 @@ class Comparison(msgspec.Struct, kw_only=True):
             yield f"So worded, it breaks no property that {self.base} keeps, {self._scope_phrase}."
         else:
             said = f"{self.mine} breaks no property that {self.base} keeps, {self._scope_phrase}."
-            yield paint("good", said)
+            yield paint("open" if shared else "good", said)
+        if shared and not self.code:
+            yield paint("bad", f"But both violate {', '.join(shared)}.")
 
 
 def _classify_property_change(there: PropertyResult, here: PropertyResult) -> str:

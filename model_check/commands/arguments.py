@@ -145,6 +145,20 @@ def require_name_equals_value(
     return given
 
 
+def _take_last_value(_: click.Context, option: click.Parameter, given: tuple[Any, ...]) -> Any:
+    """Return the last value of an option, with a warning for each that it replaces."""
+    for value in given:
+        if value != given[-1]:
+            click.echo(f"warning: {option.opts[0]} {value} is replaced by {given[-1]}", err=True)
+    if given and given[-1] == "":
+        default = "configuration" if option.name == "config" else option.name
+        click.echo(
+            f"warning: {option.opts[0]} is empty, so the default {default} is used", err=True
+        )
+        return None
+    return given[-1] if given else None
+
+
 INSTANCE = combine_option_decorators(
     click.option(
         "--size",
@@ -175,24 +189,25 @@ INSTANCE = combine_option_decorators(
     click.option(
         "--network",
         metavar="NETWORK",
+        callback=_take_last_value,
+        multiple=True,
         help="Network: set, bag, bag:2:lossy:duplicating, fifo, fifo:2:lossy; the number bounds "
         "the messages in flight.",
     ),
     click.option(
-        "--restarts", type=click.IntRange(min=0), help="How often nodes may crash and restart."
+        "--restarts",
+        type=click.IntRange(min=0),
+        callback=_take_last_value,
+        multiple=True,
+        help="How often nodes may crash and restart.",
     ),
 )
 
 
-def _ignore_empty_config(_context: object, _parameter: object, file: str | None) -> str | None:
-    if file == "":
-        click.echo("warning: --config is empty, so the default configuration is used", err=True)
-    return file or None
-
-
 CONFIG = click.option(
     "--config",
-    callback=_ignore_empty_config,
+    callback=_take_last_value,
+    multiple=True,
     type=click.Path(dir_okay=False),
     metavar="FILE",
     help="The configuration of a TLA+ module. [default: the .cfg of the same name]",

@@ -35,7 +35,7 @@ from ..compare import ProtocolComparison, base_protocol_of, same_instance_for_pr
 from ..explore.fairness import fairness_assumptions
 from ..explore.search import Limits
 from ..frontend.discover import FoundModel, find_models
-from ..frontend.unused_code_warnings import warn_of_cross_step_aliases
+from ..frontend.unused_code_warnings import warn_of_unused_code
 from ..induction.proof_reuse import check_proof_on_variant
 from ..induction.worker_pool import run_in_parallel
 from ..prove import cross_check_encodings_with_python
@@ -47,7 +47,12 @@ from ..tla_model import (
     run_with_large_stack_if_tla,
 )
 from ..trace_inclusion import InclusionResult
-from .common import echo_lines, error_message_and_exit_code, print_warnings
+from .common import (
+    echo_lines,
+    error_message_and_exit_code,
+    print_count_of_skipped_slow,
+    print_warnings,
+)
 from .options import Options
 from .run_models import apply_options_to_model
 from .targets import import_file_of_target, models_of_target
@@ -109,7 +114,7 @@ def plan_protocol_comparison(
     for target in (last, *first) if first else ():
         import_file_of_target(target)
     mine = found[0].model.protocol
-    print_warnings(warn_of_cross_step_aliases(found[0].model))
+    print_warnings(x for x in warn_of_unused_code(found[0].model) if x.urgent)
     if first and is_tla_target(first[0]):
         base = import_tla_for_comparison(first[0], options).model.protocol
     else:
@@ -211,9 +216,12 @@ def select_variant_instances(target: str, options: Options) -> list[FoundModel]:
             err=True,
         )
     found = [f for f in found if f.model.protocol is mine]
-    found = [f for f in found if options.every_model or not f.model.slow] or found
-    first = apply_options_to_model(found[0], options)
-    return found if first.model == found[0].model else [first]
+    taken = [f for f in found if options.every_model or not f.model.slow] or found
+    first = apply_options_to_model(taken[0], options)
+    if first.model != taken[0].model:
+        return [first]
+    print_count_of_skipped_slow(len(found) - len(taken), "instance")
+    return taken
 
 
 def nearest_ancestor_in_target(mine: type[Protocol], target: str) -> type[Protocol]:

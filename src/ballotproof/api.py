@@ -259,6 +259,7 @@ def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:
     if isinstance(what, Model):
         if not given:
             return what
+        _refuse_unrelated_sorts(what, given)
         merged: dict[str, Any] = {
             name: {**getattr(what, name), **value} if isinstance(value, Mapping) else value
             for name, value in given.items()
@@ -283,6 +284,20 @@ def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:
         raise UsageError(_missing_sizes_message(what, sizes, constants))
     name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items()) or "as given"
     return Model(name=name, protocol=what, span=called_from(), **given)
+
+
+def _refuse_unrelated_sorts(model: Model, given: Mapping[str, Any]) -> None:
+    """**Errors** UsageError for a size or quorum system that would leave the instance unchanged."""
+    known = dict.fromkeys(sort.__name__ for sort in sorts_of(model.protocol))
+    for argument in ("sizes", "quorums"):
+        for sort in given[argument] if isinstance(given.get(argument), Mapping) else ():
+            if not is_class(sort, Sort) or sort in getattr(model, argument):
+                continue  # the model reports a key that is no sort
+            if sort.__name__ not in known:
+                raise UsageError(
+                    f"{model.protocol.__name__} has no sort {sort.__name__}; "
+                    f"it has {', '.join(known) or 'none'}"
+                )
 
 
 def _parse_thread_and_memory_options(
