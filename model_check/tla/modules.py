@@ -2,17 +2,16 @@
 
 As in TLC, a module is looked up in the enclosing modules, the folder of the root file, the given
 library folders and those of ``TLA_PATH``. Then come the modules that follow the root module in its
-file, the built-in ones, and those in ``standard/``. A warning says where TLC may read another.
+file, the built-in ones, and those in ``standard/``. In a file with the name of a built-in module,
+only the operators that TLC overrides in Java are built in (:mod:`.java_overrides`).
 """
 
 from __future__ import annotations
 
 import inspect
-import json
 import math
 import os
-import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
 from difflib import get_close_matches
@@ -24,8 +23,16 @@ from ..text_files import read_text
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.built_in_modules import EXTENDS, MODULES
+from .evaluate.community.dependencies import operators_used_by
 from .evaluate.standard_modules import OPERATORS
 from .evaluate.tlc_order import TlcOrder
+from .java_overrides import (
+    FOR_STRINGS_ONLY,
+    has_java_override,
+    is_released,
+    java_operators,
+    mark_built_in_definitions,
+)
 from .names import (
     BuiltInOperator,
     Constant,
@@ -38,6 +45,8 @@ from .names import (
 from .parse import parse
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
+from .semantics.built_in_imports import imported_modules, passes_on
+from .semantics.signatures import STANDARD_EXTENDS
 from .semantics.symbols import exports_of_built_in_module
 from .stale_pluscal import describe_stale_translation
 
@@ -52,8 +61,8 @@ __all__ = [
 ]
 
 STANDARD = Path(__file__).parent / "standard"
-OURS_FIRST = ("Naturals", "Integers", "Reals", "Sequences", "FiniteSets", "TLC", "Bags", "TLAPS")
-"""These modules are always the built-in ones, even if a file has the same name."""
+IN_EVERY_TLC = (*STANDARD_EXTENDS, "Json", "Randomization", "TLCExt", "Toolbox")
+"""TLC prefers its own modules to those that follow the root module in its file."""
 
 
 def read_file(path: Path) -> str:
@@ -124,7 +133,7 @@ class ModuleLoader:
     def load(self, path: Path) -> s.Module:
         """Parse a file and return its first module. The first file is the root."""
         text = read_file(path)
-        module, *others = parse(text, str(path))
+        module, *others = map(mark_built_in_definitions, parse(text, str(path)))
         if "BEGIN TRANSLATION" in text and (stale := describe_stale_translation(text)):
             advice = f"translate it again: java -cp tla2tools.jar pcal.trans {path.name}"
             self.warnings.append(f"{path.name}: {stale}; {advice}")
@@ -142,22 +151,16 @@ class ModuleLoader:
         """Find and parse the module with this name. Return None if it is built in."""
         if name in self.built_in:
             return None
-        if name in self.read and name not in OURS_FIRST:
+        if name in self.read:
             return self.read[name]
         path, shipped = self.find_file(name), STANDARD / f"{name}.tla"
-        if self.is_built_in(name, path):
+        module = self.load(path) if path else self.find_appended_module(name)
+        if name in MODULES and (module is None or self.equals_built_in(module, at)):
             self.built_in.add(name)
-            self.warn_of_ignored_files(name)
+            self.files.pop(str(path), None)
             return None
-        if path is None and name in self.appended:
-            if name in MODULES or shipped.is_file():
-                self.warnings.append(
-                    f"TLC may use its own module {name}, and not the one that follows the root "
-                    f"module; move that to {name}.tla"
-                )
-            self.read[name] = self.appended[name]
-        elif path or shipped.is_file():
-            self.read[name] = self.load(path or shipped)
+        if module or shipped.is_file():
+            self.read[name] = module or self.load(shipped)
         else:
             beside = [p.stem for p in self.folder.glob("*.tla")]
             close = get_close_matches(name, [*beside, *MODULES], n=1)
@@ -174,32 +177,49 @@ class ModuleLoader:
         paths = (folder / f"{name}.tla" for folder in (self.folder, *self.libraries))
         return next(filter(Path.is_file, paths), None)
 
-    def is_built_in(self, name: str, path: Path | None) -> bool:
-        """Whether to use a built-in module. A library file with a quarter of its operators counts
-        as a release of it, whose definitions may be mere placeholders for TLC's Java code."""
-        if name in OURS_FIRST or name not in MODULES:
-            return name in OURS_FIRST
-        if path is None:
-            return name not in self.appended
-        if path.parent == self.folder:
-            return False
-        shared = MODULES[name].keys() & re.findall(r"\w+", read_file(path))
-        return 4 * len(shared) >= len(MODULES[name])
-
-    def warn_of_ignored_files(self, built_in: str) -> None:
-        """Warn of the files that TLC reads for a built-in module, and for those that it imports."""
-        if not MODULES.get(built_in):
-            return  # only proofs use it
-        words = json.loads((STANDARD / "words.json").read_text(encoding="utf-8"))
-        names = [built_in]
-        for name in names:  # grows while it is read
-            imports = re.findall(r"\w+", " ".join(words.get(name, [])[:2]))
-            names += [x for x in dict.fromkeys(imports) if x not in names]
-        if files := [str(path) for path in map(self.find_file, names) if path]:
+    def find_appended_module(self, name: str) -> s.Module | None:
+        if name in self.appended and (name in MODULES or (STANDARD / f"{name}.tla").is_file()):
             self.warnings.append(
-                f"the built-in module {built_in} ignores {', '.join(files)}, which TLC reads; "
-                "remove an unchanged copy, and rename a changed one"
+                f"TLC may use its own module {name}, and not the one that follows the root "
+                f"module; move that to {name}.tla"
             )
+        return None if name in IN_EVERY_TLC else self.appended.get(name)
+
+    def equals_built_in(self, module: s.Module, at: Span | None) -> bool:
+        """Whether a module and its imports are unchanged, so that the faster built-in one serves.
+        A community module beside the root is still read: replacements then reach into it."""
+        name = module.name
+        return (
+            (name in STANDARD_EXTENDS or Path(module.at.file).parent != self.folder)
+            and is_released(name, module)
+            and not any(self.find_module(other, at) for other in imported_modules(name))
+        )
+
+    def warn_of_ignored_definitions(self, used: Collection[str]) -> None:
+        """Warn where Java code takes the place of a definition, or would do so in TLC."""
+        for name, module in self.read.items():
+            ignored = [d for d in module.definitions if d.home and d.name in used]
+            if changed := ", ".join(d.name for d in ignored if not is_released(name, d)):
+                self.warnings.append(
+                    f"as in TLC, built-in operators replace {changed} of the module {name}; "
+                    "to use its own definitions, rename the module"
+                )
+            if Path(module.at.file).with_name(f"{name}.class").is_file():
+                self.warnings.append(f"{name}.class is ignored; TLC runs it in place of {name}.tla")
+
+    def list_operators_using_changed_files(self) -> Iterator[tuple[Hashable, TlaError]]:
+        """Yield the built-in operators that TLC defines by a definition that a file has changed."""
+        for user in sorted(self.built_in):
+            for file in filter(None, map(self.read.get, imported_modules(user))):
+                kept = {d.name for d in file.definitions if d.home or is_released(file.name, d)}
+                changed = {*MODULES.get(file.name, ()), *(d.name for d in file.definitions)} - kept
+                in_java = {*java_operators(user)} - {*FOR_STRINGS_ONLY}
+                for name in MODULES[user].keys() - in_java if changed else ():
+                    if used := ", ".join(x for x in operators_used_by(name) if x in changed):
+                        what = f"{name} is built in, but TLC defines it by {used} of this module"
+                        advice = f"copy {user}.tla beside the file, or rename {file.name}"
+                        key = name, id(MODULES[user][name])
+                        yield key, TlaError(what, advice, file.at, "TLA102")
 
 
 class RootModule:
@@ -218,6 +238,9 @@ class RootModule:
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
         self.facts = analyse(self.module, self.library.find_module)
+        self.library.warn_of_ignored_definitions(self.facts.used)
+        # The errors for uses of operators, by the innermost body of their DefinitionOrigin.
+        self.refused = dict(self.library.list_operators_using_changed_files())
         self.order = TlcOrder()  # of strings; the configuration has a part in it
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
@@ -254,7 +277,7 @@ class RootModule:
         for name in module.extends:
             extended, around = self.find_module(name, scope, module.at)
             if extended is None:
-                import_names(scope.names, built_in_operators(name))
+                import_names(scope.names, self.elaborate_built_in(name, given, together, context))
                 continue
             other = self.elaborate(extended, given, together, around, context)
             scope.modules |= other.modules
@@ -292,7 +315,12 @@ class RootModule:
             if isinstance(scope.names.pop(name, None), DefinedOperator):
                 exported.pop(name, None)
         for definition in module.definitions:
-            made = scope.names[definition.name] = DefinedOperator(definition, scope)
+            made: Meaning | None = DefinedOperator(definition, scope)
+            if definition.home:
+                made = built_in_operators(definition.home).get(definition.name)
+            if made is None:
+                continue  # arithmetic is in no scope
+            scope.names[definition.name] = made
             if definition.local:
                 exported.pop(definition.name, None)
             else:
@@ -301,12 +329,43 @@ class RootModule:
             if name:
                 made = DefinedOperator(s.Definition(name, (), claim, at=claim.at), scope)
                 scope.names[name] = exported[name] = made
+        if outer is None:
+            self.refuse_unimplemented_overrides(module.name, scope)
         self.replacements.attach_instance_context(scope.names, context)
         if given is None:
             self.assumptions += [(name, e, scope) for name, e in module.assumptions]
         else:
             self.instantiated.add(module.name)
         return scope
+
+    def elaborate_built_in(
+        self,
+        name: str,
+        given: Mapping[str, Meaning] | None,
+        together: dict[str, Scope],
+        context: dict[int, Meaning],
+    ) -> dict[str, Meaning]:
+        """Return the operators of a built-in module, with those of the files that it extends."""
+        found: dict[str, Meaning] = dict(built_in_operators(name))
+        for other in imported_modules(name):
+            if other in self.library.read and passes_on(name, other):
+                scope = self.elaborate(self.library.read[other], given, together, None, context)
+                for op, x in scope.exported.items():
+                    if isinstance(x, DefinedOperator | BuiltInOperator):
+                        found[op] = replace(x, tentative=name not in STANDARD_EXTENDS)
+                    else:
+                        found[op] = x
+        return found
+
+    def refuse_unimplemented_overrides(self, module: str, scope: Scope) -> None:
+        """Refuse any use of a changed definition that TLC overrides, and that is not built in."""
+        for name in java_operators(module):
+            if isinstance(found := scope.names.get(name), DefinedOperator):
+                d = found.definition
+                if has_java_override(module, d) and not is_released(module, d):
+                    what = f"TLC replaces this {name} by its Java code for the module {module}"
+                    advice = f"rename {name} or {module}"
+                    self.refused[name, d.at] = TlaError(what, advice, d.at, "TLA102")
 
     def declare(self, declared: s.Parameter, variable: bool) -> Meaning:
         """Declare a constant or variable of the root module. A repeated name is declared once."""
@@ -352,14 +411,14 @@ class RootModule:
         substituted for its constants and variables. An INSTANCE without a name and without LOCAL is
         ``exported``."""
         module, around = self.find_module(instance.module, scope, instance.at)
-        found: dict[str, Meaning]
+        given = _InstanceSubstitutions(
+            scope, {n: Substitution(e, scope) for n, e in instance.substitutions}
+        )
+        context = dict(scope.module_scope.context)
         if module is None:
-            found = dict(built_in_operators(instance.module))
+            found = self.elaborate_built_in(instance.module, given, {}, context)
         else:
-            given = _InstanceSubstitutions(
-                scope, {n: Substitution(e, scope) for n, e in instance.substitutions}
-            )
-            made = self.elaborate(module, given, {}, around, dict(scope.module_scope.context))
+            made = self.elaborate(module, given, {}, around, context)
             found = {k: v for k, v in made.exported.items() if k not in made.declared}
         self.replacements.copy_definitions_for_instance(
             found, instance, scope.module_scope, exported=exported
@@ -383,9 +442,10 @@ class RootModule:
         """Return the names visible in a module, or None if it is not part of the specification."""
         modules = {m.name: m for read in self.library.read.values() for m in read.modules}
         module = self.library.read.get(name) or modules.get(name)
-        if module is None or name in OURS_FIRST:
-            return built_in_operators(name) if name in MODULES else None
-        return self.elaborate(module, _InstanceSubstitutions(self.scope, {}), {}, None, {}).names
+        given = _InstanceSubstitutions(self.scope, {})
+        if module is None:
+            return self.elaborate_built_in(name, given, {}, {}) if name in MODULES else None
+        return self.elaborate(module, given, {}, None, {}).names
 
     def apply_replacement(self, meaning: Meaning) -> Meaning:
         """Return the configuration's replacement for a meaning, or the meaning itself.
@@ -406,6 +466,9 @@ class RootModule:
         if id(meaning) not in self.replaced:
             found = self.replacements.find_replacement(meaning)
             if found is None:
+                if self.refused and (origin := self.replacements.find_definition_origin(meaning)):
+                    if error := self.refused.get(origin.bodies[-1]):
+                        raise error
                 if isinstance(meaning, BuiltInOperator):
                     self.replacements.refuse_user_of_replaced_operator(meaning)
                 return meaning
@@ -448,7 +511,7 @@ def import_names(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
 
 
 def is_overridable_built_in(meaning: Meaning) -> bool:
-    return isinstance(meaning, BuiltInOperator) and meaning.tentative
+    return isinstance(meaning, BuiltInOperator | DefinedOperator) and meaning.tentative
 
 
 def resolve_alias(meaning: Meaning) -> Meaning:

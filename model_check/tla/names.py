@@ -48,10 +48,12 @@ class Constant:
 
 @dataclass(eq=False, slots=True)
 class DefinedOperator:
-    """A definition together with the scope in which it was written."""
+    """A definition together with the scope in which it was written. It is ``tentative``, like a
+    :class:`BuiltInOperator`, if a built-in module passes it on."""
 
     definition: s.Definition
     scope: Scope
+    tentative: bool = False
 
 
 @dataclass(eq=False, slots=True)

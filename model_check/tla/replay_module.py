@@ -6,13 +6,12 @@ each state. **Source** the modules ``*_TTrace_*`` that TLC 2.16 and later write.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from ..answers.counterexample import Behaviour
 from ..convert.to_tla.pretty_printer import format_multiline, hanging_indent
 from .config import ConstantAssignment
 from .constant_binding import STANDARD_SETS
-from .evaluate.values import Function, ModelValue, Value, show
+from .evaluate.order_dependence import model_values_in
+from .evaluate.values import show
 from .model import Model
 from .parse import parse_expression
 from .syntax import NOWHERE
@@ -64,18 +63,3 @@ def format_constant_entry(c: ConstantAssignment) -> str:
     differs = c.text in STANDARD_SETS or (c.text.startswith('"') and "\\" in c.text)
     replaces = c.replaces or (c.at is NOWHERE and differs)
     return f"CONSTANT {c.left_side} {'<-' if replaces else '='} {module}{c.text}"
-
-
-def model_values_in(value: Value) -> Iterator[ModelValue]:
-    match value:
-        case ModelValue():
-            yield value
-        case Function():
-            for k, v in value.items():
-                yield from model_values_in(k)
-                yield from model_values_in(v)
-        case tuple() | frozenset():
-            for x in value:
-                yield from model_values_in(x)
-        case _:
-            pass

@@ -294,14 +294,16 @@ class Parameter(Node):
 @dataclass(frozen=True, slots=True)
 class Definition(Node):
     r"""``name(parameters) == body``, or ``name[x \in S] == e`` if ``function`` is true. A function
-    definition may be recursive. ``comment`` is the comment directly above."""
+    definition may be recursive. ``comment`` is the comment directly above. With ``home``, the
+    operator of that built-in module is used in place of the body."""
 
     name: str
     parameters: tuple[Parameter, ...]
     body: Expr | Instance
     local: bool = False
     function: bool = False
-    comment: str = ""
+    comment: str = field(default="", repr=False)
+    home: str = field(default="", repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -325,8 +327,8 @@ class Module(Node):
     assumptions: tuple[tuple[str, Expr], ...] = ()
     theorems: tuple[tuple[str, Expr], ...] = ()
     modules: tuple[Module, ...] = ()
-    remarks: tuple[tuple[str, str], ...] = ()
-    comment: str = ""
+    remarks: tuple[tuple[str, str], ...] = field(default=(), repr=False)
+    comment: str = field(default="", repr=False)
     recursive: tuple[Parameter, ...] = ()
     statements: tuple[Statement, ...] = ()
     extends_at: tuple[Span, ...] = field(default=(), compare=False, repr=False)

@@ -9,7 +9,6 @@ here are in ``standard/words.json``, which ``python -m benchmarks.tlc_words`` wr
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache
@@ -20,16 +19,15 @@ from . import syntax as s
 from .comments import blank_comments
 from .config import ConstantAssignment
 from .modules import STANDARD, RootModule
+from .semantics.built_in_imports import read_words
 
 __all__ = [
-    "WORDS",
     "ModuleIdentifiersAndStrings",
     "read_identifiers_and_strings",
     "words_in_entries",
     "words_in_tlc_order",
 ]
 
-WORDS = STANDARD / "words.json"
 TOKEN = re.compile(r'"((?:[^"\\\n]|\\.)*)"|(={4,})|\\[a-zA-Z]+|(?:[WS]F_|(?<=[\]>])_)?(\w+)')
 BUILT_IN = (
     "STRING",
@@ -90,7 +88,7 @@ def words_in_tlc_order(root: RootModule, entries: Iterable[ConstantAssignment]) 
     yield from words_in_entries(entries)
     yield from BUILT_IN
     parsed = {n: m for n, m in root.library.read.items() if Path(m.at.file).parent != STANDARD}
-    built_in = json.loads(WORDS.read_text(encoding="utf-8"))
+    built_in = read_words()
 
     @cache
     def words_of(name: str) -> ModuleIdentifiersAndStrings:

@@ -168,7 +168,7 @@ class _Exporter:
             if "<<" in text:
                 made = f"{self.names.constants[name]}Value"
                 self.values.append(made)
-                self.elements.update(dict.fromkeys(model_values_in(found)))
+                self.elements.update(dict.fromkeys(model_value_names_in(found)))
                 yield f"{made} == {text}"
 
     def write_helpers(self) -> Iterator[tuple[str, list[str]]]:
@@ -275,7 +275,7 @@ class _Exporter:
             if action in actions
         }
         self.elements.update(
-            dict.fromkeys(sorted(x for each in found for x in model_values_in(each)))
+            dict.fromkeys(sorted(x for each in found for x in model_value_names_in(each)))
         )
         name = self.names.fresh_name(f"{self.names.actions[actions[0]]}Choices")
         text = f"{name} == {format_value(frozenset(found), self.writer.tagged)}"
@@ -449,12 +449,12 @@ def format_value(x: Any, tags: frozenset[str] = frozenset()) -> str:
             raise Unsupported(f"a configuration of TLA+ cannot hold {x!r}")
 
 
-def model_values_in(x: Any) -> Iterator[str]:
+def model_value_names_in(x: Any) -> Iterator[str]:
     """Yield the model values in a constant."""
     x = tuple(vars(x).values()) if is_dataclass(x) else x
     if isinstance(x, tuple | frozenset | SubsetOf):
         for inner in x:
-            yield from model_values_in(inner)
+            yield from model_value_names_in(inner)
     elif isinstance(x, LangSort) and not isinstance(x, TotalOrder | SubsetOf):
         yield repr(x)
 

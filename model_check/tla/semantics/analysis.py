@@ -17,6 +17,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct_error
+from .built_in_imports import exports_with_imported_files, imported_modules
 from .subexpressions import declare_label, referenced_expressions
 from .symbols import (
     ACTION,
@@ -28,7 +29,6 @@ from .symbols import (
     Level,
     Symbol,
     SymbolKind,
-    exports_of_built_in_module,
     highest_level,
     make_anonymous_parameter_symbol,
 )
@@ -93,9 +93,15 @@ class _ModuleAnalysisCache:
         if name not in self.checked:
             module = self.find(name, at)
             self.checked[name] = (
-                exports_of_built_in_module(name) if module is None else self.analyse_module(module)
+                self.analyse_built_in(name, at) if module is None else self.analyse_module(module)
             )
         return self.checked[name]
+
+    def analyse_built_in(self, name: str, at: Span) -> Exports:
+        self.open.append(name)
+        files = {x: self.exports_of(x, at) for x in imported_modules(name) if self.find(x, at)}
+        self.open.pop()
+        return exports_with_imported_files(name, files, at)
 
     def analyse_module(self, module: s.Module) -> Exports:
         self.open.append(module.name)
@@ -221,7 +227,7 @@ class _ModuleAnalyser:
         table, name, body = self.table, definition.name, definition.body
         old = table.visible.get(name)
         announced = old if old is not None and old.pending and old in self.announced else None
-        symbol = Symbol(name, SymbolKind.OPERATOR, definition.at)
+        symbol = Symbol(name, SymbolKind.OPERATOR, definition.at, home=definition.home)
         if announced is None or isinstance(body, s.Instance):
             with table.nested_scope():
                 table.define(symbol)  # only to check that the name is new

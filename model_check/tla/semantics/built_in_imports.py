@@ -1,0 +1,71 @@
+"""The modules that a built-in module imports in TLC, each of which may be a file of the user."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+from ....spec.lang.errors import Span
+from ..errors import TlaError
+from ..evaluate.built_in_modules import EXTENDS, MODULES
+from .signatures import STANDARD_EXTENDS
+from .symbols import Exports, exports_of_built_in_module
+
+__all__ = ["WORDS", "exports_with_imported_files", "imported_modules", "passes_on", "read_words"]
+
+WORDS = Path(__file__).parent.parent / "standard" / "words.json"
+
+
+@cache
+def read_words() -> dict[str, list[str]]:
+    """Return what each released module extends and instantiates, its names and its strings."""
+    return dict(json.loads(WORDS.read_text(encoding="utf-8")))
+
+
+def imported_modules(built_in: str, *, extended_only: bool = False) -> list[str]:
+    """List the built-in modules that this one imports, directly or not."""
+    names = [built_in]
+    for name in names:  # grows while it is read
+        lists = read_words().get(name, [])[: 1 if extended_only else 2]
+        direct = re.findall(r"\w+", " ".join(lists)) if lists else EXTENDS.get(name, ())
+        names += [x for x in dict.fromkeys(direct) if x not in names and x in MODULES]
+    return names[1:]
+
+
+def exports_with_imported_files(built_in: str, files: Mapping[str, Exports], at: Span) -> Exports:
+    """Return the exports of a built-in module, given those of the files that it imports.
+
+    **Errors** TlaError if a file lacks an operator that a built-in module needs.
+    """
+    released = exports_of_built_in_module(built_in)
+    symbols = {name: x for name, x in released.symbols.items() if x.home not in files}
+    for file, exports in files.items():
+        for user in (built_in, *imported_modules(built_in)):
+            if user not in files and MODULES[user] and file in imported_modules(user):
+                _require_used_operators(user, file, exports, at)
+        if passes_on(built_in, file):
+            for name, x in exports.symbols.items():
+                symbols.setdefault(name, replace(x, tentative=built_in not in STANDARD_EXTENDS))
+    return replace(released, symbols=symbols)
+
+
+def passes_on(built_in: str, imported: str) -> bool:
+    """Whether some release of a built-in module exports the definitions of another module."""
+    return imported in imported_modules(built_in, extended_only=True) or any(
+        x.home == imported for x in exports_of_built_in_module(built_in).symbols.values()
+    )
+
+
+def _require_used_operators(user: str, file: str, exports: Exports, at: Span) -> None:
+    released = exports_of_built_in_module(file).symbols
+    for word in read_words()[user][2].split("|"):
+        needed, found = released.get(word), exports.symbols.get(word)
+        if needed is None or needed.home != file or word in MODULES[user]:
+            continue
+        if found is None or len(found.parameters) != len(needed.parameters):
+            what = f"the module {user} needs the released {word}, which your {file}.tla lacks"
+            raise TlaError(what, f"rename your module {file}, or update it", at, "TLA102")
