@@ -126,6 +126,11 @@ def _transitive_definitions_of_formula(claim: NamedFormula, model: Model) -> lis
     waiting, visited = [(claim.formula, claim.scope)], set[int]()
     while waiting:
         expression, scope = waiting.pop()
+        for instance in _instances_in_lets(expression):
+            if id(instance) not in visited:
+                visited.add(id(instance))
+                defined = DefinedOperator(instance, scope)
+                waiting += _add_definition_to_closure(defined, model, closure)
         for name in _names_used_in_expression(expression):
             for given in model.configuration.constants:
                 if given.name == name and id(given) not in visited:
@@ -180,6 +185,13 @@ def _add_definition_to_closure(
 def _constant_and_variable_names(modules: list[s.Module]) -> set[str]:
     """The constants and variables of modules, for which INSTANCE substitutes equal names."""
     return {declared.name for m in modules for declared in (*m.constants, *m.variables)}
+
+
+def _instances_in_lets(expression: s.Expr) -> Iterator[s.Definition]:
+    if isinstance(expression, s.Let):
+        yield from (d for d in expression.definitions if isinstance(d.body, s.Instance))
+    for child, _ in children(expression):
+        yield from _instances_in_lets(child)
 
 
 def _names_used_in_expression(expression: s.Expr) -> Iterator[str]:

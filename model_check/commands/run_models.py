@@ -243,7 +243,7 @@ def parse_or_draw_fingerprint_seed(options: Options) -> int | None:
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
     if options.checkpoint is not None and options.begun_in is None:
-        from ..tla.modules import folders_in_tla_path  # noqa: PLC0415  # loads the parser
+        from ..tla.module_lookup import folders_in_tla_path  # noqa: PLC0415  # loads the parser
 
         tla_path = tuple(str(folder.absolute()) for folder in folders_in_tla_path())
         options = replace(options, begun_in=os.getcwd(), tla_path=tla_path)

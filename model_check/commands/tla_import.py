@@ -54,7 +54,7 @@ from ..tla.errors import TlaError
 from ..tla.evaluate.community.io_modules import FILES_READ
 from ..tla.evaluate.work_budget import DeadlineReached, check_deadline, limit_total_time
 from ..tla.large_stack import run_on_large_stack
-from ..tla.modules import STANDARD
+from ..tla.module_lookup import STANDARD
 from ..tla.names import DefinedOperator
 from ..tla_model import DiscoveredTlaModel, TlaModel
 

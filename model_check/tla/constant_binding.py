@@ -355,7 +355,7 @@ class ConstantBinder:
         names: dict[str, Meaning] = {}
         for i, given in enumerate(entries):
             keys = split_arguments(given.arguments or "")
-            if given.arguments is None or given.replaces or len(keys) != count:
+            if given.arguments is None or given.replaces or given.module or len(keys) != count:
                 what = f"{given.name} needs {count} arguments, `=` and a value here"
                 advice = f"define an operator in the module, and write `{given.name} <- Name`"
                 raise TlaError(what, advice, given.at, "TLA111")
@@ -387,6 +387,8 @@ class ConstantBinder:
         found: Meaning | None = None
         if isinstance(e, s.Apply) and not e.args and not e.path:
             found = self.rebound.get(e.name) or self.root.scope.find(e.name)
+            if isinstance(self.root.scope.find(e.name), DefinedOperator | Constant):
+                self.root.library.refuse_name_of_java_operator(e.name, given.at)
             if e.name in replaced or isinstance(found, Variable):
                 why = "a variable" if isinstance(found, Variable) else "replaced itself"
                 raise invalid_right_side_error(given, why)

@@ -35,7 +35,8 @@ from .evaluate.levels import (
 from .evaluate.registers import reset_registers
 from .evaluate.tlc_order import TlcOrder
 from .evaluate.values import ModelValue
-from .modules import RootModule, read_file
+from .module_lookup import read_file
+from .modules import RootModule
 from .names import (
     DefinedOperator,
     LocalBinding,
@@ -209,6 +210,7 @@ class ModelBuilder:
 
     def build_model(self) -> Model:
         config, model = self.config, self.model
+        self.restore_bodies_of_constraints()
         if config.specification and (config.init or config.next):
             raise TlaError(
                 "the configuration has both SPECIFICATION and INIT or NEXT",
@@ -249,6 +251,16 @@ class ModelBuilder:
         if len(self.root.library.read) > 1 or self.root.module.modules:
             self.check_dynamic_scope()
         return model
+
+    def restore_bodies_of_constraints(self) -> None:
+        """TLC marks the body of a constraint C, which undoes ``C <- [M]D`` for every use of C."""
+        root, replacements = self.root, self.root.replacements
+        for name in (*self.config.constraints, *self.config.action_constraints):
+            own = root.scope.find(name)
+            if isinstance(own, DefinedOperator) and root.facts.levels.get(own.definition.at):
+                origin = replacements.origins.get(id(own))
+                if origin and origin.node not in replacements.nodes:
+                    replacements.bodies.pop(origin.bodies[0], None)
 
     def check_dynamic_scope(self) -> None:
         """**Errors** TlaError if TLC gives a name in any formula another meaning."""
@@ -292,6 +304,8 @@ class ModelBuilder:
         if not path and (own := scope.find(last)) and (origin := replacements.origins.get(id(own))):
             if origin.node not in replacements.nodes:  # TLC ignores `name <- [Module]other` here
                 scope = scope.child_scope({last: copy(own)})
+        if isinstance(scope.find(name), DefinedOperator) and name not in replacements.names:
+            self.root.library.refuse_name_of_java_operator(name, at)
         meaning, _ = self.levels.resolve_name(e, scope)
         if meaning is None:
             names = [n for n in self.root.scope.visible_names() if n.isidentifier()]

@@ -1,38 +1,27 @@
-"""Load TLA+ modules and elaborate EXTENDS and INSTANCE into scopes.
-
-As in TLC, a module is looked up in the enclosing modules, the folder of the root file, the given
-library folders and those of ``TLA_PATH``. Then come the modules that follow the root module in its
-file, the built-in ones, and those in ``standard/``. In a file with the name of a built-in module,
-only the operators that TLC overrides in Java are built in (:mod:`.java_overrides`).
-"""
+"""Elaborate the EXTENDS and INSTANCE of TLA+ modules into scopes."""
 
 from __future__ import annotations
 
 import inspect
 import math
-import os
-from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from copy import copy
 from dataclasses import replace
-from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
 
 from ...spec.lang.errors import Span, UsageError
-from ..text_files import read_text
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.built_in_modules import EXTENDS, MODULES
-from .evaluate.community.dependencies import operators_used_by
 from .evaluate.standard_modules import OPERATORS
 from .evaluate.tlc_order import TlcOrder
 from .java_overrides import (
-    FOR_STRINGS_ONLY,
     has_java_override,
     is_released,
     java_operators,
-    mark_built_in_definitions,
 )
+from .module_lookup import ModuleLoader
 from .names import (
     BuiltInOperator,
     Constant,
@@ -42,38 +31,17 @@ from .names import (
     Substitution,
     Variable,
 )
-from .parse import parse
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
 from .semantics.built_in_imports import imported_modules, passes_on
 from .semantics.signatures import STANDARD_EXTENDS
 from .semantics.symbols import exports_of_built_in_module
-from .stale_pluscal import describe_stale_translation
 
 __all__ = [
     "EVERYWHERE",
-    "STANDARD",
-    "ModuleLoader",
     "RootModule",
-    "folders_in_tla_path",
-    "read_file",
     "resolve_alias",
 ]
-
-STANDARD = Path(__file__).parent / "standard"
-IN_EVERY_TLC = (*STANDARD_EXTENDS, "Json", "Randomization", "TLCExt", "Toolbox")
-"""TLC prefers its own modules to those that follow the root module in its file."""
-
-
-def read_file(path: Path) -> str:
-    """Read a text file and normalise its line ends. **Errors** UsageError, also for a binary
-    file."""
-    return read_text(path).replace("\r\n", "\n").replace("\r", "\n")
-
-
-def folders_in_tla_path() -> list[Path]:
-    """Return the library folders that the environment variable ``TLA_PATH`` names."""
-    return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
 def built_in_operators(name: str) -> dict[str, BuiltInOperator]:
@@ -118,110 +86,6 @@ EVERYWHERE: dict[str, Meaning] = {
 }
 
 
-class ModuleLoader:
-    """Finds and parses modules, and caches them by name."""
-
-    def __init__(self, folder: Path, libraries: Sequence[Path] = ()) -> None:
-        self.folder = folder
-        self.libraries = [*libraries, *folders_in_tla_path()]
-        self.read: dict[str, s.Module] = {}
-        self.files: dict[str, str] = {}  # the text that was parsed; the file may change later
-        self.appended: dict[str, s.Module] = {}  # those that follow the root module in its file
-        self.built_in: set[str] = set()
-        self.warnings: list[str] = []
-
-    def load(self, path: Path) -> s.Module:
-        """Parse a file and return its first module. The first file is the root."""
-        text = read_file(path)
-        module, *others = map(mark_built_in_definitions, parse(text, str(path)))
-        if "BEGIN TRANSLATION" in text and (stale := describe_stale_translation(text)):
-            advice = f"translate it again: java -cp tla2tools.jar pcal.trans {path.name}"
-            self.warnings.append(f"{path.name}: {stale}; {advice}")
-        if not self.files:
-            self.appended = {other.name: other for other in reversed(others)}
-        self.files[str(path)] = text
-        if module.name != path.stem:
-            self.warnings.append(
-                f"{path.name} contains the module {module.name}, which TLC rejects; "
-                f"write `MODULE {path.stem}`, or rename the file"
-            )
-        return module
-
-    def find_module(self, name: str, at: Span | None) -> s.Module | None:
-        """Find and parse the module with this name. Return None if it is built in."""
-        if name in self.built_in:
-            return None
-        if name in self.read:
-            return self.read[name]
-        path, shipped = self.find_file(name), STANDARD / f"{name}.tla"
-        module = self.load(path) if path else self.find_appended_module(name)
-        if name in MODULES and (module is None or self.equals_built_in(module, at)):
-            self.built_in.add(name)
-            self.files.pop(str(path), None)
-            return None
-        if module or shipped.is_file():
-            self.read[name] = module or self.load(shipped)
-        else:
-            beside = [p.stem for p in self.folder.glob("*.tla")]
-            close = get_close_matches(name, [*beside, *MODULES], n=1)
-            advice = f"put {name}.tla beside the file, or name its folder in TLA_PATH"
-            raise TlaError(
-                f"there is no module {name}",
-                f"did you mean {close[0]}? If not, {advice}" if close else advice,
-                at,
-                "TLA102",
-            )
-        return self.read[name]
-
-    def find_file(self, name: str) -> Path | None:
-        paths = (folder / f"{name}.tla" for folder in (self.folder, *self.libraries))
-        return next(filter(Path.is_file, paths), None)
-
-    def find_appended_module(self, name: str) -> s.Module | None:
-        if name in self.appended and (name in MODULES or (STANDARD / f"{name}.tla").is_file()):
-            self.warnings.append(
-                f"TLC may use its own module {name}, and not the one that follows the root "
-                f"module; move that to {name}.tla"
-            )
-        return None if name in IN_EVERY_TLC else self.appended.get(name)
-
-    def equals_built_in(self, module: s.Module, at: Span | None) -> bool:
-        """Whether a module and its imports are unchanged, so that the faster built-in one serves.
-        A community module beside the root is still read: replacements then reach into it."""
-        name = module.name
-        return (
-            (name in STANDARD_EXTENDS or Path(module.at.file).parent != self.folder)
-            and is_released(name, module)
-            and not any(self.find_module(other, at) for other in imported_modules(name))
-        )
-
-    def warn_of_ignored_definitions(self, used: Collection[str]) -> None:
-        """Warn where Java code takes the place of a definition, or would do so in TLC."""
-        for name, module in self.read.items():
-            ignored = [d for d in module.definitions if d.home and d.name in used]
-            if changed := ", ".join(d.name for d in ignored if not is_released(name, d)):
-                self.warnings.append(
-                    f"as in TLC, built-in operators replace {changed} of the module {name}; "
-                    "to use its own definitions, rename the module"
-                )
-            if Path(module.at.file).with_name(f"{name}.class").is_file():
-                self.warnings.append(f"{name}.class is ignored; TLC runs it in place of {name}.tla")
-
-    def list_operators_using_changed_files(self) -> Iterator[tuple[Hashable, TlaError]]:
-        """Yield the built-in operators that TLC defines by a definition that a file has changed."""
-        for user in sorted(self.built_in):
-            for file in filter(None, map(self.read.get, imported_modules(user))):
-                kept = {d.name for d in file.definitions if d.home or is_released(file.name, d)}
-                changed = {*MODULES.get(file.name, ()), *(d.name for d in file.definitions)} - kept
-                in_java = {*java_operators(user)} - {*FOR_STRINGS_ONLY}
-                for name in MODULES[user].keys() - in_java if changed else ():
-                    if used := ", ".join(x for x in operators_used_by(name) if x in changed):
-                        what = f"{name} is built in, but TLC defines it by {used} of this module"
-                        advice = f"copy {user}.tla beside the file, or rename {file.name}"
-                        key = name, id(MODULES[user][name])
-                        yield key, TlaError(what, advice, file.at, "TLA102")
-
-
 class RootModule:
     """The root module with everything it extends and instantiates, before constants get values.
     ``configured`` lists the names that the configuration assigns or replaces.
@@ -238,9 +102,10 @@ class RootModule:
         self.module = self.library.load(path)
         self.library.read[self.module.name] = self.module
         self.facts = analyse(self.module, self.library.find_module)
-        self.library.warn_of_ignored_definitions(self.facts.used)
+        self.library.warn_of_ignored_definitions(self.facts)
         # The errors for uses of operators, by the innermost body of their DefinitionOrigin.
         self.refused = dict(self.library.list_operators_using_changed_files())
+        self.refused.update(self.library.list_changed_appended_operators())
         self.order = TlcOrder()  # of strings; the configuration has a part in it
         self.variables: list[Variable] = []
         self.constants: dict[str, Constant] = {}
@@ -261,7 +126,7 @@ class RootModule:
         self,
         module: s.Module,
         given: Mapping[str, Meaning] | None,
-        together: dict[str, Scope],
+        together: dict[Span, Scope],
         outer: Scope | None,
         context: dict[int, Meaning],
     ) -> Scope:
@@ -271,9 +136,14 @@ class RootModule:
         is added to ``context``. ``together`` holds the scopes of the modules that share these
         substitutions because one extends the other. An inner module sees the ``outer`` scope.
         """
-        if module.name in together:
-            return together[module.name]
-        scope = together[module.name] = Scope(dict(EVERYWHERE), outer, module, context=context)
+        if module.at in together:
+            return together[module.at]
+        scope = together[module.at] = Scope(dict(EVERYWHERE), outer, module, context=context)
+        hidden = self.facts.hidden_imports.get(module.at, set())
+
+        def first_meanings() -> dict[str, Meaning]:
+            return {name: scope.names[name] for name in sorted(hidden & scope.names.keys())}
+
         for name in module.extends:
             extended, around = self.find_module(name, scope, module.at)
             if extended is None:
@@ -281,7 +151,7 @@ class RootModule:
                 continue
             other = self.elaborate(extended, given, together, around, context)
             scope.modules |= other.modules
-            import_names(scope.names, other.exported)
+            import_names(scope.names, other.exported | first_meanings())
             scope.declared |= other.declared
             scope.variables |= other.variables
         scope.modules |= {inner.name: (inner, scope) for inner in module.modules}
@@ -303,6 +173,7 @@ class RootModule:
         hiding = {k for k, v in scope.names.items() if not is_overridable_built_in(v)}
         for instance, local in module.instances:
             found = self.instantiate(instance, scope, exported=not local)
+            found |= {k: v for k, v in first_meanings().items() if k in found}
             import_names(scope.names, found)
             if not local:
                 new = {
@@ -342,7 +213,7 @@ class RootModule:
         self,
         name: str,
         given: Mapping[str, Meaning] | None,
-        together: dict[str, Scope],
+        together: dict[Span, Scope],
         context: dict[int, Meaning],
     ) -> dict[str, Meaning]:
         """Return the operators of a built-in module, with those of the files that it extends."""

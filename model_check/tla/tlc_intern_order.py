@@ -18,7 +18,8 @@ from typing import NamedTuple
 from . import syntax as s
 from .comments import blank_comments
 from .config import ConstantAssignment
-from .modules import STANDARD, RootModule
+from .module_lookup import STANDARD
+from .modules import RootModule
 from .semantics.built_in_imports import read_words
 
 __all__ = [

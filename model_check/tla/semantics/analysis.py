@@ -59,6 +59,7 @@ class AnalysisResult:
     the locations of the definitions that are declared RECURSIVE. ``levels`` has the
     level of each definition as it is written, before any replacement, by its location.
     ``enclosing_names`` has the names that are in use where an inner module begins, by its location.
+    ``hidden_imports`` has the imported names that a community module has defined first, likewise.
     """
 
     without_level: set[Span]
@@ -66,6 +67,7 @@ class AnalysisResult:
     recursive: set[Span]
     levels: dict[Span, int]
     enclosing_names: dict[Span, set[str]]
+    hidden_imports: dict[Span, set[str]]
 
 
 def analyse(module: s.Module, find: Finder) -> AnalysisResult:
@@ -82,7 +84,7 @@ class _ModuleAnalysisCache:
         self.find = find
         self.checked: dict[str, Exports] = {}
         self.open: list[str] = []
-        self.facts = AnalysisResult(set(), set(), set(), {}, {})
+        self.facts = AnalysisResult(set(), set(), set(), {}, {}, {})
         self.expression_levels: dict[int, Level] = {}  # by the id of the location
 
     def exports_of(self, name: str, at: Span) -> Exports:
@@ -159,6 +161,7 @@ class _ModuleAnalyser:
                 raise unsupported_construct_error(
                     what, "give the inner module its own file", module.at
                 )
+        self.modules.facts.hidden_imports[module.at] = table.hidden_imports
         return table.exports
 
     def imported_exports(self, name: str, at: Span) -> Exports:

@@ -85,7 +85,8 @@ class Symbol:
     argument positions and levels with which an operator parameter is applied. An instance has
     ``members``, whose levels are read through its ``substitutions`` in order. ``home`` is the
     built-in module that defines the name. A ``tentative`` name exists in some releases of that
-    module only, so a module may use it or define it. ``pending`` is set from RECURSIVE until the
+    module only, so a module may use it or define it. A definition that does so
+    ``needs_old_release``. ``pending`` is set from RECURSIVE until the
     definition. ``indices`` is the number of arguments in the definition of a function. A
     parameter ``is_leibniz`` if only its value in the current step matters ("Specifying Systems",
     section 17.8).
@@ -102,6 +103,7 @@ class Symbol:
     substitutions: tuple[Mapping[Symbol, Level], ...] = ()
     home: str = ""
     tentative: bool = False
+    needs_old_release: bool = False
     pending: bool = False
     indices: int = 0
     is_leibniz: bool = True

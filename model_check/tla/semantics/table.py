@@ -28,6 +28,7 @@ class SymbolTable:
         # The inner modules of extended modules, which SANY does not always find.
         self.inherited_modules: set[str] = set() if outer is None else set(outer.inherited_modules)
         self.exports = Exports()
+        self.hidden_imports: set[str] = set()  # by tentative names
         self.undo: list[tuple[str, Symbol | None]] = []
         self.owner: Symbol | None = None  # the innermost definition or label
         self.bound: tuple[str, ...] = ()  # the names that binders have bound inside the owner
@@ -69,6 +70,7 @@ class SymbolTable:
         old = self.visible.get(symbol.name)
         if old is not None and not old.tentative:
             raise duplicate_name_error(symbol, old, symbol.at)
+        symbol.needs_old_release = old is not None
         self.add_unchecked(symbol, export=export)
 
     def add_or_keep_first(
@@ -77,7 +79,9 @@ class SymbolTable:
         """Add a declared or imported name. If it repeats a name of the same kind and arity, the
         first one wins, because SANY only warns about that. **Errors** TlaError."""
         old = self.visible.get(symbol.name)
-        if old is None or (old.tentative and not symbol.tentative):
+        if old is not None and is_hidden_in_current_release(symbol, old):
+            self.hidden_imports.add(symbol.name)
+        elif old is None or (old.tentative and not symbol.tentative):
             self.add_unchecked(symbol, export=export)
             return
         alike = is_extended or len(old.parameters) == len(symbol.parameters)
@@ -121,6 +125,19 @@ class SymbolTable:
             if name in dict(parse_signatures(text)):
                 return f"add {home} to EXTENDS" + (f", or {advice}" if close else "")
         return advice
+
+
+def is_hidden_in_current_release(imported: Symbol, old: Symbol) -> bool:
+    """Whether a tentative name wins over a user's definition that is imported later. It does
+    unless the specification can only be meant for a release without that name."""
+    return (
+        old.tentative
+        and not (old.is_arithmetic or imported.home or imported.needs_old_release)
+        and imported.kind is SymbolKind.OPERATOR
+        and imported.at != old.at
+        and [len(x.parameters) for x in imported.parameters]
+        == [len(x.parameters) for x in old.parameters]
+    )
 
 
 def duplicate_name_error(new: Symbol, old: Symbol, at: Span | None) -> TlaError:

@@ -60,21 +60,145 @@ def test_a_library_module_hides_an_unrelated_built_in_one() -> None:
     assert violations_of(check(ROOT).verdict)
 
 
+def warnings() -> list[str]:
+    return TlaModel(ROOT).load().root.library.warnings
+
+
+@pytest.mark.parametrize("folder", [".", "lib"])
 @pytest.mark.parametrize(
-    ("extended", "file", "name"),
+    ("module", "text", "invariant"),
     [
-        ("Bags", "Bags", ""),
-        ("BagsExt", "Folds", ""),
-        ("Json", "lib/Json", ""),
-        ("Json", "R", "Json"),
+        ("Bags", "EmptyBag == 3\nSubBag(b) == {}", "SubBag(EmptyBag) # {}"),
+        ("Folds", "MapThenFoldSet == FALSE", "MapThenFoldSet"),
+        ("Functions", "IsInjective(f) == TRUE", "IsInjective(<<x, x>>)"),
+        ("Functions", "IsInjective(f, g) == FALSE", "IsInjective(1, 2)"),
+        ("Naturals", "a + b == 0\nOne == 1", "x + One = 0"),
+        ("TLAPS", "SMT == FALSE", "SMT"),
     ],
 )
-def test_a_warning_says_that_tlc_reads_another_module(extended: str, file: str, name: str) -> None:
-    write_root(f"EXTENDS {extended}", "TRUE")
-    assert not TlaModel(ROOT).load().root.library.warnings
-    append_module(file, "ToJson(v) == TRUE\nToJsonArray(v) == TRUE", name)
-    (warning,) = TlaModel(ROOT).load().root.library.warnings
-    assert f"module {extended}" in warning
+def test_a_file_is_read_except_for_java_operators(
+    folder: str, module: str, text: str, invariant: str
+) -> None:
+    write_root(f"EXTENDS {module}", invariant)
+    append_module(f"{folder}/{module}", text)
+    assert violations_of(check(ROOT).verdict)
+
+
+def test_a_warning_names_the_changed_definitions_that_are_ignored() -> None:
+    write_root("EXTENDS Bags", "BagToSet(EmptyBag) = {}")
+    append_module("Bags", "EmptyBag == 3\n\\* as released\nBagToSet(B) == DOMAIN B")
+    assert check(ROOT)
+    (warning,) = warnings()
+    assert "replace EmptyBag of the module Bags" in warning
+
+
+def test_a_warning_names_a_java_class() -> None:
+    write_root("", "TRUE")
+    Path("R.class").touch()
+    (warning,) = warnings()
+    assert "R.class" in warning
+
+
+def test_an_unchanged_copy_is_the_built_in_module() -> None:
+    """If this fails after a change to the syntax tree, run ``benchmarks.tlc_words`` again."""
+    write_root("EXTENDS Integers", r"-1 \in Int")
+    append_module("Integers", "EXTENDS Naturals\nInt == {} \\* a placeholder\n-. a == 0 - a")
+    assert [*TlaModel(ROOT).load().root.library.read] == ["R"]
+    assert not warnings()
+
+
+def test_a_built_in_module_passes_on_the_file_that_it_extends() -> None:
+    write_root("EXTENDS FiniteSetsExt", "Range(<<1>>) = {1}")
+    append_module("Functions", "Range(f) == {}")
+    assert violations_of(check(ROOT).verdict)
+
+
+def test_a_built_in_operator_may_use_an_unchanged_definition() -> None:
+    write_root("EXTENDS FiniteSetsExt", "Choices({{1}}) = {{1}}")
+    append_module("Functions", r"Range(f) == {f[x] : x \in DOMAIN f}")
+    assert check(ROOT)
+
+
+@pytest.mark.parametrize(
+    ("extended", "invariant", "file", "text", "error"),
+    [
+        ("BagsExt", "TRUE", "Folds", "", "needs the released MapThenFoldSet"),
+        ("FiniteSetsExt", "Choices({}) # {}", "Functions", "Range(f) == {}", "defines it by Range"),
+        ("Sequences", "Cons(1, 2)", "Sequences", "Cons(a, b) == TRUE", "its Java code"),
+    ],
+)
+def test_a_file_that_built_in_operators_cannot_follow_is_refused(
+    extended: str, invariant: str, file: str, text: str, error: str
+) -> None:
+    write_root(f"EXTENDS {extended}", invariant)
+    append_module(file, text)
+    with pytest.raises(TlaError, match=error):
+        check(ROOT)
+
+
+def test_a_module_of_tlc_hides_an_appended_one() -> None:
+    write_root("EXTENDS TLCExt", "AssertEq(x, 1)")
+    append_module("R", "AssertEq(a, b) == TRUE", "TLCExt")
+    assert violations_of(check(ROOT).verdict)
+    (warning,) = warnings()
+    assert "module TLCExt" in warning
+
+
+def test_a_changed_operator_of_an_appended_community_module_is_refused() -> None:
+    write_root("EXTENDS Functions", "Range(<<1>>) = {}")
+    append_module("R", "Range(f) == {}", "Functions")
+    with pytest.raises(TlaError, match="may take Range"):
+        check(ROOT)
+
+
+@pytest.mark.parametrize("head", ["EXTENDS SequencesExt, H", "EXTENDS SequencesExt\nINSTANCE H"])
+@pytest.mark.parametrize("needs_old_release", [False, True])
+def test_an_operator_that_a_community_module_passes_on_hides_a_later_import(
+    head: str, *, needs_old_release: bool
+) -> None:
+    write_root(head, "Max({1}) = 0")
+    append_module("H", "EXTENDS SequencesExt\n" * needs_old_release + "Max(S) == 0")
+    assert bool(check(ROOT)) == needs_old_release
+    assert len(warnings()) == (not needs_old_release)
+
+
+def test_two_files_with_one_module_name_are_both_read() -> None:
+    write_root("EXTENDS H, G", "TRUE")
+    append_module("H", "")
+    append_module("G", "ASSUME FALSE", "H")
+    assert not check(ROOT)
+
+
+@pytest.mark.parametrize("keyword", ["CONSTRAINT", "ACTION_CONSTRAINT"])
+def test_no_use_of_a_constraint_is_replaced_through_its_module(keyword: str) -> None:
+    write_root("", "x = 0\nSafe == Inv", "1")
+    entries = f"INIT Init NEXT Next INVARIANT Safe {keyword} Inv CONSTANT Inv = [R]TRUE"
+    Path("R.cfg").write_text(entries, encoding="utf-8")
+    assert violations_of(check(ROOT).verdict)
+
+
+@pytest.mark.parametrize(
+    ("entries", "error"),
+    [
+        ("CONSTANT F(1) = 7 F(0) = [R]7", "F needs 1 arguments"),
+        ("CONSTANT Inv <- Any", "Any of the module TLC"),
+        ("INVARIANT Any", "Any of the module TLC"),
+    ],
+)
+def test_an_entry_that_tlc_reads_otherwise_is_refused(entries: str, error: str) -> None:
+    write_root("I == INSTANCE TLC\nAny == TRUE\nF(a) == 0", "TRUE")
+    Path("R.cfg").write_text(f"INIT Init NEXT Next {entries}", encoding="utf-8")
+    with pytest.raises(TlaError, match=error):
+        check(ROOT)
+
+
+@pytest.mark.parametrize(("old", "new"), [("y # 5", "y # 6"), ("N == 7", "N == 8")])
+def test_compare_sees_a_rewording_behind_an_instance_in_a_let(old: str, new: str) -> None:
+    write_root("N == 7", "LET J == INSTANCE H WITH y <- N IN J!K")
+    append_module("H", "CONSTANT y\nK == y # 5")
+    for file in (ROOT, Path("R.cfg"), Path("H.tla")):
+        ("lib" / file).write_bytes(file.read_bytes().replace(old.encode(), new.encode()))
+    assert TlaModuleComparison(TlaModel(ROOT), TlaModel("lib" / ROOT)).reworded == ["Inv"]
 
 
 def test_unbounded_chooses_at_one_position_of_two_modules_differ() -> None:
