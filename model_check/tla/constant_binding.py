@@ -39,6 +39,7 @@ from .names import (
     arity,
 )
 from .parse import parse_expression
+from .semantics.built_in_imports import imported_modules
 from .spellings import OPERATORS
 
 __all__ = [
@@ -281,6 +282,9 @@ class ConstantBinder:
             self.rebound[given.name] = meaning
         if isinstance(old, BuiltInOperator):
             replacements.built_in[old.name] = given.at
+        elif isinstance(old, DefinedOperator) and (home := old.scope.module):
+            if any(home.name in imported_modules(x) for x in root.library.built_in):
+                replacements.built_in[given.name] = given.at  # a built-in operator may use it
         if origin is not None and given.module is not None:
             self.refuse_conflicting_modules(given, origin.bodies[0])
             replacements.bodies[origin.bodies[0]] = meaning

@@ -117,6 +117,9 @@ def test_a_built_in_operator_may_use_an_unchanged_definition() -> None:
     write_root("EXTENDS FiniteSetsExt", "Choices({{1}}) = {{1}}")
     append_module("Functions", r"Range(f) == {f[x] : x \in DOMAIN f}")
     assert check(ROOT)
+    Path("R.cfg").write_bytes(b"INIT Init NEXT Next INVARIANT Inv CONSTANT Range <- Cardinality")
+    with pytest.raises(TlaError, match="Range is replaced"):
+        check(ROOT)
 
 
 @pytest.mark.parametrize(
