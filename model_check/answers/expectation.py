@@ -19,10 +19,7 @@ from .verdict import (
     Unknown,
     Verdict,
     Violated,
-    exit_code_of_kind,
     exit_code_of_verdict,
-    violations_of,
-    worst_exit_code,
 )
 
 __all__ = ["Outcome", "format_expectation", "outcome_of"]
@@ -50,23 +47,17 @@ def outcome_of(
     *,
     shortest: bool = True,
     strict: bool = False,
-    keep_going: bool = False,
 ) -> Outcome:
     """Compare a verdict with the expectation, and choose the exit code.
 
     ``shortest`` means that the search measures depths and finds shortest counterexamples, so that
     these figures can be compared. An unexpected violation has the exit code of that violation. A
-    model that unexpectedly holds, or has other figures, has ``UNEXPECTED``. With ``keep_going``,
-    the expected violation must be the only one.
+    model that unexpectedly holds, or has other figures, has ``UNEXPECTED``.
     """
     code = exit_code_of_verdict(verdict, strict=strict)
     if expect is None or isinstance(verdict, Unknown):
         return Outcome(verdict, expect, None, (), code)
     same, differences = _compare_with_expectation(verdict, expect, shortest)
-    if same and keep_going and isinstance(expect, expected.Violated):
-        if others := [v for v in violations_of(verdict) if v.name != expect.property]:
-            same, code = False, worst_exit_code(exit_code_of_kind(v.kind) for v in others)
-            differences.append(f"should violate only {expect.property}")
     if same and not differences:
         if code is not ExitCode.VACUOUS:
             code = ExitCode.HOLDS

@@ -520,7 +520,6 @@ class ModelCommandRunner:
             self.expected(found.model.expect, verdict),
             shortest=self.shortest,
             strict=self.options.strict,
-            keep_going=self.options.keep_going,
         )
         if self.options.json:
             from ..answers.json_output import model_result_to_json  # noqa: PLC0415  # slow to load

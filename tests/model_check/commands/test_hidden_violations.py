@@ -50,16 +50,17 @@ def variant_of(folder: Path, base: str, body: str) -> Path:
 
 
 @pytest.mark.parametrize(
-    ("command", "kind", "code"),
-    [("check", "invariant", 12), ("simulate", "invariant", 12), ("check", "eventually", 13)],
+    ("command", "kind"),
+    [("check", "invariant"), ("simulate", "invariant"), ("check", "eventually")],
 )
-def test_keep_going_tolerates_only_the_expected_violation(
-    tmp_path: Path, command: str, kind: str, code: int
+def test_keep_going_shows_violations_beside_the_expected_one(
+    tmp_path: Path, command: str, kind: str
 ) -> None:
     text = BASE + method("invariant", "known", "len(self.seen) < 1") + method(kind, "other")
     file = write(tmp_path, text + models("Base, expect=Violated('known')"))
-    assert run(command, file, "--keep-going").exit_code == code
-    assert run(command, file, "--keep-going", "--property", "known").exit_code == 0
+    result = run(command, file, "--keep-going")
+    assert result.exit_code == 0
+    assert "other" in result.output
 
 
 @pytest.mark.parametrize(

@@ -78,9 +78,9 @@ UNSOUND = 'name="any", protocol=Down, of=Down'
 
 def test_proofs_of_one_name_are_told_apart_by_their_class(tmp_path: Path) -> None:
     file = written(tmp_path, UNSOUND, SOUND)
-    code, text = run(file, "--json")
-    assert code == ExitCode.INCONCLUSIVE
-    proofs = json.loads(text)["proofs"]
+    result = CliRunner().invoke(main, ["prove", file, "--json", "--no-cache", "--jobs", "1"])
+    assert result.exit_code == ExitCode.INCONCLUSIVE
+    proofs = json.loads(result.stdout)["proofs"]
     assert [p["exit_code"] for p in proofs] == [ExitCode.INCONCLUSIVE, ExitCode.HOLDS]
     code, text = run(file)
     assert f"{file}::Down/any of Down: open" in text
