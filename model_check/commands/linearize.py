@@ -58,8 +58,8 @@ def run_linearize(
     history = found.history
     clients, count = len(history.clients), len(history)
     click.echo(f"{file}: {count} operations of {clients} clients, on a {shared.name}")
-    if found.cut is not None:
-        click.echo(f"  {file}:{found.cut}: the last event is cut off, and not read")
+    for warning in found.warnings:
+        click.echo(f"  {warning}")
     click.echo()
     if not any(op.returned for op in history):
         click.echo("  inconclusive: no operation completed, so there is nothing to check")

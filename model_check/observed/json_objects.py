@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
@@ -14,6 +14,7 @@ import msgspec
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import UsageError
+from ..json_keys import ConflictingKeyError, check_line_keys
 from ..text_files import make_decoding_error, read_byte_lines
 
 __all__ = ["JsonObjectReader", "encode_json"]
@@ -50,6 +51,7 @@ class JsonObjectReader(Generic[T]):
     msgspec decodes each as a ``kind``; error messages call it a ``what``. A killed program may
     leave an incomplete object. If that is the last in the file, has no final newline, and is valid
     as far as it goes, it is skipped, and ``cut`` is its line once the iteration has finished.
+    A key must not have two values, unless ``used_keys`` is given and omits it.
 
     **Errors** UsageError, with file and line.
     """
@@ -57,6 +59,7 @@ class JsonObjectReader(Generic[T]):
     path: Path
     kind: type[T]
     what: str = "JSON object"
+    used_keys: Container[str] | None = None
     cut: int | None = None
 
     def __iter__(self) -> Iterator[tuple[int, T]]:
@@ -69,6 +72,7 @@ class JsonObjectReader(Generic[T]):
             except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
                 pass  # the line is not exactly one object
             else:
+                self._check_keys(number, line)
                 yield number, found
                 continue
             text = line.strip()
@@ -80,6 +84,21 @@ class JsonObjectReader(Generic[T]):
             text = text.strip(SPACE)
             if text:
                 yield from ((number, x) for x in self._decode_comma_separated(number, text))
+
+    def _check_keys(self, number: int, text: bytes) -> None:
+        try:
+            check_line_keys(text, self.used_keys)
+        except (ConflictingKeyError, RecursionError) as error:
+            raise UsageError(f"{self.path}:{number}: not a valid {self.what}: {error}") from None
+
+    def _holds_whole_object(self, line: bytes) -> bool:
+        """Return whether a line could be a top-level object, not just a part of one."""
+        try:
+            keys = msgspec.json.decode(line.strip(SPACE), type=dict[str, Any])
+            msgspec.convert(keys, self.kind)
+        except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
+            return False
+        return any(key in (self.used_keys or ()) for key in keys)
 
     def _read_until_balanced(
         self, number: int, line: bytes, text: bytes, lines: Iterator[tuple[int, bytes]]
@@ -97,8 +116,10 @@ class JsonObjectReader(Generic[T]):
             parts.append(line)
             depth += _net_open_bracket_count(line)
         whole = b"\n".join(parts)
-        if line.endswith(b"\n") or not (
-            _is_truncated_json(whole) or _is_truncated_json(whole + b"0")
+        if (
+            line.endswith(b"\n")
+            or any(map(self._holds_whole_object, parts[1:]))
+            or not (_is_truncated_json(whole) or _is_truncated_json(whole + b"0"))
         ):
             raise self._decoding_error(number, whole, "the value that begins here is unterminated")
         self.cut = number
@@ -109,6 +130,7 @@ class JsonObjectReader(Generic[T]):
         several: Any = list[self.kind]  # type: ignore[name-defined]  # known at run time
         try:
             found: list[T] = msgspec.json.decode(b"[" + text + b"]", type=several)
+            self._check_keys(number, b"[" + text + b"]")
             return found
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as error:
             why: object = error

@@ -10,7 +10,6 @@ from dataclasses import replace
 from numbers import Real
 from os import PathLike, fspath
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Any, Literal, get_args
 from warnings import warn
 
@@ -368,15 +367,15 @@ def read_history(path: str | PathLike[str]) -> History:
 
     **Errors** UsageError with file and line.
     """
-    return _read_history_and_warn_if_cut(Path(path), None).history
+    return _read_history_and_warn(Path(path), None).history
 
 
-def _read_history_and_warn_if_cut(path: Path, shared: SharedObject | None) -> HistoryFile:
+def _read_history_and_warn(path: Path, shared: SharedObject | None) -> HistoryFile:
     from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # light
 
     found = read_history_file(path, shared)
-    if found.cut is not None:
-        warn(f"{path}:{found.cut}: the last event is cut off, and not read", stacklevel=3)
+    for warning in found.warnings:
+        warn(warning, stacklevel=3)
     return found
 
 
@@ -416,7 +415,7 @@ def check_history(
     shared = OBJECTS[model] if isinstance(model, str) else model
     if isinstance(history, str | PathLike):
         path = Path(history)
-        found = _read_history_and_warn_if_cut(path, shared)
+        found = _read_history_and_warn(path, shared)
         history, shared = found.history, shared or found.detect_object_type(path)
     elif not isinstance(history, History):
         history, shared = _history_from_events(history, shared)
@@ -434,15 +433,16 @@ def check_history(
 def _history_from_events(
     events: Iterable[Mapping[str, object]], shared: SharedObject | None
 ) -> tuple[History, SharedObject]:
-    """Parse in-memory events, by writing them to a temporary file with one event per line."""
-    from .model_check.observed.history.read import read_history_file  # noqa: PLC0415  # light
-    from .model_check.observed.json_objects import encode_json  # noqa: PLC0415  # likewise
+    """Parse in-memory events. Messages give an event's number in place of a file and line."""
+    from .model_check.observed.history.events import convert_python_events  # noqa: PLC0415  # light
+    from .model_check.observed.history.read import build_history  # noqa: PLC0415  # likewise
 
-    with TemporaryDirectory() as folder:
-        file = Path(folder) / "event"
-        file.write_bytes(b"\n".join(encode_json(dict(event)) for event in events))
-        try:
-            found = read_history_file(file, shared)
-            return found.history, shared or found.detect_object_type(file)
-        except UsageError as error:
-            raise UsageError(str(error).replace(f"{file}:", "event ")) from None
+    source = Path("event")
+    try:
+        found = build_history(convert_python_events(events, source), source, shared)
+        shared = shared or found.detect_object_type(source)
+    except UsageError as error:
+        raise UsageError(str(error).replace("event:", "event ", 1)) from None
+    for warning in found.warnings:
+        warn(warning.replace("event:", "event ", 1), stacklevel=3)
+    return found.history, shared

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+from dataclasses import dataclass
+from decimal import Decimal
 from math import inf, nan
 from pathlib import Path
 from typing import get_args
@@ -12,6 +14,7 @@ import pytest
 from ballotproof import check_history, read_history
 from ballotproof.api import Consistency
 from ballotproof.histories import Operation, SharedObject
+from ballotproof.model_check.observed.history.operation import History
 from ballotproof.model_check.observed.history.weak_consistency import WEAK_MODELS
 from ballotproof.spec.lang.errors import UsageError
 
@@ -126,3 +129,39 @@ def test_a_truncated_event_is_reported(tmp_path: Path) -> None:
     for read in (check_history, read_history):
         with pytest.warns(UserWarning, match="4: the last event is cut off"):
             read(file)
+
+
+@dataclass
+class Box:
+    content: object
+
+
+@pytest.mark.parametrize(
+    ("value", "other"),
+    [
+        (b"a", "YQ=="),
+        ({1: 2}, {"1": 2}),
+        ({1}, [1]),
+        (Decimal(1), "1"),
+        (nan, "NaN"),
+        (Box(1), {"content": 1}),
+        ([Box(b"a")], [Box("YQ==")]),
+    ],
+)
+def test_values_with_the_same_json_differ(value: object, other: object) -> None:
+    assert check_history(call("write", value) + call("read", value))
+    assert not check_history(call("write", value) + call("read", other))
+
+
+def test_a_set_is_read_as_a_python_set() -> None:
+    assert check_history(call("add", b"a") + call("add", 1) + call("read", {1, b"a"}))
+
+
+def test_a_decreasing_time_is_reported() -> None:
+    with pytest.warns(UserWarning, match="event 3: `time` decreases"):
+        check_history(call("read", None, time=2) + call("write", 1, time=1))
+
+
+def test_positions_may_be_negative() -> None:
+    stale = [Operation(0, "write", 1, -9, -8), Operation(0, "read", None, -7, -6)]
+    assert not check_history(History.of(stale))

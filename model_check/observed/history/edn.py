@@ -123,11 +123,22 @@ class EdnMapReader:
                         known[token] = value
                 _append_element(stack, value, number)
         around = stack[:1] if stack and stack[0].opened in "[(" else []
+        if around and around[0].inside:
+            raise EdnSyntaxError(
+                around[0].line, f"{format_value(around[0].inside[0])} is not a map"
+            )
         if len(stack) > len(around):
             begun = stack[len(around)].line
-            if line.endswith("\n"):
+            if line.endswith("\n") or any(_is_event(x) for frame in stack for x in frame.inside):
                 raise EdnSyntaxError(begun, "the value that begins here is unterminated")
             self.cut = begun
+
+
+def _is_event(value: Value) -> bool:
+    """Return whether a value looks like an event, perhaps with a tag. Inside an unterminated map,
+    it shows that the map is not the last one."""
+    text = format_value(value)
+    return isinstance(value, MapValue | Symbol) and "process: " in text and "type: " in text
 
 
 def _pop_tags_if_top_level_map(stack: list[_UnclosedCollection]) -> bool:

@@ -7,7 +7,7 @@ keys are ignored. The format is detected from the start of the text.
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Literal
@@ -19,9 +19,10 @@ from ...text_files import read_text_lines, words_occur_more_often_than
 from ..json_objects import JsonObjectReader
 from . import edn
 from .jepsen_text import JepsenTextReader, is_jepsen_text_format
-from .values import PLAIN, MapValue, Symbol, Value, format_value
+from .python_values import from_python_value
+from .values import PLAIN, MapValue, Symbol, Value, format_value, values_equal
 
-__all__ = ["Event", "EventReader", "to_hashable_value"]
+__all__ = ["Event", "EventReader", "convert_python_events", "to_hashable_value"]
 
 WHAT = "event of a history"
 
@@ -37,6 +38,12 @@ class Event(msgspec.Struct, frozen=True):
     key: object = msgspec.UNSET
     value: object = msgspec.UNSET
     result: object = msgspec.UNSET
+    time: object = msgspec.UNSET
+    index: object = msgspec.UNSET
+
+
+USED_KEYS = frozenset({"process", "type", "f", "key", "value", "result"})
+"""The keys on which a verdict depends."""
 
 
 CAPITALS = {x: name for name in ("key", "value", "result") for x in (name.title(), name.upper())}
@@ -91,7 +98,7 @@ class EventReader:
         elif self._is_edn_file():
             found = _EdnEventReader(self.path, edn.EdnMapReader(read_text_lines(self.path)))
         else:
-            found = JsonObjectReader(self.path, _EventRejectingMiscasedKeys, WHAT)
+            found = JsonObjectReader(self.path, _EventRejectingMiscasedKeys, WHAT, USED_KEYS)
         yield from found
         self.cut = found.cut
 
@@ -128,6 +135,9 @@ class _EdnEventReader:
         for name, value in zip(inside[::2], inside[1::2], strict=True):
             field = FIELDS.get(name)
             if field is not None:
+                if field in given and field in USED_KEYS and not values_equal(given[field], value):
+                    said = f"the key `{field}` occurs twice, with different values"
+                    raise UsageError(f"{self.path}:{number}: not a valid {WHAT}: {said}")
                 given[field] = value
         if given.get("process") == NEMESIS:
             return None
@@ -162,6 +172,22 @@ FIELDS: dict[Value, str] = {
     for name in (Symbol(f":{field.name}"), field.name)
 }
 """The field for each keyword, and for the string that some tools write in its place."""
+
+
+def convert_python_events(
+    events: Iterable[Mapping[str, object]], path: Path
+) -> Iterator[tuple[int, Event]]:
+    """Number in-memory events as if they were the lines of a file. **Errors** UsageError."""
+    for number, event in enumerate(events, 1):
+        fields = {
+            name: from_python_value(x) if name in CAPITALS.values() else msgspec.to_builtins(x)
+            for name, x in dict(event).items()
+            if name in FIELDS
+        }
+        try:
+            yield number, msgspec.convert(fields, _EventRejectingMiscasedKeys)
+        except msgspec.ValidationError as error:
+            raise UsageError(f"{path}:{number}: not a valid {WHAT}: {error}") from None
 
 
 def to_hashable_value(found: object) -> Value:

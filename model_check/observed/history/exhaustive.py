@@ -80,6 +80,7 @@ def search_all_linearizations(
     history: History, shared: SharedObject, spend: Callable[[], None]
 ) -> LinearizationSearchResult:
     """Try all orders. ``spend`` is called for each configuration, and may raise to stop."""
+    shared = shared.for_operations(history)
     ops = [op for op in history if not shared.is_pending_read(op)]
     begin = _build_linked_event_list(ops)
     missing = sum(not op.pending for op in ops)  # responses still to explain

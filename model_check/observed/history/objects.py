@@ -84,6 +84,15 @@ class SharedObject:
     def is_built_in(self) -> bool:
         return any(self.step is x.step for x in OBJECTS.values())
 
+    def for_operations(self, ops: Iterable[Operation]) -> SharedObject:
+        """Return the object with a ``passive`` that is right for these operations: if None is
+        enqueued, a dequeue that returns None may have removed it."""
+        if self.passive is _is_read_only_queue_operation and any(
+            op.name == "enqueue" and op.argument is None for op in ops
+        ):
+            return replace(self, passive=lambda _: False)
+        return self
+
     def is_pending_read(self, op: Operation) -> bool:
         """Return whether this is a read without a response, which nobody can have noticed."""
         return op.returned is None and op.name == "read" and self.passive(op)

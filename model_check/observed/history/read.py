@@ -32,7 +32,7 @@ from __future__ import annotations
 
 import itertools
 import unicodedata
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -40,13 +40,21 @@ import msgspec
 
 from ....spec.lang.errors import UsageError
 from .events import Event, EventReader, to_hashable_value
+from .ignored_input import IgnoredInputWarnings
 from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
-from .objects import KEY_VALUE, SharedObject, UnknownOperation, detect_object_type
+from .objects import KEY_VALUE, REGISTER, SharedObject, UnknownOperation, detect_object_type
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
 from .transactions import parse_transaction
 from .values import PLAIN, MapValue, SetValue, format_value, values_equal
 
-__all__ = ["MOST_EVENTS", "Event", "HistoryFile", "read_history", "read_history_file"]
+__all__ = [
+    "MOST_EVENTS",
+    "Event",
+    "HistoryFile",
+    "build_history",
+    "read_history",
+    "read_history_file",
+]
 
 TAKE_VALUE = RETURN_NOTHING | {"cas", "add"}
 """The operations that are called with a value, which their response may repeat."""
@@ -71,6 +79,7 @@ class HistoryFile:
     history: History
     cut: int | None
     names: dict[str, int] = field(default_factory=dict)
+    warnings: tuple[str, ...] = ()
 
     def detect_object_type(self, path: Path, *, has_initial: bool = False) -> SharedObject:
         """Return the object that the history uses. With ``has_initial``, reads may return a value
@@ -124,6 +133,17 @@ def read_history_file(path: Path, shared: SharedObject | None = None) -> History
     found = EventReader(path)
     if found.has_more_events_than(MOST_EVENTS):
         raise UsageError(f"{path}: {TOO_MANY_EVENTS}")
+    built = build_history(found, path, shared)
+    if found.cut is None:
+        return built
+    warning = f"{path}:{found.cut}: the last event is cut off, and not read"
+    return replace(built, cut=found.cut, warnings=(*built.warnings, warning))
+
+
+def build_history(
+    found: Iterable[tuple[int, Event]], path: Path, shared: SharedObject | None
+) -> HistoryFile:
+    """Pair the calls and responses among numbered events. **Errors** UsageError."""
     custom = shared is not None and not shared.is_built_in
     aliased: list[str] = []
 
@@ -140,12 +160,19 @@ def read_history_file(path: Path, shared: SharedObject | None = None) -> History
         ahead, paired = detect_keyed_values(events, MOST_EVENTS)
     except AmbiguousKeysError as error:
         raise UsageError(f"{path}:{error.line}: {error}") from None
-    reader = _HistoryBuilder(path, shared, paired, custom)
+    reader = _HistoryBuilder(path, shared, paired, custom, IgnoredInputWarnings(path))
     for line, event in itertools.chain(ahead, events):
         reader.add_event(line, event)
     history = reader.build_history()
+    if shared is REGISTER:
+        keyed = [op for op in history if op.key is not None]
+        if other := next((op for op in keyed if not values_equal(op.key, keyed[0].key)), None):
+            reader.warnings.add(other.called, "a `register` treats all keys as one, unlike `kv`")
     return HistoryFile(
-        _treat_empty_string_as_absent(history) if aliased else history, found.cut, reader.names
+        _treat_empty_string_as_absent(history) if aliased else history,
+        None,
+        reader.names,
+        tuple(reader.warnings.found.values()),
     )
 
 
@@ -186,6 +213,8 @@ class _HistoryBuilder:
     shared: SharedObject | None
     paired: bool
     custom: bool
+    warnings: IgnoredInputWarnings
+    key_spellings: dict[Value, str] = field(default_factory=dict)
     names: dict[str, int] = field(default_factory=dict)
     open: dict[Hashable, _PendingCall] = field(default_factory=dict)
     given_up: dict[Hashable, int] = field(default_factory=dict)
@@ -204,6 +233,8 @@ class _HistoryBuilder:
             raise self.error_at(line, TOO_MANY_EVENTS)
         self.place = max(line, self.place + 1)
         process = _normalise_unicode_name(event.process)
+        if event.type in ("invoke", "ok"):
+            self.warnings.check_order(line, event)
         if event.type == "invoke":
             self.add_call(line, event, process)
             return
@@ -283,12 +314,9 @@ class _HistoryBuilder:
 
     def extract_key_and_value(self, line: int, event: Event) -> tuple[Value, Value]:
         """Return the key and the value of an event; None for one that is absent."""
-        if not self.paired:
-            return _normalise_unicode_name(to_hashable_value(event.key)), to_hashable_value(
-                event.value
-            )
-        if event.value is msgspec.UNSET and event.type == "ok":
-            return None, None
+        if not self.paired or (event.value is msgspec.UNSET and event.type == "ok"):
+            key = self.normalise_key(line, to_hashable_value(event.key))
+            return key, to_hashable_value(event.value)
         if not is_pair(event.value):
             raise self.error_at(
                 line,
@@ -303,7 +331,15 @@ class _HistoryBuilder:
                 f"the event has key {format_value(named)}, but its key-value pair "
                 f"(jepsen.independent) has key {format_value(key)}",
             )
-        return _normalise_unicode_name(key), value
+        return self.normalise_key(line, key), value
+
+    def normalise_key(self, line: int, key: Value) -> Value:
+        if type(key) is not str or key.isascii():
+            return key
+        normal = _normalise_unicode_name(key)
+        if self.key_spellings.setdefault(normal, key) != key:
+            self.warnings.add(line, "keys that differ only in Unicode normalisation count as one")
+        return normal
 
     def check_call_arguments(self, line: int, event: Event, value: Value) -> None:
         """Check that a call has exactly the arguments that its operation takes."""

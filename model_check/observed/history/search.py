@@ -60,7 +60,7 @@ class LinearizationSearch:
         if shared.specialise is not None and (found := shared.specialise(ops, shared.initial)):
             ops, shared = found[0], replace(shared, initial=found[1], step=found[2])
         self.ops = [op for op in ops if op.returned is not None or not shared.is_pending_read(op)]
-        self.shared = shared
+        self.shared = shared.for_operations(ops)
         self.order: list[int] = []
         self.tried = 0
         self.furthest = 0

@@ -29,7 +29,7 @@ class InterleavingSearch:
     operation at the furthest point reached."""
 
     def __init__(self, history: History, shared: SharedObject) -> None:
-        self.shared = shared
+        self.shared = shared.for_operations(history)
         ops = [op for op in history if not shared.is_pending_read(op)]
         self.left: dict[Hashable, list[Operation]] = defaultdict(list)
         for op in reversed(ops):

@@ -14,6 +14,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence
+from enum import Enum
 from typing import Any, cast
 
 from .operation import Operation
@@ -46,6 +47,7 @@ def parse_transaction(value: Value) -> tuple[tuple[MicroOperation, ...], Value]:
         if not isinstance(step, tuple) or len(step) != 3:
             raise ValueError(f"{format_value(step)} is not a micro-operation [NAME, KEY, VALUE]")
         said = step[0].text.removeprefix(":") if isinstance(step[0], Symbol) else step[0]
+        said = said.value if isinstance(said, Enum) else said
         if said not in NAMES:
             raise ValueError(f"a txn has no micro-operation {said}; it has r, w and append")
         if NAMES[said] == "r":

@@ -8,7 +8,7 @@ compared with :func:`values_equal` and hashed by their :func:`equality_key`.
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable
+from collections.abc import Hashable, Iterator
 from enum import Enum
 
 import msgspec
@@ -45,6 +45,9 @@ class SetValue(msgspec.Struct, frozen=True):
     """An EDN set, with its elements sorted by their printed forms."""
 
     elements: tuple[Value, ...]
+
+    def __iter__(self) -> Iterator[Value]:
+        return iter(self.elements)
 
 
 class _BooleanEqualityKey(Enum):

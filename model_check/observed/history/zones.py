@@ -86,7 +86,7 @@ class UniqueWriteRegisterChecker:
         for value in ends:
             write = self.writes[value]
             if write is None:
-                ends[value] = -1  # it was there before all calls
+                ends[value] = -FOR_EVER  # it was there before all calls
             else:
                 calls[value] = max(calls[value], write.called)
         return self._order_by_zones(ends, calls, until)
@@ -117,7 +117,7 @@ class UniqueWriteRegisterChecker:
             read = op.name == "read"
             if read and (op.returned is None or op.returned > until):
                 continue
-            first = -1 if write is None else write.called
+            first = -FOR_EVER if write is None else write.called
             if value in instants:
                 found.append((instants[value], True, first, read, number, op))
             else:

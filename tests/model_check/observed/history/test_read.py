@@ -385,3 +385,58 @@ def test_reads_of_another_workload_are_not_checked_as_a_register(
 def test_a_lock_that_was_refused_is_not_taken_as_acquired(written: Written) -> None:
     code, output = linearize_edn(written, "0 invoke :f :acquire", "0 ok :f :acquire :value false")
     assert (code, "its type must then be fail" in output) == (64, True)
+
+
+WRITE_EDN = "{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write}\n"
+READ_EDN = "{:process 1 :type :invoke :f :read}\n{:process 1 :type :ok :f :read :value 2}"
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        (STALE[:-2] + ', "value": 2}\n', "occurs twice"),
+        (WRITE_EDN + READ_EDN[:-1] + " :value 1}", "occurs twice"),
+        (WRITE_EDN + "{:process 2 :type\n" + READ_EDN, "unterminated"),
+        (f"[{WRITE_EDN}[{READ_EDN}]\n", "is not a map"),
+        (STALE.replace('"x"}\n', '"x"}\n{"process":\n').strip(), "unterminated"),
+        (
+            line(0, "invoke", "write", value=["x", 1])
+            + line(0, "ok", "write", key="y")
+            + line(0, "invoke", "read", value=["x", None]),
+            "the response has key y",
+        ),
+    ],
+    ids=["json key", "edn key", "torn edn", "nested list", "torn json", "other key"],
+)
+def test_no_part_of_a_history_is_dropped(written: Written, text: str, said: str) -> None:
+    run = CliRunner().invoke(main, ["linearize", str(written(text))])
+    assert run.exit_code == 64
+    assert said in run.output
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "said"),
+    [
+        ({"time": 2}, {"time": 1.5}, "`time` decreases"),
+        ({"time": "10:02"}, {"time": "10:01"}, "`time` decreases"),
+        ({"index": 2}, {"index": 1}, "`index` decreases"),
+        ({"key": "x"}, {"key": "y"}, "a `register` treats all keys as one"),
+        ({"key": "é"}, {"key": "e\u0301"}, "keys that differ only in Unicode"),
+    ],
+)
+def test_ignored_input_is_reported(written: Written, first, second, said: str) -> None:
+    for other in (first, second):
+        path = written(line(0, "invoke", "read", **first) + line(1, "invoke", "read", **other))
+        run = CliRunner().invoke(main, ["linearize", str(path), "--of", "register"])
+        assert (f"{path}:2: {said}" in run.output) == (other is second)
+
+
+@pytest.mark.parametrize(("last", "code"), [(None, 12), (1, 0)])
+def test_dequeuing_null_removes_it(written: Written, last: int | None, code: int) -> None:
+    text = "".join(
+        line(0, "invoke", "enqueue", value=x) + line(0, "ok", "enqueue") for x in (None, 1)
+    )
+    text += "".join(
+        line(0, "invoke", "dequeue") + line(0, "ok", "dequeue", value=x) for x in (None, last)
+    )
+    assert CliRunner().invoke(main, ["linearize", str(written(text))]).exit_code == code

@@ -1,0 +1,45 @@
+"""Warn where a history says something that its check ignores, and that could change the verdict."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import msgspec
+
+from .events import Event
+from .values import Symbol
+
+__all__ = ["IgnoredInputWarnings"]
+
+
+class IgnoredInputWarnings:
+    """Collects the first warning of each kind, with its file and line, in ``found``."""
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.found: dict[str, str] = {}
+        self.stamps: dict[str, Any] = {}
+
+    def add(self, line: int, what: str) -> None:
+        self.found.setdefault(what, f"{self.path}:{line}: {what}")
+
+    def check_order(self, line: int, event: Event) -> None:
+        """Warn if the time or the index of an event contradicts its position."""
+        if event.time is event.index is msgspec.UNSET:
+            return
+        for name, given in (("time", event.time), ("index", event.index)):
+            stamp, last = given.text if type(given) is Symbol else given, self.stamps.get(name)
+            if type(stamp) is int and type(last) is int and stamp >= last:  # the common case
+                self.stamps[name] = stamp
+            elif isinstance(stamp, int | float | str):
+                if _is_earlier(stamp, last):
+                    self.add(line, f"`{name}` decreases, but events are checked in the order given")
+                self.stamps[name] = stamp
+
+
+def _is_earlier(stamp: float | str, other: object) -> bool:
+    """Compare two numbers, or two texts of the same width, such as ISO 8601 times."""
+    if isinstance(stamp, str):
+        return isinstance(other, str) and len(stamp) == len(other) and stamp < other
+    return isinstance(other, int | float) and stamp < other
