@@ -18,7 +18,7 @@ from .parameter_domains import DomainSource, list_domain_sources, parameter_name
 from .protocol import Protocol, field_names
 from .source import method_ast
 
-__all__ = ["find_early_domain"]
+__all__ = ["find_early_domain", "rebinds_name"]
 
 Method = Callable[..., Any]
 
@@ -58,7 +58,7 @@ def _follow(protocol: type[Protocol], calls: tuple[Method, ...], name: str) -> _
     method = calls[-1]
     for source in list_domain_sources(method, name):
         before = [x for statement in source.prefix for x in ast.walk(statement)]
-        if any(isinstance(x, ast.Return) or _rebinds(x, name) for x in before):
+        if any(isinstance(x, ast.Return) or rebinds_name(x, name) for x in before):
             return None
         is_used = any(isinstance(x, ast.Name) and x.id == name for x in before)
         match source.domain:
@@ -79,7 +79,7 @@ def _follow(protocol: type[Protocol], calls: tuple[Method, ...], name: str) -> _
     return None
 
 
-def _rebinds(node: ast.AST, name: str) -> bool:
+def rebinds_name(node: ast.AST, name: str) -> bool:
     """Return whether a node assigns a name, or captures it in a pattern."""
     if isinstance(node, ast.Name):
         return node.id == name and not isinstance(node.ctx, ast.Load)

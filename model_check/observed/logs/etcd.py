@@ -40,6 +40,7 @@ ROLES = {
 CHANGES = {"AddNewServer": "adds", "RemoveServer": "removes", "AddLearner": "removes"}
 COMMAND = "v1"
 """The value of every entry that is not a membership change."""
+USED_KEYS = frozenset({"tag", "event", "ts", *Event.__struct_fields__})
 MAX_TERM = 100_000
 MAX_INDEX = 1_000_000
 
@@ -67,7 +68,7 @@ def _unwrap_logger_envelope(raw: dict[str, Any]) -> Any:
 def is_etcd_trace(path: Path) -> bool:
     """Return whether a file has an event of etcd before any line of our own format."""
     refuse_oversized_trace_files([path])
-    for _, raw in JsonObjectReader(path, dict[str, Any]):
+    for _, raw in JsonObjectReader(path, dict[str, Any], used_keys=USED_KEYS):
         if _unwrap_logger_envelope(raw) is not None:
             return True
         if not raw.keys().isdisjoint((*HEADER_KEYS, *LINE_KEYS)):
@@ -85,7 +86,7 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
     cut: list[str] = []
     ignored: list[str] = []
     for path in paths:
-        reader = JsonObjectReader(path, dict[str, Any])
+        reader = JsonObjectReader(path, dict[str, Any], used_keys=USED_KEYS)
         before, has_log_lines = len(records), False
         for number, raw in reader:
             if (event := _unwrap_logger_envelope(raw)) is not None:
@@ -96,6 +97,10 @@ def read_etcd_trace(paths: Sequence[Path]) -> MergedLogs:
             if has_log_lines:
                 raise UsageError(f"{path} is not an etcd trace as {paths[0]} is; validate it alone")
             ignored.append(f"{path} has no event of etcd's Raft library, and is not checked")
+        elif has_log_lines:
+            raise UsageError(
+                f"{path} mixes etcd's events with steps or states; validate each alone"
+            )
         cut += [f"{path}:{reader.cut}"] * (reader.cut is not None)
     if len(paths) > 1:
         for record in records:

@@ -12,10 +12,12 @@ from dataclasses import dataclass, field
 from types import UnionType
 from typing import Any, Union
 
+from ....spec.lang.early_domains import rebinds_name
 from ....spec.lang.execute import DomainSource, Execution, Snapshot, enumerate_type, has_type
 from ....spec.lang.model import Model
 from ....spec.lang.mutable_values import has_mutable_fields
 from ....spec.lang.network import Network
+from ....spec.lang.parameter_domains import parameter_names
 from ....spec.lang.protocol import Disabled, Protocol
 from ....spec.lang.source import hints_of, method_ast
 from ....spec.lang.values import Bag, Map, Set
@@ -52,6 +54,7 @@ class _ParameterEnumerationOrder:
     """The parameters of an action, their types, and the order in which they are chosen.
 
     ``guards`` are the action's leading guards, each with the parameters that it reads.
+    ``unguarded`` are the parameters for which it may accept a value outside their domain.
     """
 
     names: list[str]
@@ -59,6 +62,7 @@ class _ParameterEnumerationOrder:
     natural: dict[str, list[Any] | None]
     order: list[str]
     guards: list[tuple[frozenset[str], DomainSource]]
+    unguarded: set[str]
 
 
 @dataclass(slots=True)
@@ -124,11 +128,16 @@ def overlay_backing_collection(value: Any) -> MultisetOverlay | None:
     return found if isinstance(found, MultisetOverlay) else None
 
 
+def matching_elements(held: MultisetOverlay, choice: LoggedValuePattern) -> Iterator[Any]:
+    """Yield the elements that match the pattern."""
+    if choice.only:
+        return (x for x in choice.only if x in held)
+    return filter(choice.matches, choice.possibly_matching_elements(held))
+
+
 def contains_matching_element(held: MultisetOverlay, choice: LoggedValuePattern) -> bool:
     """Return whether some element matches the pattern."""
-    if choice.only:
-        return choice.only[0] in held
-    return any(map(choice.matches, choice.possibly_matching_elements(held)))
+    return any(True for _ in matching_elements(held, choice))
 
 
 def _overlay_of_frozen_collection(
@@ -315,8 +324,25 @@ class IncrementalExecution(Execution):
             drawn.sort(key=lambda name: self._draw_position(method, name, hints[name]))
             order = [name for name in names if natural[name] is not None] + drawn
             guards = list(_leading_require_guards(method_ast(method).body, frozenset(names)))
-            self._plans[method] = _ParameterEnumerationOrder(names, hints, natural, order, guards)
+            unguarded = {x for x in drawn if self._may_skip_domain_guard(method, x, hints[x])}
+            self._plans[method] = _ParameterEnumerationOrder(
+                names, hints, natural, order, guards, unguarded
+            )
         return self._plans[method]
+
+    def _may_skip_domain_guard(
+        self, method: Callable[..., Any], name: str, annotation: Any
+    ) -> bool:
+        """Return whether a method may return, or assign a parameter, before it tests its domain."""
+        source = self._require_domain_source(method, name, annotation)
+        for node in (x for statement in source.prefix for x in ast.walk(statement)):
+            if isinstance(node, ast.Return) or rebinds_name(node, name):
+                return True
+        if source.parent is None:
+            return False
+        callee, place = source.callee(self.protocol, method), source.parameter
+        there = parameter_names(callee)[place] if isinstance(place, int) else place
+        return self._may_skip_domain_guard(callee, there, annotation)
 
     def choices(
         self, method: Callable[..., Any], state: Callable[[], Protocol]
@@ -334,7 +360,7 @@ class IncrementalExecution(Execution):
         Arguments that are not among the choices may be included; the action then refuses them.
         """
         plan = self.parameter_enumeration_order(method)
-        if all(name in said and said[name].only for name in plan.names):
+        if not plan.unguarded and all(name in said and said[name].only for name in plan.names):
             return iter([tuple([said[name].only[0] for name in plan.names])])
         looked_at: list[Protocol] = []
 
@@ -357,7 +383,7 @@ class IncrementalExecution(Execution):
 
         def parameter_values(name: str, chosen: dict[str, Any]) -> Iterable[Any]:
             choice = said.get(name)
-            if choice is not None and choice.only:
+            if choice is not None and choice.only and name not in plan.unguarded:
                 return choice.only
             natural = plan.natural[name]
             if natural is not None:

@@ -12,18 +12,21 @@
 | named tuple | as a record, or ``[...]`` |
 
 A log may be partial: an object need not have all keys, and ``has`` need not list all elements.
+In a bag, and a network that is not a set, each entry of ``has`` stands for a copy of its own.
 """
 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator
+import json
+from collections import Counter
+from collections.abc import Iterator, Mapping
 from enum import Enum
 from functools import lru_cache
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin
 
-from ....spec.lang.network import Network
+from ....spec.lang.network import Network, SetNetwork
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import Bag, Map, Set, Sort, Universe, current_universe, elements
 from ...answers.value_formatting import (
@@ -33,9 +36,12 @@ from ...answers.value_formatting import (
     render_map_key,
     sort_values,
 )
+from .bipartite_matching import find_unmatched
 
 __all__ = [
+    "count_copies",
     "decode_if_unambiguous",
+    "describe_missing_copies",
     "describe_mismatches",
     "encode_value",
     "index_sort_elements_by_name",
@@ -109,14 +115,10 @@ def decode_if_unambiguous(said: Any, annotation: Any) -> tuple[Any, ...]:
 def encode_value(value: Any) -> Any:
     """Return the complete JSON form of a value."""
     match value:
-        case None | bool() | int():
-            return value
-        case Enum():
-            return value.name
-        case str():
-            return value
-        case Sort():
+        case Enum() | Sort():
             return render(value)
+        case None | bool() | int() | str():
+            return value
         case Map():
             return {render_map_key(key): encode_value(x) for key, x in value.items()}
         case Set() | frozenset() | Bag() | Network():
@@ -136,6 +138,36 @@ def _held_elements(collection: Any) -> Any:
     if isinstance(collection, Network) and collection._queues:
         return dict.fromkeys(itertools.chain.from_iterable(collection._queues.values()))
     return collection
+
+
+def count_copies(collection: Any) -> Mapping[Any, int] | None:
+    """Return the number of copies of each element; None for a set, or a network that is one."""
+    if isinstance(collection, Bag):
+        return collection._counts
+    if isinstance(collection, Network) and not isinstance(collection._model, SetNetwork):
+        queues = collection._queues.values()
+        return Counter(itertools.chain.from_iterable(queues)) if queues else collection._bag
+    return None
+
+
+def describe_missing_copies(
+    said: list[Any], matches: list[list[Any]], copies: Mapping[Any, int], place: str
+) -> Iterator[str]:
+    """Yield the logged entries for which no copy is left among the elements that each matches."""
+    for i in find_unmatched(matches, copies):
+        how = "not as often" if matches[i] else "not"
+        yield f"{place} has {said[i]} in the log, but {how} in the specification"
+
+
+def _describe_whole_set_mismatches(said: list[Any], value: Any, place: str) -> Iterator[str]:
+    """Pair the entries of a list with the elements of a set. Only a repeated entry may be spare."""
+    texts = [json.dumps(x, sort_keys=True) for x in said]
+    entries, held = dict(zip(texts, said, strict=True)), sort_values(value)
+    matches = [[y for y in held if logged_json_matches_value(x, y)] for x in entries.values()]
+    yield from describe_missing_copies([*entries.values()], matches, dict.fromkeys(held, 1), place)
+    listed = [[text for text, ys in zip(entries, matches, strict=True) if y in ys] for y in held]
+    for i in find_unmatched(listed, Counter(texts)):
+        yield f"{place} has {render(held[i])} in the specification, but not in the log"
 
 
 @lru_cache(maxsize=64)
@@ -166,21 +198,22 @@ def describe_mismatches(said: Any, value: Any, place: str) -> Iterator[str]:
                 else:
                     yield f"{place} has {key} in the log, but not in the specification"
         case Set() | frozenset() if isinstance(said, list):
-            yield from describe_mismatches({"has": said}, value, place)
-            for y in sort_values(value):
-                if not any(logged_json_matches_value(x, y) for x in said):
-                    yield f"{place} has {render(y)} in the specification, but not in the log"
+            yield from _describe_whole_set_mismatches(said, value, place)
         case tuple() if is_record(value) and isinstance(said, list):
             yield from describe_mismatches(said, tuple(value), place)
         case Set() | frozenset() | Bag() | Network() if isinstance(said, dict):
-            held = _held_elements(value)
-            for x in said.get("has", ()):
-                if not any(logged_json_matches_value(x, y) for y in held):
-                    yield f"{place} has {x} in the log, but not in the specification"
+            held, has = _held_elements(value), said.get("has", [])
+            if len(has) > 1 and (copies := count_copies(value)) is not None:
+                matches = [[y for y in held if logged_json_matches_value(x, y)] for x in has]
+                yield from describe_missing_copies(has, matches, copies, place)
+            else:
+                for x in has:
+                    if not any(logged_json_matches_value(x, y) for y in held):
+                        yield f"{place} has {x} in the log, but not in the specification"
             for x in said.get("lacks", ()):
                 if any(logged_json_matches_value(x, y) for y in held):
                     yield f"{place} has {x} in the specification, but not in the log"
-        case tuple() if isinstance(said, dict) and "length" in said and not is_record(value):
+        case tuple() if isinstance(said, dict) and [*said] == ["length"] and not is_record(value):
             yield from describe_mismatches(said["length"], len(value), f"the length of {place}")
         case tuple() if isinstance(said, list) and not is_record(value):
             if len(said) != len(value):

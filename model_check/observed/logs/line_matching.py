@@ -17,9 +17,10 @@ from .incremental_execution import (
     IncrementalExecution,
     LoggedValuePattern,
     contains_matching_element,
+    matching_elements,
     overlay_backing_collection,
 )
-from .json_values import describe_mismatches
+from .json_values import count_copies, describe_mismatches, describe_missing_copies
 from .read import LogLine
 from .type_errors import action_argument_errors, value_type_errors
 
@@ -180,9 +181,16 @@ class LogLineMatcher:
                     found += describe_mismatches(said, value, name)
                     continue
                 kind = get_args(self.execution.fields[name][0])[0]
-                for x in said.get("has", ()):
-                    if not contains_matching_element(held, LoggedValuePattern.from_json(x, kind)):
-                        found.append(f"{name} has {x} in the log, but not in the specification")
+                has = [LoggedValuePattern.from_json(x, kind) for x in said.get("has", ())]
+                if len(has) > 1 and (copies := count_copies(value)) is not None:
+                    matches = [list(matching_elements(held, x)) for x in has]
+                    found += describe_missing_copies(said["has"], matches, copies, name)
+                else:
+                    found += [
+                        f"{name} has {x.said} in the log, but not in the specification"
+                        for x in has
+                        if not contains_matching_element(held, x)
+                    ]
                 for x in said.get("lacks", ()):
                     if contains_matching_element(held, LoggedValuePattern.from_json(x, kind)):
                         found.append(f"{name} has {x} in the specification, but not in the log")

@@ -85,7 +85,9 @@ def read_logs(paths: Sequence[Path]) -> MergedLogs:
     cut: list[str] = []
     notes: dict[Path, str] = {}
     for path in paths:
-        found = JsonObjectReader(path, dict[str, Any])
+        found = JsonObjectReader(
+            path, dict[str, Any], used_keys={*HEADER_KEYS, *LINE_KEYS} - {"note"}
+        )
         clock, first = 0, len(lines)
         for number, raw in found:
             place = f"{path}:{number}"

@@ -9,6 +9,7 @@ the result of each helper that folds a sequence (:func:`make_incremental_fold`).
 from __future__ import annotations
 
 import ast
+import inspect
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import wraps
@@ -79,6 +80,7 @@ class SharedSequence(tuple[Any, ...]):  # a tuple can have no slots of its own
         return tuple(map(self.stock.items.__getitem__, places))
 
     def __add__(self, more: tuple[Any, ...]) -> SharedSequence:
+        tuple.__add__((), more)  # raises the TypeError of a tuple
         stock, new = self.stock, list(more)
         there = stock.items[self.length : self.length + len(new)]
         if there != new[: len(there)]:
@@ -142,11 +144,14 @@ def make_incremental_fold(helper: Callable[..., Any]) -> Callable[..., Any] | No
     """
     if helper.__code__.co_argcount != 2 or FOLDS.keys().isdisjoint(helper.__code__.co_names):
         return None
+    if len(inspect.signature(helper).parameters) != 2:
+        return None
     name = helper.__code__.co_varnames[1]
+    shadowed = {*helper.__globals__, *helper.__code__.co_freevars}
     match [x for x in method_ast(helper).body if not _is_docstring(x)]:
         case [ast.Return(ast.Call(ast.Name(called), [ast.GeneratorExp() as terms], keywords))] if (
             called in FOLDS
-            and called not in helper.__globals__
+            and shadowed.isdisjoint((called, "range", "len"))
             and all(x.arg == "default" and isinstance(x.value, ast.Constant) for x in keywords)
             and (one := _specialise_terms_to_one_index(terms, name)) is not None
         ):
@@ -187,6 +192,7 @@ def _specialise_terms_to_one_index(terms: ast.GeneratorExp, row: str) -> ast.exp
     index, domain = ast.unparse(first.target), ast.unparse(first.iter)
     own = sum(isinstance(x, ast.Subscript) and ast.unparse(x) == f"{row}[{index}]" for x in inside)
     hidden = any(x.id == index and isinstance(x.ctx, ast.Store) for x in names)
+    hidden |= any(isinstance(x, ast.arg) and x.arg == index for x in inside)
     if domain == row and not uses:
         place = f"{row}[__at__],"
     elif domain == f"range(len({row}))" and uses == own and not hidden:
