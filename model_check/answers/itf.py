@@ -44,6 +44,7 @@ from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..frontend.model_overrides import format_network, parse_network
+from ..json_keys import ConflictingKeyError, check_document_keys
 from ..text_files import read_text, refuse_oversized_trace_files, write_text
 from .counterexample import Behaviour, Step, ViolatedProperty
 from .value_formatting import is_record, record_fields, render, sort_values
@@ -163,8 +164,10 @@ def read_document(path: Path) -> ItfDocument:
     """Read an ITF file. **Errors** UsageError if it cannot be read or is not ITF."""
     refuse_oversized_trace_files([path])
     try:
-        found = msgspec.json.decode(read_text(path), type=_DocumentWithUnparsedStates)
-    except msgspec.DecodeError as error:
+        text = read_text(path)
+        found = msgspec.json.decode(text, type=_DocumentWithUnparsedStates)
+        check_document_keys(text)
+    except (msgspec.DecodeError, ConflictingKeyError) as error:
         raise UsageError(f"{path}: this is no ITF trace: {error}") from None
     except RecursionError:
         raise UsageError(f"{path}: this is no ITF trace: nested too deeply") from None
@@ -430,10 +433,10 @@ class ItfCodec:
                 counts = self._decode_bag_multiplicities(map_entries(), arguments[0], where)
                 return Bag(x for x, n in counts.items() for _ in range(n))
             case origin if origin is Map:
-                entries = {
-                    decode_element(k, arguments[0], i): decode_element(v, arguments[1], i)
-                    for i, (k, v) in enumerate(map_entries())
-                }
+                entries: dict[Any, Any] = {}
+                for i, (k, v) in enumerate(map_entries()):
+                    key = decode_element(k, arguments[0], i)
+                    _add_entry(entries, key, decode_element(v, arguments[1], i), where)
                 keys = map_keys(t)
                 if entries.keys() != set(keys):
                     raise UsageError(f"{where}: a map has one entry for each key of the sort")
@@ -463,12 +466,12 @@ class ItfCodec:
     def _decode_bag_multiplicities(
         self, pairs: list[tuple[Any, Any]], t: Any, where: str
     ) -> dict[Any, int]:
-        counts = {}
+        counts: dict[Any, int] = {}
         for i, (x, n) in enumerate(pairs):
             count = decode_integer(n)
             if count is None or count < 1:
                 raise UsageError(f"{where}[{i}]: expected a count, found {_truncate_json(n)}")
-            counts[self.decode(x, t, f"{where}[{i}]")] = count
+            _add_entry(counts, self.decode(x, t, f"{where}[{i}]"), count, where)
         return counts
 
     def _decode_network(
@@ -484,16 +487,38 @@ class ItfCodec:
                 found = [self.decode(x, t, f"{where}[{i}]") for i, x in enumerate(parts("#set"))]
                 network._bag = dict.fromkeys(found, 1)
             case FifoNetwork():
-                for i, (_, queue) in enumerate(pairs()):
+                for i, (channel, queue) in enumerate(pairs()):
                     if not isinstance(queue, list) or not queue:
                         raise UsageError(f"{where}[{i}]: expected a queue of messages")
                     messages = tuple(
                         self.decode(x, t, f"{where}[{i}][{j}]") for j, x in enumerate(queue)
                     )
-                    network._queues[messages[0].source, messages[0].dest] = messages
+                    ends = messages[0].source, messages[0].dest
+                    if not _names_channel(channel, ends):
+                        raise UsageError(f"{where}[{i}]: these messages are of another channel")
+                    _add_entry(network._queues, ends, messages, where)
             case _:
                 network._bag = self._decode_bag_multiplicities(pairs(), t, where)
         return network
+
+
+def _add_entry(entries: dict[Any, Any], key: Any, value: Any, where: str) -> None:
+    if entries.setdefault(key, value) != value:
+        raise UsageError(f"{where}: the key {render(key)} occurs twice, with different values")
+
+
+def _names_channel(raw: Any, ends: tuple[Any, Any]) -> bool:
+    """Return whether the key of a queue names this source and destination."""
+    match raw:
+        case {"#tup": [_, _] as names} | ([_, _] as names):
+            return all(
+                end.is_named(str(name))
+                if isinstance(end, Sort)
+                else name in (end, render(end), encode(end, None))
+                for name, end in zip(names, ends, strict=True)
+            )
+        case _:
+            return False
 
 
 def model_from_meta(meta: TraceMetadata, protocol: type[Protocol]) -> Model:

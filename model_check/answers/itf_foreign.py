@@ -19,6 +19,7 @@ Type System").
 from __future__ import annotations
 
 import itertools
+import json
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
@@ -27,6 +28,7 @@ from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from ...spec.lang.classes import dataclass
+from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model
 from ...spec.lang.network import BagNetwork, FifoNetwork, Network
@@ -58,8 +60,11 @@ def decode_foreign_trace(document: ItfDocument, model: Model) -> tuple[Model, Be
     **Errors** UsageError if a value does not fit the protocol.
     """
     values = _ValueConverter(model)
-    for raw in document.states:
-        values.convert_state(raw)
+    for index, raw in enumerate(document.states):
+        try:
+            values.convert_state(raw)
+        except UsageError as error:
+            raise UsageError(f"states[{index}]: {error}") from None
     model = values.map_names_to_sort_elements()
     codec = ItfCodec(model.protocol, model.universe())
     states = codec.decode_states([values.convert_state(raw) for raw in document.states])
@@ -68,11 +73,36 @@ def decode_foreign_trace(document: ItfDocument, model: Model) -> tuple[Model, Be
 
 # ------------------------------------------------------------------------------------- values
 NOTHING = frozenset({"none", "nil", "null", "nothing"})
+NO_PAYLOAD: tuple[object, ...] = (None, {"#tup": []}, [], {}, {"tag": "UNIT"}, "U_OF_UNIT")
+"""The values of a variant that is only a tag."""
+TAG_FIELDS = frozenset({"tag", "type", "kind", "mtype", "msgtype"})
 
 
 def _normalise_name(name: str) -> str:
     """Remove qualifiers, case and punctuation: ``main::votedFor`` becomes ``votedfor``."""
     return re.sub(r"[\W_]", "", name.rpartition("::")[2]).lower()
+
+
+def _select_fields(raw: dict[str, Any], names: Iterable[str]) -> dict[str, Any]:
+    """Return the value for each of our names that has one, preferring the exact spelling.
+
+    **Errors** UsageError if several different values could be meant.
+    """
+    spellings: dict[str, list[str]] = {}
+    for key in raw:
+        if not key.startswith(("#", "mbt::")):
+            spellings.setdefault(_normalise_name(key), []).append(key)
+    found = {}
+    for name in names:
+        if keys := [name] if name in raw else spellings.get(_normalise_name(name)):
+            if any(raw[key] != raw[keys[0]] for key in keys[1:]):
+                raise UsageError(f"{name} could be {' or '.join(keys)}, whose values differ")
+            found[name] = raw[keys[0]]
+    return found
+
+
+def _unexpected_value_error(expected: str, raw: Any) -> UsageError:
+    return UsageError(f"expected {expected}, found {json.dumps(raw)[:60]}")
 
 
 def _natural_sort_key(name: object) -> tuple[Any, ...]:
@@ -85,29 +115,23 @@ def _natural_sort_key(name: object) -> tuple[Any, ...]:
 class _ValueConverter:
     """Converts foreign values to our ITF encoding, directed by the field types. A value that does
     not fit is left for :class:`ItfCodec` to refuse. ``met`` collects the names seen for each sort,
-    and ``names`` maps them to our elements once all are known."""
+    and ``names`` maps them to our elements once all are known. ``tags`` has the foreign tag that
+    each record class stands for."""
 
     model: Model
     fields: dict[str, Any] = field(init=False)
     met: dict[type[Sort], dict[object, None]] = field(default_factory=dict)
     keys: set[type[Sort]] = field(default_factory=set)
     names: dict[tuple[type[Sort], object], str] = field(default_factory=dict)
+    tags: dict[type[Any], str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         found = fields_of(self.model.protocol).items()
         self.fields = {name: persistence(t)[0] for name, t in found}
 
     def convert_state(self, raw: dict[str, Any]) -> dict[str, Any]:
-        theirs = {
-            _normalise_name(name): x
-            for name, x in raw.items()
-            if not name.startswith(("#", "mbt::"))
-        }
-        return {
-            name: self.convert_value(theirs[_normalise_name(name)], t)
-            for name, t in self.fields.items()
-            if _normalise_name(name) in theirs
-        }
+        theirs = _select_fields(raw, self.fields)
+        return {name: self.convert_value(x, self.fields[name]) for name, x in theirs.items()}
 
     def map_names_to_sort_elements(self) -> Model:
         """Map each foreign name to an element, and return the model with sorts of that size."""
@@ -116,7 +140,7 @@ class _ValueConverter:
             count = len(met)
             numbers = [x for x in met if isinstance(x, int)]
             if len(numbers) == count:
-                count = max(numbers) + (min(numbers) <= 0)
+                count = max(numbers) - min(*numbers, 1) + 1
             if sort in self.keys or count > sizes.get(sort, 0):
                 sizes[sort] = count
         model = replace(self.model, sizes=sizes)
@@ -129,7 +153,7 @@ class _ValueConverter:
                 low = min((x for x in met if isinstance(x, int)), default=0)
                 for place, name in enumerate(sorted(met, key=_natural_sort_key)):
                     if numbered and isinstance(name, int):
-                        place = name - (low > 0)  # noqa: PLW2901  # of the number, not of the order
+                        place = name - min(low, 1)  # noqa: PLW2901  # of the number, not of the order
                     if place < len(ours):
                         self.names[sort, name] = list(ours)[place]
         return model
@@ -146,8 +170,7 @@ class _ValueConverter:
             case None if isinstance(t, type) and issubclass(t, Sort):
                 return self.convert_element(raw, t)
             case None if isinstance(t, type) and issubclass(t, Enum):
-                said = _normalise_name(str(_variant_tag_or_value(raw)))
-                return next((x.name for x in t if _normalise_name(x.name) == said), raw)
+                return _find_member_name(raw, t) or raw
             case None if getattr(t, "__record__", False):
                 return self.convert_record(raw, [t])
             case origin if origin in (Union, UnionType):
@@ -184,6 +207,8 @@ class _ValueConverter:
     def convert_element(self, raw: Any, sort: type[Sort]) -> Any:
         number = decode_integer(raw)
         name = number if number is not None else _variant_tag_or_value(raw)
+        if isinstance(raw, dict) and name is not raw and raw.get("value") not in NO_PAYLOAD:
+            name = f"{name}({json.dumps(raw['value'], sort_keys=True)})"
         if not isinstance(name, int | str):
             return raw
         if isinstance(name, str):
@@ -197,7 +222,11 @@ class _ValueConverter:
         records = [kind for kind in some if getattr(kind, "__record__", False)]
         if len(some) < len(kinds):
             sorts = any(isinstance(kind, type) and issubclass(kind, Sort) for kind in some)
-            if _is_foreign_none_value(raw) or (sorts and decode_integer(raw) == -1):
+            enums = [kind for kind in some if isinstance(kind, type) and issubclass(kind, Enum)]
+            is_member = isinstance(raw, str) and any(raw in kind.__members__ for kind in enums)
+            if (_is_foreign_none_value(raw) and not is_member) or (
+                sorts and decode_integer(raw) == -1
+            ):
                 return NONE
             if isinstance(raw, dict) and raw.get("tag") == "Some":
                 return self.convert_union(raw.get("value"), some)
@@ -210,26 +239,33 @@ class _ValueConverter:
         """Convert to the record class that the tag names, or else to the one with these fields."""
         if not isinstance(raw, dict):
             return raw
-        inside = raw
-        said = {_normalise_name(x) for x in raw.values() if isinstance(x, str)}
-        if raw.keys() == {"tag", "value"} and isinstance(raw["value"], dict):
-            inside, said = raw["value"], {_normalise_name(str(raw["tag"]))}
-        theirs = {_normalise_name(name): x for name, x in inside.items()}
-
-        def match_score(kind: Any) -> tuple[bool, int]:
-            called = _normalise_name(kind.__name__)
-            return bool(said & {called, called.removesuffix("message")}), len(get_type_hints(kind))
-
-        fitting = [
-            k for k in kinds if all(_normalise_name(name) in theirs for name in get_type_hints(k))
-        ]
+        is_variant = raw.keys() == {"tag", "value"} and isinstance(raw["value"], dict)
+        inside = raw["value"] if is_variant else raw
+        theirs = {kind: _select_fields(inside, get_type_hints(kind)) for kind in kinds}
+        fitting = [kind for kind in kinds if len(theirs[kind]) == len(get_type_hints(kind))]
         if not fitting:
             return raw
-        kind = max(fitting, key=match_score)
-        types = get_type_hints(kind)
-        parts = {
-            name: self.convert_value(theirs[_normalise_name(name)], t) for name, t in types.items()
+        ours = {_normalise_name(name) for kind in fitting for name in theirs[kind]}
+        texts = {
+            _normalise_name(k): _normalise_name(x) for k, x in raw.items() if isinstance(x, str)
         }
+        tags = [x for key, x in texts.items() if is_variant or key in TAG_FIELDS - ours]
+
+        def is_named(kind: Any, said: Iterable[str]) -> bool:
+            called = _normalise_name(kind.__name__)
+            return not {called, called.removesuffix("message")}.isdisjoint(said)
+
+        kind = max(
+            fitting, key=lambda k: (is_named(k, tags), is_named(k, texts.values()), len(theirs[k]))
+        )
+        if not is_named(kind, tags) and any(is_named(other, tags) for other in kinds):
+            raise _unexpected_value_error("the fields of the record that the tag names", raw)
+        if tags:
+            tag = kind.__name__ if is_named(kind, tags) else ", ".join(sorted(tags))
+            if (first := self.tags.setdefault(kind, tag)) != tag:
+                raise UsageError(f"the tags {first} and {tag} cannot both mean {kind.__name__}")
+        types = get_type_hints(kind)
+        parts = {name: self.convert_value(x, types[name]) for name, x in theirs[kind].items()}
         return {"tag": kind.__name__, "value": parts}
 
     def convert_map(self, raw: Any, key: Any, to: Any) -> Any:
@@ -261,6 +297,13 @@ def _variant_tag_or_value(raw: Any) -> Any:
     return raw["tag"] if isinstance(raw, dict) and raw.keys() == {"tag", "value"} else raw
 
 
+def _find_member_name(raw: Any, kind: type[Enum]) -> str | None:
+    """Return the member that a value names, exactly or else unambiguously."""
+    said = str(_variant_tag_or_value(raw))
+    alike = [x.name for x in kind if _normalise_name(x.name) == _normalise_name(said)]
+    return said if said in alike else alike[0] if len(alike) == 1 else None
+
+
 def _is_foreign_none_value(raw: Any) -> bool:
     return raw is None or (
         isinstance(_variant_tag_or_value(raw), str)
@@ -269,26 +312,31 @@ def _is_foreign_none_value(raw: Any) -> bool:
 
 
 def _collection_items(raw: Any) -> list[Any]:
-    """The elements of a list, tuple, set or function on 1..n; empty for other values."""
-    if isinstance(raw, dict):
-        if "#map" in raw:
-            return [
-                x
-                for _, x in sorted(
-                    _key_value_pairs(raw), key=lambda pair: decode_integer(pair[0]) or 0
-                )
-            ]
-        raw = raw.get("#tup", raw.get("#set"))
-    return raw if isinstance(raw, list) else []
+    """The elements of a list, tuple, set or function on 1..n or 0..n. **Errors** UsageError."""
+    match raw:
+        case list(items):
+            return items
+        case {"#tup": list(items)} | {"#set": list(items)} if len(raw) == 1:
+            return items
+        case dict() if raw.keys() <= {"#map"}:
+            pairs = _key_value_pairs(raw)
+            entries = {decode_integer(key): x for key, x in pairs}
+            first = 0 if 0 in entries else 1
+            places = range(first, first + len(pairs))
+            if entries.keys() == set(places):
+                return [entries[i] for i in places]
+        case _:
+            pass
+    raise _unexpected_value_error("a sequence or a set", raw)
 
 
 def _key_value_pairs(raw: Any) -> list[tuple[Any, Any]]:
-    """The key-value pairs of a map, a record, or a list (indexed from 1)."""
+    """The key-value pairs of a map, a record, or a list (indexed from 1). **Errors** UsageError."""
     match raw:
-        case {"#map": list(pairs)}:
-            return [
-                (pair[0], pair[1]) for pair in pairs if isinstance(pair, list) and len(pair) == 2
-            ]
+        case {"#map": list(pairs)} if all(isinstance(x, list) and len(x) == 2 for x in pairs):
+            return [(key, x) for key, x in pairs]
+        case {"#map": _}:
+            raise _unexpected_value_error("pairs of a key and a value", raw)
         case dict():
             return [(name, x) for name, x in raw.items() if not name.startswith("#")]
         case _:
@@ -298,20 +346,31 @@ def _key_value_pairs(raw: Any) -> list[tuple[Any, Any]]:
 def _uncurry_map_entries(raw: Any, parts: int) -> Iterable[tuple[list[Any], Any]]:
     """Yield entries whose keys have ``parts`` components, uncurrying nested functions."""
     for key, x in _key_value_pairs(raw):
-        whole = _collection_items(key)
+        is_compound = isinstance(key, list) or (
+            isinstance(key, dict) and key.keys() & {"#tup", "#set", "#map"}
+        )
         if parts == 1:
             yield [key], x
-        elif len(whole) == parts:
+        elif is_compound and len(whole := _collection_items(key)) == parts:
             yield whole, x
         else:
             yield from (([key, *rest], y) for rest, y in _uncurry_map_entries(x, parts - 1))
 
 
 def _element_multiplicities(raw: Any) -> list[tuple[Any, Any]]:
-    """The elements of a bag with their multiplicities; each element of a set counts once."""
+    """The elements that a bag has, with their multiplicities; those of a set count once.
+
+    **Errors** UsageError.
+    """
     if isinstance(raw, dict) and "#map" in raw:
-        return _key_value_pairs(raw)
-    return [(x, 1) for x in _collection_items(raw)]
+        pairs = _key_value_pairs(raw)
+        counts = [(x, int(n) if isinstance(n, bool) else decode_integer(n)) for x, n in pairs]
+        if any(n is None or n < 0 for _, n in counts):
+            raise _unexpected_value_error("a count for each element", raw)
+        return [(x, n) for x, n in counts if n]
+    items = _collection_items(raw)
+    is_set = isinstance(raw, dict) and "#set" in raw
+    return [(x, 1 if is_set else items.count(x)) for x in items]
 
 
 # -------------------------------------------------------------------------------------- steps
@@ -341,8 +400,10 @@ def _infer_actions(model: Model, states: Sequence[State], loop: int | None) -> B
     for before, after in itertools.pairwise(states):
         infer_step(before, after)
         place.append(len(steps))
-    if loop is None or not 0 <= loop < len(states):
+    if loop is None:
         return Behaviour(states[0], tuple(steps), loop)
+    if not 0 <= loop < len(states):
+        raise UsageError(f"loop: there is no state {loop}")
     if states[loop] != states[-1]:
         infer_step(states[-1], states[loop])
     return Behaviour(states[0], tuple(steps), place[loop])

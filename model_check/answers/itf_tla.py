@@ -6,11 +6,17 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ...spec.lang.errors import UsageError
-from ..tla.evaluate.values import Function, Value, make_canonical_function, sort_values
+from ..tla.evaluate.values import (
+    Function,
+    Value,
+    make_canonical_function,
+    sort_values,
+    values_equal,
+)
 from ..tla.notation import force_if_lazy
 from ..tla_model import DiscoveredTlaModel
 from .counterexample import Behaviour, ViolatedProperty
@@ -63,20 +69,33 @@ def decode_value(raw: Any, where: str, model_values: Mapping[str, Value] | None 
     """Decode a value as we or Apalache write it. A string stays one, unless it is in
     ``model_values``. **Errors** UsageError, which starts with ``where``."""
 
+    def collect(pairs: Iterable[tuple[Value, Value]]) -> dict[Value, Value]:
+        """Build a dict, which must not merge two values of one key, or TRUE with 1."""
+        entries: dict[Value, tuple[Value, Value]] = {}
+        for pair in pairs:
+            if (first := entries.setdefault(pair[0], pair)) is not pair and not values_equal(
+                first, pair
+            ):
+                shown = json.dumps(encode_value(pair[0]))[:60]
+                raise UsageError(f"{where}: the entry for {shown} conflicts with an earlier one")
+        return dict(entries.values())
+
     def decode(part: Any) -> Value:
         match part:
             case bool() | int():
                 return part
             case str():
                 return (model_values or {}).get(part, part)
+            case dict() if len(part.keys() & {"#tup", "#bigint", "#set", "#map"}) > 1:
+                raise UsageError(f"{where}: {json.dumps(part)[:60]} is not a TLA+ value")
             case list(items) | {"#tup": list(items)}:
                 return tuple(map(decode, items))
             case {"#bigint": str(digits)} if digits.removeprefix("-").isdecimal():
                 return int(digits)
             case {"#set": list(items)}:
-                return frozenset(map(decode, items))
+                return frozenset(collect((decode(x), True) for x in items))
             case {"#map": list(pairs)} if all(isinstance(x, list) and len(x) == 2 for x in pairs):
-                return make_canonical_function({decode(key): decode(value) for key, value in pairs})
+                return make_canonical_function(collect((decode(k), decode(x)) for k, x in pairs))
             case dict() if not any(key.startswith("#") for key in part):
                 return make_canonical_function({key: decode(value) for key, value in part.items()})
             case _:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from dataclasses import replace
+from operator import attrgetter
 from pathlib import Path
 
 from ...spec.lang.errors import UsageError
@@ -166,6 +167,13 @@ def _replay_tla_trace(document: ItfDocument, model: TlaModel) -> Replay:
     return run_with_large_stack_if_tla(model, lambda: replay_tla_trace(model, document))
 
 
+def _properties_of_instance(model: Model, models: list[Model]) -> tuple[str, ...] | None:
+    """Return the properties that any model checks under the same assumptions; None for all."""
+    settings = attrgetter("constants", "quorums", "network", "restarts", "fairness")
+    selected = [x.properties for x in models if settings(x) == settings(model)]
+    return None if None in selected else tuple({x: None for xs in selected for x in xs or ()})
+
+
 def _replay_itf_against_protocol(
     document: ItfDocument, protocol: type[Protocol]
 ) -> tuple[Model, Behaviour, Replay]:
@@ -185,7 +193,7 @@ def _replay_itf_against_protocol(
         one.model
         for one in own_or_inherited_models(protocol, shown, [FoundModel(shown, m) for m in own])
     ]
-    if document.meta.sizes:
+    if document.meta.sizes or (document.meta.constants and "::" in document.meta.source):
         models = [model_from_meta(document.meta, protocol)]
     found: tuple[Model, Behaviour, Replay] | None = None
     why: UsageError | None = None
@@ -195,7 +203,7 @@ def _replay_itf_against_protocol(
         except UsageError as error:
             why = why or error
             continue
-        taken = replay(model, behaviour)
+        taken = replay(replace(model, properties=_properties_of_instance(one, models)), behaviour)
         if taken.is_valid:
             return model, behaviour, taken
         found = found or (model, behaviour, taken)
