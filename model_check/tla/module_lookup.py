@@ -126,6 +126,14 @@ class ModuleLoader:
             and not any(self.find_module(other, at) for other in imported_modules(name))
         )
 
+    def texts_of_equivalent_copies(self) -> Iterator[str]:
+        """Yield the copies of TLAPS, and of standard modules whose definitions mean the same."""
+        for name in (*STANDARD_EXTENDS, "TLAPS"):
+            if (module := self.read.get(name)) and Path(module.at.file).stem == name:
+                is_same = all(d.home or is_released(name, d) for d in module.definitions)
+                if is_same or name == "TLAPS":
+                    yield self.files[module.at.file]
+
     def warn_of_ignored_definitions(self, facts: AnalysisResult) -> None:
         """Warn where other code takes the place of a definition, or would do so in TLC."""
         for name in sorted(facts.used & set[str]().union(*facts.hidden_imports.values())):

@@ -53,6 +53,9 @@ class CheckpointTables:
         self._kernel, self._folder = kernel, folder
         identity = _describe_model_identity(kernel, claims)
         self._model, self._environment = hash_key_parts(identity), _hash_environment(identity)
+        # Earlier releases did not read copies of the standard modules.
+        copies = set(kernel.machine.model.root.library.texts_of_equivalent_copies())
+        self._model_without_copies = hash_key_parts(x for x in identity if x not in copies)
         self._reads_any_variable = _may_read_any_variable(identity)
         self._drawn = hash_key_parts(map(show, kernel.machine.x.random_constants.values()))
         self._constants: list[int] = []
@@ -94,7 +97,7 @@ class CheckpointTables:
 
     def load(self, header: Header) -> None:
         """Fill the empty heap of the kernel from a checkpoint of the same search."""
-        if not header.generator or header.model != self._model:
+        if not header.generator or header.model not in (self._model, self._model_without_copies):
             raise self.checkpoint_mismatch_error(
                 "the module, its configuration or what is checked has changed"
             )

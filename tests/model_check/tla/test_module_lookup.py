@@ -18,6 +18,8 @@ from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import CheckpointError
 
+from .test_command import run
+
 ROOT = Path("R.tla")
 
 
@@ -264,3 +266,20 @@ def test_compare_sees_a_rewording_behind_an_instance(old: str, new: str) -> None
         ("lib" / file).write_bytes(file.read_bytes().replace(old.encode(), new.encode()))
     assert not TlaModuleComparison(TlaModel(ROOT), TlaModel(ROOT)).reworded
     assert TlaModuleComparison(TlaModel(ROOT), TlaModel("lib" / ROOT)).reworded == ["Inv"]
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "resumes"),
+    [("TLAPS", "SMT == TRUE", True), ("Bags", "SubBag(B) == {B}\nEmptyBag == <<>>", False)],
+)
+def test_a_checkpoint_that_ignored_a_copy(name: str, text: str, resumes: bool) -> None:
+    Path("Count.tla").write_text(
+        "---- MODULE Count ----\nEXTENDS Naturals, Bags, TLAPS\nVARIABLE x\nInit == x = 0\n"
+        "Next == x' = (x + 1) % 5000\nASSUME SubBag(EmptyBag) # {}\n===="
+    )
+    Path("Count.cfg").write_text("INIT Init NEXT Next")
+    assert run("check", "Count.tla", "--checkpoint", "saved", "--max-states", "99").exit_code == 20
+    Path(f"{name}.tla").write_text(f"---- MODULE {name} ----\n{text}\n====")
+    result = run("resume", "saved", "--max-states", "9999")
+    assert (result.exit_code == 0) is resumes, result.output
+    assert ("5,000" if resumes else "has changed") in " ".join(result.output.split())
