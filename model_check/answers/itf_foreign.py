@@ -21,6 +21,7 @@ from __future__ import annotations
 import itertools
 import json
 import re
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import field, replace
 from enum import Enum
@@ -370,7 +371,8 @@ def _element_multiplicities(raw: Any) -> list[tuple[Any, Any]]:
         return [(x, n) for x, n in counts if n]
     items = _collection_items(raw)
     is_set = isinstance(raw, dict) and "#set" in raw
-    return [(x, 1 if is_set else items.count(x)) for x in items]
+    copies = Counter(json.dumps(x, sort_keys=True) for x in items)
+    return [(json.loads(text), 1 if is_set else count) for text, count in copies.items()]
 
 
 # -------------------------------------------------------------------------------------- steps
