@@ -24,6 +24,7 @@ __all__ = [
     "FOR_STRINGS_ONLY",
     "digest_of",
     "has_java_override",
+    "is_java_operator",
     "is_released",
     "java_operators",
     "mark_built_in_definitions",
@@ -35,10 +36,11 @@ JAVA_OPERATORS = {
     **{name: IN_EVERY_RELEASE[name] for name in ("Naturals", "Sequences", "FiniteSets", "TLC")},
     "Integers": f"{IN_EVERY_RELEASE['Naturals']} {IN_EVERY_RELEASE['Integers']}",
     "Bags": IN_EVERY_RELEASE["Bags"].replace("SubBag(0)", ""),
+    "AnySet": "ANY",
     "BagsExt": "FoldBag",
     "Bitwise": "And Or Xor Not shiftR",
     "CSV": IN_EVERY_RELEASE["CSV"],
-    "Combinatorics": "factorial choose",
+    "Combinatorics": "choose",  # the Java factorial has a parameter, so it replaces no function
     "DyadicRationals": "Reduce",
     "FiniteSetsExt": "Quantify kSubset FoldSet",
     "Functions": "IsInjective AntiFunction FoldFunction FoldFunctionOnSet",
@@ -61,10 +63,17 @@ JAVA_OPERATORS = {
     "TransitiveClosure": "Warshall",
     "UndirectedGraphs": "SimplePath AreConnectedIn ConnectedComponents",
     "VectorClocks": "CausalOrder",
+    "_JsonTrace": "_TLCState",
+    "_TLCTrace": "_TLCState _TLCTraceSerialize _TLCTraceDeserialize",
 }
 JAVA_OPERATORS["Sequences"] += " Cons SelectInSeq Insert"  # its released module has none of these
 FOR_STRINGS_ONLY = ("ReplaceFirstSubSeq", "ReplaceAllSubSeqs")
 """For other arguments, TLC evaluates the definitions of these."""
+FOR_ANY_ARITY = (
+    *FOR_STRINGS_ONLY, "Serialize", "Deserialize", "AssertError", "PickSuccessor", "CounterExample",
+    "Trace", "TLCDefer", "TLCCache", "TLCEvalDefinition",
+)  # fmt: skip
+"""The overrides with the annotation ``@Evaluation``, whose arity TLC does not check."""
 
 
 def java_operators(module: str) -> list[str]:
@@ -72,12 +81,20 @@ def java_operators(module: str) -> list[str]:
     return [name for name, _ in parse_signatures(JAVA_OPERATORS.get(module, ""))]
 
 
+def is_java_operator(name: str, function: object) -> bool:
+    """Whether TLC has Java code for the built-in operator with this name and implementation."""
+    return any(
+        operators.get(name) is function and name in java_operators(module)
+        for module, operators in MODULES.items()
+    )
+
+
 def has_java_override(module: str, definition: s.Definition) -> bool:
-    """Whether TLC replaces a definition. Outside its standard modules, the arities must agree."""
+    """Whether TLC replaces a definition. Outside its standard modules, most arities must agree."""
     if definition.name not in java_operators(module):
         return False
     released = _released_arities(module, definition.name)
-    if released is None or module in STANDARD_EXTENDS:
+    if released is None or module in STANDARD_EXTENDS or definition.name in FOR_ANY_ARITY:
         return True
     return len(released) == len(definition.parameters)
 

@@ -27,14 +27,22 @@ from .java_overrides import (
 )
 from .parse import parse
 from .semantics.analysis import AnalysisResult
-from .semantics.built_in_imports import imported_modules
+from .semantics.built_in_imports import imported_modules, read_words
 from .semantics.signatures import STANDARD_EXTENDS
 from .stale_pluscal import describe_stale_translation
 
 __all__ = ["STANDARD", "ModuleLoader", "folders_in_tla_path", "read_file"]
 
 STANDARD = Path(__file__).parent / "standard"
-IN_EVERY_TLC = (*STANDARD_EXTENDS, "Json", "Randomization", "TLCExt", "Toolbox")
+IN_EVERY_TLC = (
+    *STANDARD_EXTENDS,
+    "Json",
+    "Randomization",
+    "RealTime",
+    "TLCExt",
+    "Toolbox",
+    "_Possible",
+)
 """TLC prefers its own modules to those that follow the root module in its file."""
 
 
@@ -109,7 +117,9 @@ class ModuleLoader:
         return next(filter(Path.is_file, paths), None)
 
     def find_appended_module(self, name: str) -> s.Module | None:
-        if name in self.appended and (name in MODULES or (STANDARD / f"{name}.tla").is_file()):
+        if name in self.appended and (
+            name in MODULES or name in read_words() or (STANDARD / f"{name}.tla").is_file()
+        ):
             self.warnings.append(
                 f"TLC may use its own module {name}, and not the one that follows the root "
                 f"module; move that to {name}.tla"

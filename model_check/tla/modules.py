@@ -33,7 +33,7 @@ from .names import (
 )
 from .replacements import Context, Replacements
 from .semantics.analysis import analyse
-from .semantics.built_in_imports import imported_modules, passes_on
+from .semantics.built_in_imports import extended_in_order, imported_modules, passes_on
 from .semantics.signatures import STANDARD_EXTENDS
 from .semantics.symbols import exports_of_built_in_module
 
@@ -119,7 +119,11 @@ class RootModule:
         self.copies: dict[tuple[int, ...], Scope] = {}
         self.assumptions: list[tuple[str, s.Expr, Scope]] = []
         self.drawn: dict[Meaning, Any] = {}  # the random values that binding the constants drew
-        self.scope = self.elaborate(self.module, None, {}, None, {})
+        extended: dict[Span, Scope] = {}
+        self.scope = self.elaborate(self.module, None, extended, None, {})
+        for name, module in list(self.library.read.items()):
+            if java_operators(name) and module.at not in extended:
+                self.names_visible_in(name)  # its overrides apply even if no instance is used
 
     # --------------------------------------------------------------------------- scopes
     def elaborate(
@@ -182,6 +186,9 @@ class RootModule:
                     if scope.names[k] is v or isinstance(v, BuiltInOperator)
                 }
                 import_names(exported, new)
+        for name in filter(is_arithmetic, hidden):  # the built-in meaning is in no scope
+            scope.names.pop(name, None)
+            exported.pop(name, None)
         for name in self.facts.enclosing_names.get(module.at, set()) - hiding:
             if isinstance(scope.names.pop(name, None), DefinedOperator):
                 exported.pop(name, None)
@@ -217,16 +224,20 @@ class RootModule:
         context: dict[int, Meaning],
     ) -> dict[str, Meaning]:
         """Return the operators of a built-in module, with those of the files that it extends."""
-        found: dict[str, Meaning] = dict(built_in_operators(name))
-        for other in imported_modules(name):
-            if other in self.library.read and passes_on(name, other):
-                scope = self.elaborate(self.library.read[other], given, together, None, context)
-                for op, x in scope.exported.items():
-                    if isinstance(x, DefinedOperator | BuiltInOperator):
-                        found[op] = replace(x, tentative=name not in STANDARD_EXTENDS)
-                    else:
-                        found[op] = x
-        return found
+        released, files = built_in_operators(name), self.library.read
+        passed_on = [x for x in imported_modules(name) if x in files and passes_on(name, x)]
+        found: dict[str, Meaning] = {}  # the first definition of a name wins
+        for other in (*extended_in_order(name, files), *passed_on) if passed_on else ():
+            if other not in files:
+                found = {op: x for op, x in released.items() if op in MODULES[other]} | found
+                continue
+            scope = self.elaborate(files[other], given, together, None, context)
+            for op, x in scope.exported.items():
+                if isinstance(x, DefinedOperator | BuiltInOperator):
+                    found.setdefault(op, replace(x, tentative=name not in STANDARD_EXTENDS))
+                else:
+                    found.setdefault(op, x)
+        return {**released, **found}
 
     def refuse_unimplemented_overrides(self, module: str, scope: Scope) -> None:
         """Refuse any use of a changed definition that TLC overrides, and that is not built in."""
@@ -379,6 +390,11 @@ def import_names(to: dict[str, Meaning], names: Mapping[str, Meaning]) -> None:
         old = to.get(name)
         if old is None or (is_overridable_built_in(old) and not is_overridable_built_in(new)):
             to[name] = new
+
+
+def is_arithmetic(name: str) -> bool:
+    symbol = exports_of_built_in_module("Integers").symbols.get(name)
+    return symbol is not None and symbol.is_arithmetic
 
 
 def is_overridable_built_in(meaning: Meaning) -> bool:

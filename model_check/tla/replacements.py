@@ -20,6 +20,7 @@ from ...spec.lang.errors import Span
 from . import syntax as s
 from .errors import TlaError
 from .evaluate.community.dependencies import operators_used_by
+from .java_overrides import is_java_operator
 from .names import BuiltInOperator, Constant, DefinedOperator, Meaning, Scope, arity
 
 __all__ = ["Context", "DefinitionOrigin", "Replacements"]
@@ -106,11 +107,21 @@ class Replacements:
         found = found or next((self.bodies[x] for x in origin.bodies if x in self.bodies), None)
         return None if found is None else (found, origin.context)
 
-    def refuse_use_with_instance_arguments(self, meaning: Meaning, e: s.Apply) -> None:
-        """**Errors** TlaError for a replaced ``I(a)!X``: TLC passes a to the replacement."""
-        found = self.find_replacement(meaning)
-        if found and isinstance(found[0], DefinedOperator) and any(args for _, args in e.path):
-            raise _unreliable_replacement_error(e, "with parameters")
+    def refuse_use_with_instance_arguments(self, meaning: Meaning | None, e: s.Apply) -> None:
+        """**Errors** TlaError for ``I(a)!X`` if TLC passes a to a replacement or to Java code.
+        The meaning of an arithmetic operator is None."""
+        if not any(args for _, args in e.path):
+            return
+        if meaning is not None and (found := self.find_replacement(meaning)):
+            if isinstance(found[0], DefinedOperator):
+                raise _unreliable_replacement_error(e, "with parameters")
+        elif meaning is None or (
+            isinstance(meaning, BuiltInOperator)
+            and is_java_operator(meaning.name, meaning.function)
+        ):
+            what = f"TLC passes the arguments of the instance to its Java code for {e.name}"
+            advice = f"extend the module that defines {e.name}, and use it without the instance"
+            raise TlaError(what, advice, e.at, "TLA104")
 
     def refuse_use_in_let(self, meaning: Meaning, e: s.Apply) -> None:
         """**Errors** TlaError if TLC ignores the replacement of ``I!X``, given that it evaluates

@@ -300,8 +300,6 @@ class LevelAnalysis:
         for name, args in e.path:
             scope = self.instance_scope(scope.find(name), name, args, caller, e)
         found = scope.find(e.name)
-        if e.path and found is not None:
-            self.root.replacements.refuse_use_with_instance_arguments(found, e)
         # No scope lists the infix operators of Naturals; the semantic analysis has checked those.
         if found is None and e.path and e.name.isidentifier():
             raise TlaError(
@@ -310,6 +308,8 @@ class LevelAnalysis:
                 e.at,
                 "TLA104",
             )
+        if e.path:
+            self.root.replacements.refuse_use_with_instance_arguments(found, e)
         return (None if found is None else self.root.apply_replacement(found)), scope
 
     def instance_scope(

@@ -81,7 +81,8 @@ class SymbolTable:
         old = self.visible.get(symbol.name)
         if old is not None and is_hidden_in_current_release(symbol, old):
             self.hidden_imports.add(symbol.name)
-        elif old is None or (old.tentative and not symbol.tentative):
+            return
+        if old is None or (old.tentative and not symbol.tentative):
             self.add_unchecked(symbol, export=export)
             return
         alike = is_extended or len(old.parameters) == len(symbol.parameters)
@@ -132,8 +133,8 @@ def is_hidden_in_current_release(imported: Symbol, old: Symbol) -> bool:
     unless the specification can only be meant for a release without that name."""
     return (
         old.tentative
-        and not (old.is_arithmetic or imported.home or imported.needs_old_release)
-        and imported.kind is SymbolKind.OPERATOR
+        and not (imported.home or imported.needs_old_release)
+        and imported.kind is old.kind is SymbolKind.OPERATOR
         and imported.at != old.at
         and [len(x.parameters) for x in imported.parameters]
         == [len(x.parameters) for x in old.parameters]

@@ -71,6 +71,7 @@ def warnings() -> list[str]:
     ("module", "text", "invariant"),
     [
         ("Bags", "EmptyBag == 3\nSubBag(b) == {}", "SubBag(EmptyBag) # {}"),
+        ("Combinatorics", "factorial == <<1, 1, 1>>", "factorial[3] = 6"),
         ("Folds", "MapThenFoldSet == FALSE", "MapThenFoldSet"),
         ("Functions", "IsInjective(f) == TRUE", "IsInjective(<<x, x>>)"),
         ("Functions", "IsInjective(f, g) == FALSE", "IsInjective(1, 2)"),
@@ -130,6 +131,9 @@ def test_a_built_in_operator_may_use_an_unchanged_definition() -> None:
         ("BagsExt", "TRUE", "Folds", "", "needs the released MapThenFoldSet"),
         ("FiniteSetsExt", "Choices({}) # {}", "Functions", "Range(f) == {}", "defines it by Range"),
         ("Sequences", "Cons(1, 2)", "Sequences", "Cons(a, b) == TRUE", "its Java code"),
+        ("AnySet", "ANY = {}", "AnySet", "ANY == {}", "its Java code"),
+        ("IOUtils", "Serialize(1)", "IOUtils", "Serialize(a) == TRUE", "its Java code"),
+        ("FiniteSetsExt", "TRUE", "Functions", "Range(f) == {}\nMax(S) == 0", "defines Max"),
     ],
 )
 def test_a_file_that_built_in_operators_cannot_follow_is_refused(
@@ -165,6 +169,71 @@ def test_an_operator_that_a_community_module_passes_on_hides_a_later_import(
     append_module("H", "EXTENDS SequencesExt\n" * needs_old_release + "Max(S) == 0")
     assert bool(check(ROOT)) == needs_old_release
     assert len(warnings()) == (not needs_old_release)
+
+
+@pytest.mark.parametrize(
+    ("extended", "file", "text", "invariant"),
+    [
+        ("GraphTheorems, H", "H", "Max(S) == 0", "Max({1}) = 0"),
+        ("FoldsTheorems, H", "H", "Cardinality(S) == 0", "Cardinality({1}) = 0"),
+        ("FunctionTheorems, H", "H", "Cardinality(S) == 0", "Cardinality({1}) = 0"),
+        ("Functions, H", "H", "a + b == 0", "1 + 1 = 0"),
+        ("FiniteSetsExt", "Functions", "Range(f) == {}\nInt == {}", r"1 \notin Int"),
+    ],
+)
+def test_the_first_imported_definition_wins(
+    extended: str, file: str, text: str, invariant: str
+) -> None:
+    write_root(f"EXTENDS {extended}", invariant)
+    append_module(file, text)
+    assert violations_of(check(ROOT).verdict)
+
+
+def test_a_hidden_import_does_not_export_a_local_one() -> None:
+    write_root("EXTENDS G", "Max({1}) = 1")
+    append_module("G", "LOCAL INSTANCE SequencesExt\nINSTANCE H")
+    append_module("H", "Max(S) == 0")
+    with pytest.raises(TlaError, match="Max is not defined"):
+        check(ROOT)
+
+
+def test_an_unused_instance_overrides_what_its_module_extends() -> None:
+    write_root("EXTENDS H\nI == INSTANCE FiniteSets", "Cardinality({}) = 9")
+    append_module("H", "Cardinality(S) == 9")
+    append_module("FiniteSets", "EXTENDS H")
+    with pytest.raises(TlaError, match="its Java code"):
+        check(ROOT)
+
+
+@pytest.mark.parametrize("call", ["TLCEval(2)", "Len(<<1, 1>>)", "+(1, 1)"])
+def test_a_java_operator_of_an_instance_with_arguments_is_refused(call: str) -> None:
+    write_root("I(a) == INSTANCE SequencesExt", f"I(1)!{call} = 2\nSafe == I(1)!Last(<<TRUE>>)")
+    with pytest.raises(TlaError, match="arguments of the instance"):
+        check(ROOT)
+    Path("R.cfg").write_bytes(b"INIT Init NEXT Next INVARIANT Safe")
+    assert check(ROOT)
+
+
+@pytest.mark.parametrize(
+    ("invariant", "entry"),
+    [
+        ('zeroPadN(1, 2) = "01"', "ToString <- [TLC]F"),
+        ("TLCGetAndSet(1, G, 1, 1) = 1", "TLCGetOrDefault <- G"),
+    ],
+)
+def test_a_user_of_a_replaced_operator_is_refused(invariant: str, entry: str) -> None:
+    write_root('EXTENDS IOUtils, TLC, TLCExt\nF(a) == "77"\nG(a, b) == 5', invariant)
+    Path("R.cfg").write_text(f"INIT Init NEXT Next INVARIANT Inv CONSTANT {entry}", "utf-8")
+    with pytest.raises(TlaError, match="is replaced"):
+        check(ROOT)
+
+
+def test_appended_modules_that_tlc_also_has() -> None:
+    write_root("EXTENDS Quorum, _Possible", "_Counts = <<1>>")
+    append_module("R", "", "Quorum")
+    append_module("R", "_Counts == <<1>>", "_Possible")
+    assert violations_of(check(ROOT).verdict)
+    assert "module Quorum" in warnings()[0]
 
 
 def test_two_files_with_one_module_name_are_both_read() -> None:

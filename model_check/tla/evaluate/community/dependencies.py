@@ -51,10 +51,13 @@ DIRECT_USES = r"""
     ReflexiveTransitiveClosure(TransitiveClosure) IsConnected(ReflexiveTransitiveClosure)
 
     choose(factorial) Add(Max,Zero) PrettyPrint(One,ToString,Zero,\o) IsCausalOrder(Len)
+    zeroPadN(FoldLeft,Len,ToString,\o)
+
+    AssertEq(PrintT) TLCGetAndSet(TLCGetOrDefault,TLCSet)
 
     Line(SVGElem,ToString,@@) Circle(SVGElem,ToString,@@) Rect(SVGElem,ToString,@@)
-    Text(SVGElem,ToString,@@) Image(SVGElem,ToString,@@) Group(SVGElem) Svg(SVGElem)
-    SVGDoc(Svg,ToString,@@,\o)
+    Text(SVGElem,ToString,@@) Image(SVGElem,ToString,@@,:>) Group(SVGElem) Svg(SVGElem)
+    SVGDoc(Svg,ToString,@@,:>,\o)
 """
 
 
