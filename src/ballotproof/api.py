@@ -258,7 +258,7 @@ def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:
     if isinstance(what, Model):
         if not given:
             return what
-        _refuse_unrelated_sorts(what, given)
+        _warn_of_unrelated_sorts(what, given)
         merged: dict[str, Any] = {
             name: {**getattr(what, name), **value} if isinstance(value, Mapping) else value
             for name, value in given.items()
@@ -285,17 +285,18 @@ def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:
     return Model(name=name, protocol=what, span=called_from(), **given)
 
 
-def _refuse_unrelated_sorts(model: Model, given: Mapping[str, Any]) -> None:
-    """**Errors** UsageError for a size or quorum system that would leave the instance unchanged."""
+def _warn_of_unrelated_sorts(model: Model, given: Mapping[str, Any]) -> None:
+    """Warn of a size or quorum system that leaves the instance unchanged."""
     known = dict.fromkeys(sort.__name__ for sort in sorts_of(model.protocol))
     for argument in ("sizes", "quorums"):
         for sort in given[argument] if isinstance(given.get(argument), Mapping) else ():
             if not is_class(sort, Sort) or sort in getattr(model, argument):
                 continue  # the model reports a key that is no sort
             if sort.__name__ not in known:
-                raise UsageError(
+                warn(
                     f"{model.protocol.__name__} has no sort {sort.__name__}; "
-                    f"it has {', '.join(known) or 'none'}"
+                    f"it has {', '.join(known) or 'none'}",
+                    stacklevel=4,
                 )
 
 

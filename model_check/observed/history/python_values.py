@@ -7,7 +7,7 @@ import math
 from collections.abc import Mapping
 from contextlib import suppress
 from enum import Enum
-from typing import Any
+from typing import Any, cast
 
 import msgspec
 
@@ -19,7 +19,7 @@ __all__ = ["from_python_value"]
 def from_python_value(value: Any) -> Value:
     """Return a hashable copy of a value. A list equals a tuple, and NaN equals itself."""
     if type(value) in PLAIN:
-        return value
+        return cast("Value", value)
     match value:
         case Enum() if isinstance(value, int | str):
             return from_python_value(value.value)
@@ -42,8 +42,7 @@ def _from_instance(value: Any) -> Value:
     """Keep a hashable object, and convert any other to a map of its class and its fields."""
     with suppress(TypeError):
         hash(value)
-        hashable: Value = value
-        return hashable
+        return cast("Value", value)
     if isinstance(value, msgspec.Struct):
         fields = msgspec.structs.asdict(value)
     elif dataclasses.is_dataclass(value):

@@ -6,7 +6,6 @@ import pytest
 
 from ballotproof import Sort, check
 from ballotproof.model_check.frontend.discover import find_models
-from ballotproof.spec.lang.errors import UsageError
 
 from .test_nothing_dropped import run, write
 
@@ -129,11 +128,11 @@ def test_compare_ends_with_a_shared_violation(tmp_path: Path) -> None:
     assert (result.exit_code, result.output.splitlines()[-1]) == (0, "But both violate many.")
 
 
-def test_size_of_an_unrelated_sort_is_refused(tmp_path: Path) -> None:
+def test_size_of_an_unrelated_sort_is_reported(tmp_path: Path) -> None:
     class Other(Sort): ...
 
     (found,) = find_models(str(write(tmp_path, BASE + models("Base"))))
-    with pytest.raises(UsageError, match="Base has no sort Other; it has Node"):
+    with pytest.warns(UserWarning, match="Base has no sort Other; it has Node"):
         check(found.model, {Other: 3})
 
 
