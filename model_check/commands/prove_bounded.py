@@ -14,7 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
 from ...spec.lang.model import Model
-from ...spec.lang.network import SetNetwork
+from ...spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ..answers.ansi_colours import colouriser_for
 from ..answers.instance_bounds import instance_bounds_of
 from ..answers.verdict import ExitCode, Violated, worst_exit_code
@@ -38,6 +38,7 @@ from ..induction.check_on_instance import (
     check_proof_on_instance,
 )
 from ..induction.cti_reachability import InstanceSearchSummary
+from ..induction.message_absence import find_tests_of_message_absence
 from ..induction.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.worker_pool import run_in_parallel
 from ..system_loading import Engine
@@ -86,8 +87,9 @@ def run_bounded_induction_check(options: Options) -> int:
     lookup = make_target_to_proofs_resolver(options, for_every_size=False)
     for found in find_target_proofs(options.targets, slow=options.every_model, lookup=lookup):
         try:
-            proofs.append((found, _build_obligations(found, options)))
-            print_warnings([*warn_of_unchecked_parts(found), *_warn_of_replaced_faults(found)])
+            conditions = _build_obligations(found, options)
+            proofs.append((found, conditions))
+            print_warnings([*warn_of_unchecked_parts(found), *_warn_of_replaced_faults(conditions)])
         except (SpecError, Unsupported) as error:
             errors.append(proof_error_to_json(found, error, print_error(error)))
     tasks = [
@@ -142,16 +144,27 @@ def _build_obligations(found: FoundProof, options: Options) -> VerificationCondi
     return conditions
 
 
-def _warn_of_replaced_faults(found: FoundProof) -> Iterator[UnusedCodeWarning]:
+def _warn_of_replaced_faults(conditions: VerificationConditions) -> Iterator[UnusedCodeWarning]:
     """Warn of instances that may have more faults than the proof, whose faults are checked."""
-    proof = found.proof
+    proof = conditions.proof
     for model in proof.instances:
         checked = f"the instance `{model.name}` is checked"
         if model.restarts and not proof.restarts:
             advice = "add `restarts=True` to the proof"
             yield UnusedCodeWarning(f"{checked} without its restarts", model.span, advice)
-        if model.network and proof.network not in (None, SetNetwork(), model.network):
+        if model.network and not _covers_network(conditions, model.network):
             yield UnusedCodeWarning(f"{checked} on the proof's network, not its own", model.span)
+
+
+def _covers_network(conditions: VerificationConditions, network: NetworkModel) -> bool:
+    """Return whether what holds on the proof's network is known to hold on this one."""
+    checked = conditions.proof.network or SetNetwork()
+    if checked != SetNetwork() or isinstance(network, SetNetwork):
+        return checked == network
+    adds_steps = network.loses or (isinstance(network, BagNetwork) and network.duplicates)
+    if adds_steps and any(p.name in conditions.goals for p in conditions.steps):
+        return False
+    return not find_tests_of_message_absence(conditions.spec, conditions.goals)
 
 
 def _select_instances(found: FoundProof, options: Options) -> Sequence[Model]:

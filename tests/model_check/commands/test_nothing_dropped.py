@@ -230,3 +230,56 @@ PROOFS = [Proof(name='p', protocol=Good, of=Good, instances=[model], network=Fif
     said = run("prove", "--bounded", "--quiet", write(tmp_path, ONLY_GOOD + proofs)).output
     assert "`a` is checked without its restarts" in said
     assert "`a` is checked on the proof's network" in said
+
+
+ONE_MESSAGE = """
+from ballotproof import *
+
+@record
+class Ping:
+    on: bool
+
+class Echo(Protocol):
+    on: bool
+    network: Network[Ping]
+
+    def init(self) -> None:
+        self.on = False
+        self.network = Network()
+        self.network.send(Ping(True))
+
+    @action
+    def flip(self, m: Ping) -> None:
+        self.network.receive(m)
+        self.on = not self.on
+
+    {}
+
+model = Model(name='a', protocol=Echo, network={})
+MODELS = [model]
+PROOFS = [Proof(name='p', protocol=Echo, of=Echo, instances=[model])]
+"""
+KEPT = "@invariant\n    def kept(self) -> bool: return Ping(True) in self.network"
+UNSENT = "@invariant\n    def unsent(self) -> bool: return Ping(False) not in self.network"
+FLIPS = "@step_invariant\n    def flips(self, after: 'Echo') -> bool: return after.on != self.on"
+
+
+@pytest.mark.parametrize(
+    ("stated", "network", "warns"),
+    [
+        (KEPT, "BagNetwork()", True),
+        (KEPT, "SetNetwork()", False),
+        (UNSENT, "BagNetwork(loses=True)", False),
+        (FLIPS, "BagNetwork(loses=True)", True),
+        (FLIPS, "BagNetwork(capacity=2, duplicates=True)", True),
+        (FLIPS, "BagNetwork()", False),
+    ],
+)
+def test_bounded_proofs_warn_if_the_set_network_does_not_cover_the_instance(
+    tmp_path: Path, stated: str, network: str, warns: bool
+) -> None:
+    file = write(tmp_path, ONE_MESSAGE.format(stated, network))
+    result = run("prove", "--bounded", "--quiet", file)
+    assert result.exit_code == 0
+    assert ("`a` is checked on the proof's network" in result.output) == warns
+    assert (run("check", "--engine", "python", file).exit_code != 0) == warns
