@@ -12,6 +12,7 @@ from .test_imports import PACKAGE, imports
 # From what reads a specification to what answers a person; a room imports only what stands before.
 ROAD = (
     "text_files",
+    "json_keys",
     "ir",
     "induction.message_absence",  # an analysis of the IR alone
     "explore",
