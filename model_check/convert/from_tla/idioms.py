@@ -1,7 +1,8 @@
 """Recognise definitions of max, min, sum and bag operations, which Python has built in.
 
-An operator is recognised by evaluating it on sample values. That is a guess, which the comparison
-with the module then checks. A sum is recognised by its syntax.
+An operator is recognised by evaluating it on sample values, provided that its text cannot single
+out a value that is unlike the samples. Verdicts name this assumption, and the comparison with the
+module tests it. A sum is recognised by its syntax.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from ...tla.evaluate.evaluator import Evaluator
 from ...tla.evaluate.levels import children, count_uses
 from ...tla.evaluate.static_arguments import may_mention
 from ...tla.evaluate.values import Value, make_canonical_function
-from ...tla.names import Constant, DefinedOperator
+from ...tla.names import BuiltInOperator, Constant, DefinedOperator
 from .restrictions import Restrictions
 
 __all__ = [
@@ -34,6 +35,12 @@ SETS = [
     for chosen in itertools.combinations(NUMBERS, size)
     # Rules out a maximum that only works up to a bound.
 ] + [frozenset((0, 10**6)), frozenset((10**6,))]
+
+ORDER_OPERATORS = frozenset({
+    "TRUE", "FALSE", "~", "/\\", "\\/", "=>", "=", "#", "<", "<=", ">", ">=",
+    "\\in", "\\notin", "\\", "\\cup", "SUBSET", "-.",
+})  # fmt: skip
+BAG_OPERATORS = ORDER_OPERATORS - {"SUBSET", "-."} | {"DOMAIN", "@@", ":>", "+", "-"}
 
 
 @lru_cache(maxsize=64)
@@ -54,7 +61,56 @@ def recognise_min_or_max_definition(
         return None
     if may_read_constant(machine, defined):
         return None
-    return detect_extremum_by_sampling(machine, defined)
+    parts = parts_if_built_from(ORDER_OPERATORS, machine, defined)
+    if parts is None or (found := detect_extremum_by_sampling(machine, defined)) is None:
+        return None
+    # The only number is the value for the empty set, and nothing else is negated.
+    numbers = [x.value for x in parts if isinstance(x, s.Number)]
+    negated = [x.args[0] for x in parts if isinstance(x, s.Apply) and x.name == "-."]
+    if not all(isinstance(x, s.Number) for x in negated):
+        return None
+    word, default, counts = found
+    if default is None:
+        return None if numbers else found
+    if any(abs(x) != abs(default) for x in numbers):
+        return None
+    return found if agrees_near_default(machine, defined, word, default, counts) else None
+
+
+def parts_if_built_from(
+    operators: frozenset[str], machine: Evaluator, defined: DefinedOperator
+) -> list[s.Expr] | None:
+    """List the parts of a definition and of those that it uses. Return None if it has another
+    built-in operator, a string, or enough bound variables to count beyond the samples."""
+    body, reader = defined.definition.body, Restrictions(machine)
+    assert not isinstance(body, s.Instance)
+    parts: dict[int, s.Expr] = {}
+    for part, scope, _ in reader.reachable_expressions([(body, defined.scope)]):
+        parts[id(part)] = part
+        meaning = reader.meaning_of_part(part, scope)
+        if isinstance(part, s.Apply) and not isinstance(meaning, DefinedOperator):
+            name = meaning.name if isinstance(meaning, BuiltInOperator) else part.name
+            if (part.args or isinstance(meaning, BuiltInOperator)) and name not in operators:
+                return None
+    found = list(parts.values())
+    bounds = [x.bound for x in found if isinstance(x, s.Choose | s.SetFilter)]
+    bounds += [b for x in found if isinstance(x, s.Quantified | s.SetMap) for b in x.bounds]
+    can_count = sum(len(bound.names) for bound in bounds) > 2
+    return None if can_count or any(isinstance(x, s.String) for x in found) else found
+
+
+def agrees_near_default(
+    machine: Evaluator, defined: DefinedOperator, word: str, default: int, counts: bool
+) -> bool:
+    """Compare with ``max`` or ``min`` on sets around the value for the empty set."""
+    pick = max if word == "max" else min
+    near = {x + step for x in (default, -default) for step in (-2, -1, 0, 1, 2)}
+    return all(
+        evaluate_definition_on_arguments(machine, defined, frozenset(chosen))
+        == pick([*chosen, *[default] * counts])
+        for size in (1, 2, 3)
+        for chosen in itertools.combinations(near, size)
+    )
 
 
 def operator_applications_in(e: s.Expr | s.Instance) -> Iterator[s.Apply]:
@@ -125,6 +181,11 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
         return None
     if may_read_constant(machine, defined):
         return None
+    parts = parts_if_built_from(BAG_OPERATORS, machine, defined)
+    if parts is None or any(isinstance(x, s.Number) and abs(x.value) > 2 for x in parts):
+        return None
+    if sum(isinstance(x, s.Apply) and x.name in ("+", "-") for x in parts) > 2:
+        return None  # with fewer, it cannot write a count above those of the samples
 
     def sample_bag(copies: int, others: int) -> Value:
         return make_canonical_function(
@@ -137,7 +198,7 @@ def recognise_bag_operator(machine: Evaluator, defined: DefinedOperator) -> tupl
                 machine, defined, *(sample_bag(n, m), "it")[:: 1 - 2 * place]
             )
             == sample_bag(n + more, m)
-            for n, m in itertools.product((0, 1, 2, 3, 10**6), (0, 2))
+            for n, m in itertools.product((*range(10), 10**6), range(10))
         ):
             return how, place
     return None
