@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from collections.abc import Iterator
 
@@ -13,14 +14,36 @@ STEP = "    "
 PAIRS = {"(": ")", "[": "]", "{": "}"}
 SEPARATORS = (", ", " else ", " if ", " or ", " and ", " | ", " + ")
 """The contents of a bracket are split at the first of these that occurs at the top level."""
+CONTEXTS = ("{}", "{} pass", "if _: pass\n{} pass")
+"""What completes a line to a statement."""
 
 
 def wrap_line(line: str, indent: str) -> list[str]:
-    """Wrap one logical line into lines that fit.
+    """Wrap one logical line into lines that fit, unless that would change its meaning.
 
     >>> wrap_line("require(" + " and ".join(["self.x[a] == 1"] * 6) + ")", "")[:3]
     ['require(', '    self.x[a] == 1', '    and self.x[a] == 1']
     """
+    lines = break_line(line, indent)
+    return lines if not lines[1:] or has_same_syntax(line, "\n".join(lines)) else [indent + line]
+
+
+def has_same_syntax(line: str, wrapped: str) -> bool:
+    """Whether Python parses both alike. Wrapping adds brackets and commas, which can regroup."""
+    for context in CONTEXTS:
+        if (tree := dump_syntax_tree(context.format(line))) is not None:
+            return tree == dump_syntax_tree(context.format(wrapped.lstrip()))
+    return False
+
+
+def dump_syntax_tree(text: str) -> str | None:
+    try:
+        return ast.dump(ast.parse(text))
+    except (SyntaxError, RecursionError, MemoryError):  # the last two mean that it nests too deeply
+        return None
+
+
+def break_line(line: str, indent: str) -> list[str]:
     if len(indent) + len(line) <= WIDTH:
         return [indent + line]
     begun = HEAD.match(line)
@@ -51,15 +74,17 @@ def wrap_bracket_contents(text: str, indent: str) -> list[str]:
         lines = wrap_bracket_contents(loops[0], indent)
         for loop in loops[1:]:
             over, *conditions = split_top_level(loop, " if ")
-            lines += wrap_line(f"for {over}", indent)
-            lines += [line for c in conditions for line in wrap_line(f"if {c}", indent)]
+            lines += break_line(f"for {over}", indent)
+            lines += [line for c in conditions for line in break_line(f"if {c}", indent)]
         return lines
     for separator in SEPARATORS:
         parts = split_top_level(text, separator)
         if len(parts) == 1:
             continue
         if separator == ", ":
-            return [line for part in parts for line in with_trailing_comma(wrap_line(part, indent))]
+            return [
+                line for part in parts for line in with_trailing_comma(break_line(part, indent))
+            ]
         if separator == " else ":
             lines = []
             for part in (parts[0], *(f"else {x}" for x in parts[1:])):
@@ -69,14 +94,14 @@ def wrap_bracket_contents(text: str, indent: str) -> list[str]:
                 lines += [
                     x
                     for each in (value, *(f"if {c}" for c in tests))
-                    for x in wrap_line(each, indent)
+                    for x in break_line(each, indent)
                 ]
             return lines
-        lines = wrap_line(parts[0], indent)
+        lines = break_line(parts[0], indent)
         for part in parts[1:]:
-            lines += wrap_line(separator.strip() + " " + part, indent)
+            lines += break_line(separator.strip() + " " + part, indent)
         return lines
-    return wrap_line(text, indent)
+    return break_line(text, indent)
 
 
 def with_trailing_comma(lines: list[str]) -> list[str]:
