@@ -265,6 +265,7 @@ class ExpressionTranslator(BaseTranslator):
         """Declare the ``Const`` that stands for a name."""
         origin = self.narrowing.aliased_constant(e, scope) or "a definition"
         self.narrowing.type_conditions[origin] = "has its configured type"
+        self.narrowing.record_membership_in_sort(origin, type_)
         made = self.declare_constant(e.name, type_, value, origin)
         self.narrowing.constant_sources.setdefault(made.text.removeprefix("self."), (e, scope))
         return made

@@ -22,7 +22,7 @@ from ...tla.evaluate.tlc_order import in_tlc_order
 from ...tla.evaluate.values import Function, ModelValue, Value, show
 from ...tla.model import Formula
 from ...tla.names import BuiltInOperator, Constant, DefinedOperator, Meaning, Scope, Substitution
-from .types import Sort, TypeInference
+from .types import Sort, Type, TypeInference, only_alternative
 
 __all__ = ["Restrictions", "describe_value", "format_location"]
 
@@ -72,6 +72,22 @@ class Restrictions:
 
     def record_assumption(self, condition: str) -> None:
         self.conditions[condition] = None
+
+    def record_membership_in_sort(self, constant: str, type_: Type) -> None:
+        """Record that a constant stays an element or a subset of a sort, unless that is ASSUMEd."""
+        form, operator, words = only_alternative(type_), "\\in", "is in"
+        if form.kind == "set":
+            form, operator, words = only_alternative(form.of), "\\subseteq", "is a subset of"
+        if form.kind != "sort" or constant not in self.root.constants:
+            return
+        assumed = [(e, scope) for _, e, scope in self.root.assumptions]
+        for e, scope in assumed:  # grows while it is read
+            if isinstance(e, s.Apply) and e.name == "/\\":
+                assumed += [(x, scope) for x in e.args]
+            elif isinstance(e, s.Apply) and e.name == operator:
+                if [self.aliased_constant(x, scope) for x in e.args] == [constant, form.of.name]:
+                    return
+        self.record_assumption(f"{constant} {words} {form.of.name}")
 
     def record_fixed_constants(self, e: s.Expr, scope: Scope) -> None:
         """Record that this expression's value in the configured model was used."""

@@ -59,3 +59,20 @@ Claim == <>(x = 2)"""
     )
     assert result.exit_code == 0
     assert ("the fairness conditions has a value" in result.output) == is_declared
+
+
+@pytest.mark.parametrize("is_assumed", [False, True])
+@pytest.mark.parametrize(
+    ("formula", "value", "condition"),
+    [(r"K \in S", "a1", "K is in S"), (r"K \subseteq S", "{a1}", "K is a subset of S")],
+)
+def test_the_headline_says_that_a_constant_stays_in_a_sort(
+    formula, value, condition, is_assumed, tmp_path
+):
+    text = f"CONSTANT S, K VARIABLE x\nInit == x = TRUE\nNext == x' = ({formula})\nInv == x\n"
+    text += rf"ASSUME S # {{}} /\ {formula}" * is_assumed
+    path = put(
+        tmp_path, text, f"INIT Init NEXT Next INVARIANT Inv CONSTANT S = {{a1, a2}} K = {value}"
+    )
+    result = run("prove", str(path), "--quiet")
+    assert (result.exit_code, condition in result.output) == (0, not is_assumed), result.output
