@@ -42,7 +42,7 @@ from ..tla.postconditions import (
     check_postconditions_of_walks,
 )
 from ..tla.side_effects import find_tlc_helper_call
-from ..tla.system import TlaSystem, as_tla_state
+from ..tla.system import TlaSystem
 from ..tla_model import TlaModel
 from .base import LoadedModel, discard_checkpoint
 from .tla_instance_bounds import describe_constants_and_constraints
@@ -483,19 +483,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
 
     def _check_initial_conjuncts_of_properties(self) -> Iterator[Finding]:
         """Check the conjuncts of each PROPERTY that constrain only the initial state."""
-        system = self.system
-        for name, parts in system.parts.items():
-            for formula in parts.initial:
-                holds = self.machine.compile_formula_to_function(formula)
-                states = map(as_tla_state, system.initial())
-                bad = next(
-                    (s for s in states if system.run_formula(holds, 1, s.values) is not True), None
-                )
-                if bad is not None:
-                    yield Finding(PropertyKind.REFINEMENT, name, Path(bad))
-                    if not self.plan.keep_going:
-                        return
-                    break
+        for name in self.system.parts:
+            if (bad := self.system.find_initial_violation(name)) is not None:
+                yield Finding(PropertyKind.REFINEMENT, name, Path(bad))
+                if not self.plan.keep_going:
+                    return
 
     def _check_liveness(self, found: Exploration) -> Exploration:
         from ..explore.liveness import check_liveness  # noqa: PLC0415  # only for liveness

@@ -11,20 +11,22 @@ or ``TLCGet("level")``. Such a model needs :mod:`.ordered_search`.
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
 from .errors import TlaError
 from .evaluate.evaluator import Evaluator
 from .evaluate.registers import unsupported_tlc_feature_error
-from .model import NamedFormula
+from .model import Formula, NamedFormula
 
 __all__ = [
     "OBSERVERS",
     "READERS",
     "WRITERS",
+    "compile_if_uses_registers",
     "find_tlc_helper_call",
+    "init_writes_registers",
     "must_reevaluate_on_duplicate_states",
     "refuse_tlcget_in_liveness",
 ]
@@ -57,10 +59,30 @@ def find_tlc_helper_call(
     return next((x for x in names_in_reachable_code(machine, *trees) if x.id in helpers), None)
 
 
+def init_writes_registers(machine: Evaluator) -> bool:
+    """Whether the order in which the initial states are generated may decide a register's value."""
+    if machine.model.root.facts.used.isdisjoint(OBSERVERS):
+        return False
+    return find_tlc_helper_call(machine, WRITERS, machine.compile_initial()) is not None
+
+
+def compile_if_uses_registers(machine: Evaluator, predicate: Formula) -> Compiled:
+    """Compile a state predicate; return None unless it uses a register or a counter."""
+    if machine.model.root.facts.used.isdisjoint(OBSERVERS):
+        return None
+    x, holds = machine.x, None
+    before = x.impure, x.asks_level  # of the search, which the predicate is no part of
+    with suppress(TlaError):  # reported if the search gets that far
+        holds = machine.compile_formula_to_function(predicate)
+    x.impure, x.asks_level = before
+    return holds if find_tlc_helper_call(machine, READERS + WRITERS + NEED_ORDER, holds) else None
+
+
 def must_reevaluate_on_duplicate_states(
     machine: Evaluator,
     invariants: Sequence[NamedFormula],
     step_claims: Sequence[NamedFormula],
+    initial_conjuncts: Iterable[Compiled],
     *,
     ordered: bool,
 ) -> bool:
@@ -85,7 +107,7 @@ def must_reevaluate_on_duplicate_states(
         if model.view
         else None
     )
-    checks = holds, within, allowed
+    checks = holds, within, allowed, *initial_conjuncts
     impure = x.impure  # of the search, which the postconditions are no part of
     after = []
     with suppress(TlaError):  # reported if the search gets that far

@@ -20,8 +20,10 @@ from .evaluate.ast_builder import FILE
 from .evaluate.built_in_modules import MODULES
 from .evaluate.evaluator import Evaluator
 from .evaluate.operators import HELPERS
+from .evaluate.registers import REGISTERS, is_user_register
 from .evaluate.symmetry import Exchange, OrbitCanonicaliser, make_permuter
 from .evaluate.values import Value, values_equal
+from .side_effects import READERS, WRITERS, find_tlc_helper_call
 
 __all__ = ["BLIND", "locate_first_asymmetric_line"]
 
@@ -84,6 +86,12 @@ def find_asymmetric_lines(
         search.allowed,
         search.view,
     )
+    # Registers that the search only reads are constants. One that writes them has TLC's order.
+    read = find_tlc_helper_call(search.machine, READERS, *roots)
+    if read and not find_tlc_helper_call(search.machine, WRITERS, *roots):
+        stored = (value for key, value in REGISTERS.items() if is_user_register(key))
+        if not all(is_invariant_under(value, exchanges) for value in stored):
+            yield read.lineno
     names = [root.__name__ for root in roots if root is not None]
     seen, listed = {"unset"}, x.sorted
     for name in names:  # grows while it is read

@@ -31,7 +31,12 @@ from .evaluate.work_budget import DeadlineReached
 from .formulas import CompiledSearchFormulas
 from .model import Fairness, NamedFormula
 from .notation import TLA_NOTATION
-from .side_effects import find_tlc_helper_call, must_reevaluate_on_duplicate_states
+from .side_effects import (
+    compile_if_uses_registers,
+    find_tlc_helper_call,
+    init_writes_registers,
+    must_reevaluate_on_duplicate_states,
+)
 from .temporal import TemporalDecomposer, tautology_error
 
 __all__ = ["TlaState", "TlaSystem", "as_tla_state"]
@@ -139,12 +144,22 @@ class TlaSystem:
             step_claims += [NamedFormula(claim.name, *f, claim.at) for f in parts.steps]
             if safety_only:
                 parts.initial, parts.long_run = [], []
-        self.has_side_effects = must_reevaluate_on_duplicate_states(
-            machine, invariants, step_claims, ordered=ordered
-        )
         self.formulas = CompiledSearchFormulas(
             machine, invariants, step_claims, symmetry=symmetry, view=view, also_shown=also_shown
         )
+        conjuncts = {
+            (name, i): holds
+            for name, parts in self.parts.items()
+            for i, formula in enumerate(parts.initial)
+            if ordered and (holds := compile_if_uses_registers(machine, formula))
+        }
+        self.has_side_effects = must_reevaluate_on_duplicate_states(
+            machine, invariants, step_claims, conjuncts.values(), ordered=ordered
+        )
+        self._init_writes = init_writes_registers(machine)
+        # Where registers change, these conjuncts are evaluated as each initial state is generated.
+        self._early_conjuncts = conjuncts if self.has_side_effects or self._init_writes else {}
+        self._early_violations: dict[tuple[str, int], TlaState] = {}
         self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
         self._fast_successors, labels = machine.compile_successor_function()
         self.actions = tuple(label.name for label in labels)
@@ -160,6 +175,8 @@ class TlaSystem:
         self._representatives: dict[TlaState, TlaState] = {}
         self._initial: list[State] | None = None
         self._starts = machine.compile_initial()
+        if self._init_writes:
+            self._starts = machine.compile_init_and_next_in_tlc_order(duplicates=True)[0]
         # Paths and the liveness graph ask for the steps of a state again. Random values and side
         # effects must not change the answer.
         self._remembers_steps = bool(machine.x.impure) and not sampling
@@ -174,7 +191,7 @@ class TlaSystem:
     @property
     def needs_tlc_order(self) -> bool:
         """Whether the result of a search may depend on its order (:mod:`.ordered_search`)."""
-        return self.reevaluates or self.formulas.view is not None
+        return self.reevaluates or self._init_writes or self.formulas.view is not None
 
     @property
     def can_check_liveness_in_walks(self) -> bool:
@@ -229,11 +246,16 @@ class TlaSystem:
                 visit(state)
             return
         found: dict[State, None] = {}
+        violations = self._early_violations
 
         def add(values: Values) -> None:
             state = TlaState(values)
+            is_new = state not in found
             found[state] = None
             visit(state)
+            for key, holds in self._early_conjuncts.items() if is_new else ():
+                if key not in violations and self.run_formula(holds, 1, values) is not True:
+                    violations[key] = state
 
         self._evaluate_with_visitor(self._starts, 1, visit=add)
         self._initial = list(found)
@@ -267,7 +289,7 @@ class TlaSystem:
         """Generate the initial states in TLC's order from now on. Return a function that does so
         for the steps out of a state, and calls a visitor before it computes the next."""
         self._starts, ordered, labels = self.machine.compile_init_and_next_in_tlc_order(
-            duplicates=duplicates
+            duplicates=duplicates or self._init_writes
         )
         self._initial = None
         self._remembers_steps |= self.liveness_reads_counters  # native code cannot build that graph
@@ -401,6 +423,20 @@ class TlaSystem:
         return found
 
     # ----------------------------------------------------------------------------- properties
+    def find_initial_violation(self, name: str) -> TlaState | None:
+        """Return an initial state in which a state predicate of a PROPERTY is false."""
+        for i, formula in enumerate(self.parts[name].initial):
+            holds = self.machine.compile_formula_to_function(formula)
+            states = map(as_tla_state, self.initial())
+            if (name, i) in self._early_conjuncts:
+                bad = self._early_violations.get((name, i))
+            else:
+                false = (x for x in states if self.run_formula(holds, 1, x.values) is not True)
+                bad = next(false, None)
+            if bad is not None:
+                return bad
+        return None
+
     def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
         state, formulas = as_tla_state(state), self.formulas
         if only is None or only == self.invariants:

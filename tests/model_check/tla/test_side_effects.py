@@ -1,0 +1,48 @@
+"""Registers that are used before the first step. The expected verdicts are those of TLC."""
+
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import verdict_json_keyword
+from ballotproof.model_check.check import check
+from ballotproof.model_check.tla_model import TlaModel
+
+WRITE_IN_ORDER = r"\E s, t \in 1..2 : s # t /\ x = 0 /\ TLCSet(1, s)"
+WRITE_EACH = r"x \in 1..2 /\ TLCSet(1, x)"
+WRITE_IN_STEP = r"x' = 1 /\ TLCSet(1, 1)"
+
+
+def verdict_of(folder: Path, body: str, configuration: str) -> str:
+    module = folder / "M.tla"
+    module.write_text(f"---- MODULE M ----\nEXTENDS Integers, TLC\nVARIABLE x\n{body}\n====\n")
+    module.with_suffix(".cfg").write_text(f"INIT Init NEXT Next {configuration}")
+    return verdict_json_keyword(check(TlaModel(module)))
+
+
+@pytest.mark.parametrize(
+    ("init", "step", "keyword", "formula", "expected"),
+    [
+        (WRITE_IN_ORDER, "x' = TLCGet(1)", "INVARIANT", "x # 1", "violated"),
+        (WRITE_IN_ORDER, "x' = TLCGet(1)", "INVARIANT", "x # 2", "holds"),
+        (WRITE_EACH, "x' = x", "PROPERTY", "TLCGet(1) = 2", "violated"),
+        ("x = 0", WRITE_IN_STEP, "PROPERTY", "TLCGet(1) = 1 + x", "violated"),
+        ("x = 0", WRITE_IN_STEP, "PROPERTY", "TLCGet(1) = x", "holds"),
+    ],
+)
+def test_initial_states_use_registers_in_tlc_order(
+    tmp_path: Path, *, init: str, step: str, keyword: str, formula: str, expected: str
+) -> None:
+    body = f"ASSUME TLCSet(1, 0)\nInit == {init}\nNext == {step}\nP == {formula}"
+    assert verdict_of(tmp_path, body, f"{keyword} P") == expected
+
+
+def test_a_register_can_single_out_a_symmetric_value(tmp_path: Path) -> None:
+    body = r"""CONSTANTS S, A, Z
+ASSUME TLCSet(1, A)
+Init == x = Z
+Next == \E s, t \in S : s # t /\ x' = s
+Sym == Permutations(S)
+P == x # TLCGet(1)"""
+    configuration = "CONSTANTS S = {a, b} A = b Z = Z SYMMETRY Sym INVARIANT P"
+    assert verdict_of(tmp_path, body, configuration) == "violated"
