@@ -78,6 +78,16 @@ def compile_if_uses_registers(machine: Evaluator, predicate: Formula) -> Compile
     return holds if find_tlc_helper_call(machine, READERS + WRITERS + NEED_ORDER, holds) else None
 
 
+def compile_postconditions(machine: Evaluator) -> list[Compiled]:
+    impure = machine.x.impure  # of the search, which the postconditions are no part of
+    compiled: list[Compiled] = []
+    for condition in machine.model.postconditions:
+        with suppress(TlaError):  # reported if the search gets that far
+            compiled.append(machine.compile_assumption(condition.formula, condition.scope))
+    machine.x.impure = impure
+    return compiled
+
+
 def must_reevaluate_on_duplicate_states(
     machine: Evaluator,
     invariants: Sequence[NamedFormula],
@@ -108,11 +118,7 @@ def must_reevaluate_on_duplicate_states(
         else None
     )
     checks = holds, within, allowed, *initial_conjuncts
-    impure = x.impure  # of the search, which the postconditions are no part of
-    after = []
-    with suppress(TlaError):  # reported if the search gets that far
-        after = [machine.compile_assumption(end.formula, end.scope) for end in model.postconditions]
-    x.impure = impure
+    after = compile_postconditions(machine)
     others = successors, view, steps_hold
     if ordered and find_tlc_helper_call(machine, NEED_ORDER, starts, *others, *checks):
         return True
@@ -181,8 +187,14 @@ def stays_false_at_greater_depth(machine: Evaluator, code: ast.AST | None) -> bo
 def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:
     """Check the compiled parts of temporal formulas and of fairness.
 
-    **Errors** TlaError if one depends on more than a state or a step."""
+    **Errors** TlaError if one depends on more than a state or a step, or writes a register in a
+    model that reads registers."""
     refused = {'TLCGet("level")': ["level"], "TLCGet": READERS, "Trace": ["get_trace"]}
+    if find_tlc_helper_call(machine, WRITERS, *functions):
+        compile_postconditions(machine)  # all other formulas have been compiled
+        names = names_in_reachable_code(machine, *machine.x.sources.values())
+        if any(name.id in READERS for name in names):
+            refused["TLCSet"] = WRITERS
     for what, helpers in refused.items():
         if found := find_tlc_helper_call(machine, helpers, *functions):
             raise unsupported_tlc_feature_error(

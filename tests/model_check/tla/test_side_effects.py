@@ -1,4 +1,4 @@
-"""Registers that are used before the first step. The expected verdicts are those of TLC."""
+"""Registers that are used outside the steps. The expected verdicts are those of TLC."""
 
 from pathlib import Path
 
@@ -6,6 +6,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import verdict_json_keyword
 from ballotproof.model_check.check import check
+from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla_model import TlaModel
 
 WRITE_IN_ORDER = r"\E s, t \in 1..2 : s # t /\ x = 0 /\ TLCSet(1, s)"
@@ -46,3 +47,12 @@ Sym == Permutations(S)
 P == x # TLCGet(1)"""
     configuration = "CONSTANTS S = {a, b} A = b Z = Z SYMMETRY Sym INVARIANT P"
     assert verdict_of(tmp_path, body, configuration) == "violated"
+
+
+@pytest.mark.parametrize("reader", ["POSTCONDITION", "INVARIANT"])
+def test_a_liveness_property_must_not_write_what_is_read(tmp_path: Path, reader: str) -> None:
+    body = "ASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x' = 1\n"
+    body += "L == []<>TLCSet(1, x + 1)\nQ == TLCGet(1) = 0"
+    assert verdict_of(tmp_path, body, "PROPERTY L") == "holds"
+    with pytest.raises(TlaError, match="TLCSet in a liveness property"):
+        verdict_of(tmp_path, body, f"PROPERTY L {reader} Q")
