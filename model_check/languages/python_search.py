@@ -55,17 +55,23 @@ def _search_protocol(loaded: SearchableProtocolModel) -> Exploration:
     if symmetry is not None and (model.symmetry or symmetry.order > 1):
         loaded.permutations = symmetry.order
     if plan.engine is Engine.NATIVE:
-        return search_natively(
-            system,
-            loaded.claims,
-            plan.limits,
-            keep_going=plan.keep_going,
-            cache=plan.cache,
-            checked=plan.checked,
-            report=loaded.report,
-            symmetry=symmetry,
-            resources=plan.resources,
-        )
+        from ..native.search.interpreter_checks import AbstractOrderUnsupported  # noqa: PLC0415  # loads the compiler
+
+        try:
+            return search_natively(
+                system,
+                loaded.claims,
+                plan.limits,
+                keep_going=plan.keep_going,
+                cache=plan.cache,
+                checked=plan.checked,
+                report=loaded.report,
+                symmetry=symmetry,
+                resources=plan.resources,
+            )
+        except AbstractOrderUnsupported as reason:
+            loaded.engine = Engine.INTERPRET.value
+            loaded.engine_note = f"native cannot run it: {reason}"
     if (
         plan.engine is Engine.AUTO
         and plan.is_breadth_first

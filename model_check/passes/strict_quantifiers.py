@@ -67,14 +67,16 @@ def strict_quantifiers(spec: n.Spec, *, symmetric: bool) -> n.Spec | None:
     )
     made = walk.map_spec_expressions(rewrite, replace(spec, actions=actions, properties=()))
     made = replace(made, init=spec.init, properties=tuple(map(rewrite_property, spec.properties)))
-    if made == spec:
+    if made == spec and not symmetric:
         return None
     # Actions that both sides of a refinement share must stay equal, so that they can be skipped.
+    # With symmetry, an abstract step must also fit every state of an orbit without an error.
     refinements = (
         replace(r, abstract=strict_quantifiers(r.abstract, symmetric=symmetric) or r.abstract)
         for r in made.refinements
     )
-    return replace(made, refinements=tuple(refinements))
+    made = replace(made, refinements=tuple(refinements))
+    return None if made == spec else made
 
 
 def make_loop_guards_strict(body: Block) -> Block:

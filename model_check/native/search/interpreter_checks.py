@@ -29,13 +29,17 @@ from .bound_estimation import BoundExceeded, successor_states, widen_for_state
 from .decoded_states import StoredStateDecoder
 from .store import OUTSIDE, Shard
 
-__all__ = ["InterpreterChecks"]
+__all__ = ["AbstractOrderUnsupported", "InterpreterChecks"]
 
 SOWN = 1 << 15
 """The number of initial states that native code packs in one call."""
 
 LARGEST_ORBIT = 5_040
 """A larger orbit is not searched for the state that raises an error."""
+
+
+class AbstractOrderUnsupported(Unsupported):
+    """A strict quantifier of an abstract protocol has raised an error that Python may not raise."""
 
 
 class InterpreterChecks:
@@ -228,7 +232,9 @@ class InterpreterChecks:
         raise_set_order_errors_in_states(self.system, self.claims, images)
         if symmetry is None:
             return
-        raise Unsupported(
+        spec = self.system.inlined_spec
+        is_abstract = any(strict_quantifiers(r.abstract, symmetric=True) for r in spec.refinements)
+        raise (AbstractOrderUnsupported if is_abstract else Unsupported)(
             "with symmetry, `all`, `any` and `for` must not raise an error for an element after "
             "the one that ends them; guard their condition, or add --no-symmetry"
         )
