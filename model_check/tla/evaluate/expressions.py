@@ -333,6 +333,7 @@ class ExpressionCompiler:
                     return code.name(self.values[id(meaning)])
                 if arity != len(args):
                     raise self.arity_error(name, arity, len(args), e)
+                self.static.refuse_built_in_call_by_name(name, args, e)
                 if (special := compile_tlc_operator(self, name, args, e, frame)) is not None:
                     return special
                 if name in IMPURE:

@@ -22,6 +22,7 @@ from .levels import (
     ENABLES,
     NEXT,
     NOW,
+    PARAMETER,
     PRIMED,
     REGISTER,
     SHIFTS,
@@ -39,6 +40,22 @@ MOST_NESTED = 16
 MOVES_ARGUMENTS = PRIMED | ENABLES | SHIFTS
 """The levels of an operator that may read its arguments in another state."""
 CHANGE_THE_STATE = ("'", "UNCHANGED", "ENABLED", "\\cdot")
+PASSED_BY_NAME = {
+    "IsCausalOrder": (1, [0]),
+    "IsSorted": (1, [0]),
+    "MapThenFoldBag": (0, [1, 2, 4]),
+    "MapThenFoldSet": (0, [1, 2, 3]),
+    "Pointwise": (2, [0, 1]),
+    "RestrictValues": (1, [0]),
+}
+"""The built-in operators for which TLC evaluates a definition that applies an operator to an
+expression such as ``f[x]``: the position of that operator, and of the arguments in the expression.
+"""
+
+
+def levels_changed_by(level: int) -> int:
+    """Return the levels of the arguments that an operator of this level may read differently."""
+    return (NEXT | PRIMED if level & ENABLES else 0) | (NOW if level & (SHIFTS | PRIMED) else 0)
 
 
 def changing_argument_error(definition: s.Definition) -> TlaError:
@@ -72,6 +89,24 @@ class StaticArgumentSpecialiser:
                 level |= self.levels.level_of(*arg) & MOVES_ARGUMENTS
         return level
 
+    def moves_arguments(self, e: s.Apply, scope: Scope) -> bool:
+        """Whether a call of a built-in operator may read an argument in another state."""
+        meaning = self.levels.resolve_name(e, scope)[0]
+        if not (e.args and isinstance(meaning, BuiltInOperator) and meaning.name in PASSED_BY_NAME):
+            return False
+        operator = e.args[PASSED_BY_NAME[meaning.name][0]]
+        return bool(self.levels.level_of(operator, scope) & (MOVES_ARGUMENTS | PARAMETER))
+
+    def refuse_built_in_call_by_name(self, name: str, args: Sequence[Given], e: s.Expr) -> None:
+        """**Errors** TlaError if the values of the arguments do not determine a built-in call."""
+        if name not in PASSED_BY_NAME:
+            return
+        operator, passed = PASSED_BY_NAME[name]
+        changing = levels_changed_by(self.levels.level_of(*args[operator]))
+        if any(self.levels.level_of(*args[i]) & changing for i in passed):
+            what = f"{name} with an operator that reads its arguments in another state"
+            raise unsupported_construct_error(what, f"write out the definition of {name}", e.at)
+
     def needs_inlining(self, defined: DefinedOperator, args: Sequence[Given]) -> bool:
         """Whether an operator that is not recursive may evaluate an argument in another state, or
         with other contents of the registers."""
@@ -103,9 +138,7 @@ class StaticArgumentSpecialiser:
         self, defined: DefinedOperator, args: Sequence[Given]
     ) -> set[str]:
         """Return the parameters that may get a value which their argument lacks in this step."""
-        level = self.level_of_call(defined, args)
-        changing = NEXT | PRIMED if level & ENABLES else 0
-        changing |= NOW if level & (SHIFTS | PRIMED) else 0
+        changing = levels_changed_by(self.level_of_call(defined, args))
         parameters = defined.definition.parameters
         found = {
             p.name
@@ -140,7 +173,7 @@ class StaticArgumentSpecialiser:
                             return True
                     elif args and not isinstance(meaning, BuiltInOperator | None):
                         return True  # an operator that is not known here
-                    elif operator in CHANGE_THE_STATE:
+                    elif operator in CHANGE_THE_STATE or self.moves_arguments(e, scope):
                         return True
                 case s.Let(definitions, body):
                     bodies = (definition.body for definition in definitions)
