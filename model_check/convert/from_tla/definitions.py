@@ -12,7 +12,7 @@ from contextlib import nullcontext, suppress
 from dataclasses import replace
 
 from ...tla import syntax as s
-from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED
+from ...tla.evaluate.levels import ENABLES, LOCAL, NEXT, NOW, PRIMED, SHIFTS
 from ...tla.model import unfold_application
 from ...tla.names import DefinedOperator, Meaning, Scope, Substitution
 from . import bags
@@ -85,9 +85,11 @@ def translate_call(t: BaseTranslator, defined: DefinedOperator, e: s.Apply, scop
     # TLC evaluates an argument only where it is used, unless it implements the operator in Java.
     is_strict = definition.at.file.startswith("<") and not e.at.file.startswith("<")
     if by_name or level & (NEXT | PRIMED) or any(p.arity for p in definition.parameters):
-        for p, a in zip(definition.parameters, e.args, strict=True):
-            if is_strict and not p.arity:
-                t.translate(a, scope)
+        pairs = [*zip(definition.parameters, e.args, strict=True)] if is_strict else []
+        values = {p.name: t.translate(a, scope) for p, a in pairs if not p.arity}
+        # Java passes values to an operator, which a prime in that operator does not change.
+        if any(p.arity and t.levels.level_of(a, scope) & (PRIMED | SHIFTS) for p, a in pairs):
+            body = body[0], t.bind_in_child_scope(body[1], values)
         return t.translate(*body)
     with suppress(UnreachableCode):
         with nullcontext() if is_strict else t.isolating_undefined_operands():

@@ -46,6 +46,10 @@ VALUES = {
     "a defined operator is the argument of a library operator": (
         "Holds(states=4,", "FoldFunction(Add, 0, <<x, 1>>) = x + 1", START, COUNT,
         "INSTANCE Functions  Add(a, b) == a + b"),
+    "the operator of a fold primes an entry": (
+        "Holds(states=4,", "y # x", START,
+        r"x' = (x + 1) % 3 /\ y' = FoldFunction(LAMBDA a, b : a' + b, 0, <<x>>)",
+        "INSTANCE Functions"),
     "a recursive call is primed": (
         "Inv is left out", "ENABLED (x' = x + 1 /\\ y' = y /\\ F(1) = x)", START, COUNT,
         "RECURSIVE F(_)  F(k) == IF k = 0 THEN x ELSE F(0)'"),
