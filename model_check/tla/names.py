@@ -87,10 +87,12 @@ class FormalParameter:
 
 @dataclass(eq=False, slots=True)
 class LocalBinding:
-    """A name bound in the enclosing generated Python code. ``takes`` is true for an operator."""
+    """A name bound in the enclosing generated Python code. ``takes`` is true for an operator.
+    ``level`` has the flags of the states on which a recursive function depends."""
 
     code: str
     takes: bool = False
+    level: int = 0
 
 
 @dataclass(eq=False, slots=True)

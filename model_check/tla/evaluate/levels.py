@@ -227,7 +227,7 @@ class LevelAnalysis:
             case FormalParameter(arity):
                 return 0 if arity < 0 else PARAMETER
             case LocalBinding():
-                return LOCAL
+                return LOCAL | meaning.level
             case CachedExpression(_, expression, scope):
                 return LOCAL | self.level_of(expression, scope)
             case DefinedOperator():

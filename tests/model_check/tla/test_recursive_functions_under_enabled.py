@@ -1,0 +1,53 @@
+"""ENABLED must not read the entries that a recursive function has in the current step."""
+
+import pytest
+
+from ballotproof.model_check.answers.verdict import Holds
+from ballotproof.model_check.check import check
+from ballotproof.model_check.tla_model import TlaModel
+from ballotproof.spec.lang.errors import SpecError
+
+MODULE = r"""---- MODULE M ----
+EXTENDS Naturals
+VARIABLE x
+Can(A) == ENABLED A
+Next == x' = 1 - x
+f[n \in 0..1] == IF n = 0 THEN {base} ELSE {step}
+Spec == x = 0 /\ [][Next]_x
+Prop == [][f[1] = f[0]]_x
+====
+"""
+
+
+def check_entries_agree(folder, base, step):
+    (folder / "M.tla").write_text(MODULE.format(base=base, step=step), encoding="utf-8")
+    (folder / "M.cfg").write_text("SPECIFICATION Spec PROPERTY Prop", encoding="utf-8")
+    return check(TlaModel(folder / "M.tla"))
+
+
+@pytest.mark.parametrize(
+    ("base", "step"),
+    [
+        ("x' = 7", "ENABLED f[0]"),
+        ("x' = 7", "Can(f[0])"),
+        ("x' = 7", r"ENABLED (x' = 7 /\ \A i \in {0} : f[i])"),
+        ("x' = 7", r"LET A == f[0] IN A \/ ENABLED A"),
+        ("x = 1", "(ENABLED f[0])'"),
+        ("x = 1", r"ENABLED (Next /\ (ENABLED f[0])')"),
+    ],
+)
+def test_an_entry_of_another_step_is_refused(base, step, tmp_path):
+    with pytest.raises(SpecError, match="applies itself in another step"):
+        check_entries_agree(tmp_path, base, step)
+
+
+@pytest.mark.parametrize(
+    ("base", "step"),
+    [
+        ("x = 1", r"ENABLED (Next /\ f[0])"),
+        ("x = 1", "Can(f[0])"),
+        ("x' = 1", r"f[0] /\ ENABLED Next"),
+    ],
+)
+def test_an_entry_of_the_same_step_is_checked(base, step, tmp_path):
+    assert isinstance(check_entries_agree(tmp_path, base, step), Holds)
