@@ -88,7 +88,7 @@ class FormalParameter:
 @dataclass(eq=False, slots=True)
 class LocalBinding:
     """A name bound in the enclosing generated Python code. ``takes`` is true for an operator.
-    ``level`` has the flags of the states on which a recursive function depends."""
+    ``level`` has the flags of the states on which a recursive function or ``@`` depends."""
 
     code: str
     takes: bool = False

@@ -21,8 +21,9 @@ from ..names import (
 from .ast_builder import is_cheap_and_total
 from .compiler_interface import Compiler
 from .frames import Frame
-from .levels import DRAWN, REGISTER, count_uses
+from .levels import DRAWN, ENABLES, NEXT, NOW, REGISTER, count_uses
 from .sets import MANY, LazySet
+from .step_bindings import bind_in_step, refuse_entries_of_other_step
 from .tlc_order import is_sortable
 from .values import make_canonical_function
 
@@ -348,6 +349,8 @@ def compile_applied_function(x: Compiler, e: s.Expr, scope: Scope, frame: Frame)
     if folded := x.fold_constant(e, scope):
         return folded
     f, around, recursive = x.static.resolve_function_definition(e, scope, constants=False)
+    if isinstance(f, s.Apply):
+        refuse_entries_of_other_step(x.levels.resolve_name(f, around)[0], frame, e.at)
     is_pure = not x.levels.level_of(e, scope) & (DRAWN | REGISTER)
     if recursive is None and is_pure and may_hold_failed_argument(x, f, around):
         assert isinstance(f, s.FunctionLiteral)
@@ -397,30 +400,40 @@ def compile_except(x: Compiler, e: s.Except, scope: Scope, frame: Frame) -> ast.
     """Compile ``[f EXCEPT ![a].b = e]``, applying the updates in order."""
     code, found = x.code, x.compile_expression(e.function, scope, frame)
     takes_any_key = is_stored_with_key_list_in_tlc(x, e.function, scope)
-    for update in e.updates:
+    level = x.levels.level_of(e.function, scope)
+    for i, update in enumerate(e.updates):
+        level |= x.levels.level_of(e.updates[i - 1].value, scope) if i else 0
         path = [x.compile_expression(p, scope, frame) for p in update.path]
         if not takes_any_key:
-            found = compile_except_clause(x, found, path, update.value, scope, frame)
+            found = compile_except_clause(x, found, path, update.value, scope, frame, level)
             continue
         f, *keys = names = [code.fresh_name("part") for _ in range(1 + len(path))]
         is_inside = code.call("member", code.name(keys[0]), code.call("domain", code.name(f)))
         named = [code.name(key) for key in keys]
-        updated = compile_except_clause(x, code.name(f), named, update.value, scope, frame)
+        updated = compile_except_clause(x, code.name(f), named, update.value, scope, frame, level)
         guarded = code.lambda_(names, code.conditional(is_inside, updated, code.name(f)))
         found = code.call(guarded, found, *path)
     return found
 
 
 def compile_except_clause(
-    x: Compiler, f: ast.expr, path: list[ast.expr], value: s.Expr, scope: Scope, frame: Frame
+    x: Compiler,
+    f: ast.expr,
+    path: list[ast.expr],
+    value: s.Expr,
+    scope: Scope,
+    frame: Frame,
+    level: int,
 ) -> ast.expr:
-    """Compile one clause of an EXCEPT. Its value is needed only if the path is in the domain."""
+    """Compile one clause of an EXCEPT. Its value is needed only if the path is in the domain.
+    ``level`` is that of ``f``."""
     code = x.code
     if len(path) == 1 and not count_uses(value, s.AT):
         new = x.compile_expression(value, scope, frame)
         return code.call("except_at_key", f, path[0], code.defer_error(new))
     old = code.fresh_name("old")
-    inside = scope.child_scope({s.AT: LocalBinding(old)})
+    level = level & (NOW | NEXT) | x.levels.level_of(value, scope) & ENABLES
+    inside = scope.child_scope({s.AT: bind_in_step(old, level, frame)})
     new = code.lambda_([old], x.compile_expression(value, inside, frame))
     return code.call("apply_except_at_path", f, code.tuple(path), new)
 

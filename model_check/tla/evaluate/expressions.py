@@ -61,8 +61,8 @@ from .memoisation import (
 )
 from .operators import ANY, BUILT_IN, HELPERS
 from .order_dependence import IN_ORDER, OrderDependenceRecorder
-from .recursive_functions import bind_recursive_function, refuse_entries_of_other_step
 from .static_arguments import StaticArgumentSpecialiser
+from .step_bindings import bind_in_step, refuse_entries_of_other_step
 from .tlc_operators import compile_tlc_operator, wrap_lazy_built_in_arguments
 from .tlc_order import in_tlc_order
 from .values import DeferredArgumentError, Value
@@ -315,7 +315,8 @@ class ExpressionCompiler:
         code = self.code
         match meaning:
             case LocalBinding(name):
-                refuse_entries_of_other_step(meaning, frame, e.at)
+                if not (isinstance(e, s.Apply) and e.name == s.AT):  # refused only if applied
+                    refuse_entries_of_other_step(meaning, frame, e.at)
                 values = [code.pass_on(self.compile_argument(a, frame)) for a in args]
                 return code.call(name, *values) if args else code.read(name)
             case CachedExpression(name, expression, scope, now, later):
@@ -519,7 +520,7 @@ class ExpressionCompiler:
             return self.compile_expression(definition.body, defined.scope, frame)
         code = self.code
         itself = code.fresh_name(definition.name)
-        binding = bind_recursive_function(itself, self.levels.definition_level(defined), frame)
+        binding = bind_in_step(itself, self.levels.definition_level(defined), frame)
         scope = defined.scope.child_scope({definition.name: binding})
         assert isinstance(definition.body, s.FunctionLiteral)
         domain, rule = compile_function_domain_and_body(self, definition.body, scope, frame)

@@ -1,4 +1,4 @@
-"""ENABLED must not read the entries that a recursive function has in the current step."""
+"""ENABLED must not read the entries that `@` or a recursive function has in the current step."""
 
 import pytest
 
@@ -30,6 +30,7 @@ def check_entries_agree(folder, base, step):
     [
         ("x' = 7", "ENABLED f[0]"),
         ("x' = 7", "Can(f[0])"),
+        ("FALSE", r"[<<[i \in {0} |-> x' = 7]>> EXCEPT ![1] = ENABLED @[0]][1]"),
         ("x' = 7", r"ENABLED (x' = 7 /\ \A i \in {0} : f[i])"),
         ("x' = 7", r"LET A == f[0] IN A \/ ENABLED A"),
         ("x = 1", "(ENABLED f[0])'"),
@@ -37,7 +38,7 @@ def check_entries_agree(folder, base, step):
     ],
 )
 def test_an_entry_of_another_step_is_refused(base, step, tmp_path):
-    with pytest.raises(SpecError, match="applies itself in another step"):
+    with pytest.raises(SpecError, match="in another step"):
         check_entries_agree(tmp_path, base, step)
 
 
@@ -46,6 +47,7 @@ def test_an_entry_of_another_step_is_refused(base, step, tmp_path):
     [
         ("x = 1", r"ENABLED (Next /\ f[0])"),
         ("x = 1", "Can(f[0])"),
+        ("x = 1", r"[<<[i \in {0} |-> x = 1]>> EXCEPT ![1] = ENABLED @[0]][1]"),
         ("x' = 1", r"f[0] /\ ENABLED Next"),
     ],
 )
