@@ -25,6 +25,7 @@ from .dynamic_scope import DynamicScopeChecker
 from .errors import TlaError, unsupported_construct_error
 from .evaluate.community.io_modules import FILES_READ
 from .evaluate.expressions import ExpressionCompiler
+from .evaluate.lazy_functions import LazyFunctionChecker
 from .evaluate.levels import (
     ENABLES,
     NEXT,
@@ -169,6 +170,7 @@ def look_up_formula(model: Model, name: str) -> NamedFormula:
     builder = ModelBuilder(model.root, model.configuration)
     claim = builder.look_up(name)
     DynamicScopeChecker(builder.levels).check(claim.formula, claim.scope)
+    LazyFunctionChecker(builder.levels).check(claim.formula, claim.scope)
     return claim
 
 
@@ -250,6 +252,7 @@ class ModelBuilder:
                 raise TlaError(what, advice, config.places.get(claim.name), "TLA108")
         if len(self.root.library.read) > 1 or self.root.module.modules:
             self.check_dynamic_scope()
+        self.check_lazy_functions()
         return model
 
     def restore_bodies_of_constraints(self) -> None:
@@ -261,6 +264,17 @@ class ModelBuilder:
                 origin = replacements.origins.get(id(own))
                 if origin and origin.node not in replacements.nodes:
                     replacements.bodies.pop(origin.bodies[0], None)
+
+    def check_lazy_functions(self) -> None:
+        model, checker = self.model, LazyFunctionChecker(self.levels)
+        claims = [*model.invariants, *model.properties, *model.possible, model.view]
+        claims += [*model.constraints, *model.action_constraints]
+        formulas = [*model.initial, model.next, *((c.formula, c.scope) for c in claims if c)]
+        if model.properties:
+            formulas += model.behaviours
+            formulas += [(e, f.scope) for f in model.fairness for e in (f.action, f.subscript)]
+        for formula in filter(None, formulas):
+            checker.check(*formula)
 
     def check_dynamic_scope(self) -> None:
         """**Errors** TlaError if TLC gives a name in any formula another meaning."""

@@ -99,6 +99,9 @@ class StaticArgumentSpecialiser:
 
     def refuse_built_in_call_by_name(self, name: str, args: Sequence[Given], e: s.Expr) -> None:
         """**Errors** TlaError if the values of the arguments do not determine a built-in call."""
+        if name in ("FoldBag", "MapThenFoldBag") and self.primes_first_parameter(*args[0]):
+            what = f"{name} with an operator that primes its first argument"  # SANY rejects it
+            raise unsupported_construct_error(what, "remove the prime", e.at)
         if name not in PASSED_BY_NAME:
             return
         operator, passed = PASSED_BY_NAME[name]
@@ -106,6 +109,20 @@ class StaticArgumentSpecialiser:
         if any(self.levels.level_of(*args[i]) & changing for i in passed):
             what = f"{name} with an operator that reads its arguments in another state"
             raise unsupported_construct_error(what, f"write out the definition of {name}", e.at)
+
+    def primes_first_parameter(self, e: s.Expr, scope: Scope) -> bool:
+        operator = self.follow_forwarded_argument(e, scope)
+        e, scope = operator.expression, operator.scope
+        match self.levels.resolve_name(e, scope)[0] if isinstance(e, s.Apply) else e:
+            case s.Lambda(names, body):
+                pass
+            case DefinedOperator(definition, scope) if not isinstance(definition.body, s.Instance):
+                names, body = tuple(p.name for p in definition.parameters), definition.body
+            case _:
+                return False
+        arities = {name: -1 if i else 0 for i, name in enumerate(names)}
+        inside = self.levels.scope_inside_operator(body, scope, arities)
+        return bool(self.levels.level_of(body, inside) & PRIMED)
 
     def needs_inlining(self, defined: DefinedOperator, args: Sequence[Given]) -> bool:
         """Whether an operator that is not recursive may evaluate an argument in another state, or

@@ -8,7 +8,7 @@ from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import SpecError
 
 MODULE = r"""---- MODULE M ----
-EXTENDS Naturals, Folds, Functions, SequencesExt
+EXTENDS Naturals, Folds, Functions, SequencesExt, BagsExt
 VARIABLE x
 Same(a) == UNCHANGED a
 Kept(f) == RestrictValues(f, Same)
@@ -56,3 +56,9 @@ def test_a_primed_entry_is_refused(claim, tmp_path):
 )
 def test_a_call_that_values_determine_is_checked(claim, tmp_path):
     assert isinstance(check_step(tmp_path, claim), Holds)
+
+
+def test_a_fold_of_a_bag_may_prime_only_its_second_argument(tmp_path):
+    assert isinstance(check_step(tmp_path, "FoldBag(LAMBDA a, b : b', 1, <<1>>) = 1"), Holds)
+    with pytest.raises(SpecError, match="primes its first argument"):
+        check_step(tmp_path, "FoldBag(LAMBDA a, b : a', 1, <<1>>) = 1")

@@ -8,7 +8,7 @@ from ballotproof.model_check.tla_model import TlaModel
 from ballotproof.spec.lang.errors import SpecError
 
 MODULE = r"""---- MODULE M ----
-EXTENDS Naturals
+EXTENDS Naturals, Sequences, TLC
 VARIABLE x
 Can(A) == ENABLED A
 Next == x' = 1 - x
@@ -53,3 +53,32 @@ def test_an_entry_of_another_step_is_refused(base, step, tmp_path):
 )
 def test_an_entry_of_the_same_step_is_checked(base, step, tmp_path):
     assert isinstance(check_entries_agree(tmp_path, base, step), Holds)
+
+
+LAZY = r"[i \in SUBSET {} |-> x' = 7]"
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        rf"\E g \in {{{LAZY}}} : Can(Can(Can(Can(g[{{}}]))))",
+        rf"[g \in Any |-> ENABLED g[{{}}]][{LAZY}]",
+        rf"SelectSeq(<<{LAZY}>>, LAMBDA g : ENABLED g[{{}}]) # <<>>",
+        r"[<<[a |-> [i \in {0} |-> x' = 7]]>> EXCEPT ![1] = ENABLED @.a[0]][1]",
+    ],
+)
+def test_a_bound_function_is_refused_as_an_action_of_another_step(step, tmp_path):
+    with pytest.raises(SpecError, match="as an action in another step"):
+        check_entries_agree(tmp_path, "FALSE", step)
+
+
+@pytest.mark.parametrize(
+    "step",
+    [
+        rf"\E g \in {{{LAZY}}} : ENABLED (g[{{}}] = TRUE)",
+        rf"ENABLED (Next /\ \E g \in {{{LAZY}}} : g[{{}}])",
+        rf"\E p \in {{q \in {{1}} : ~{LAZY}[{{}}]}} : ENABLED << <<FALSE>> >>[p][1]",
+    ],
+)
+def test_other_uses_of_a_bound_function_are_checked(step, tmp_path):
+    assert isinstance(check_entries_agree(tmp_path, "FALSE", step), Holds)
