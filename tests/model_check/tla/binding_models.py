@@ -251,6 +251,7 @@ class OutOfScopeError(Exception):
 class Generator:
     use: str
     domain: str
+    bindings: dict[str, Binding] = field(default_factory=BINDINGS.copy)
     modules: dict[str, str] = field(default_factory=dict)
     configuration: str = ""
 
@@ -262,7 +263,7 @@ class Generator:
         """
         if not kinds:
             return f"({self.use.replace('@', argument)})"
-        binding, number = BINDINGS[kinds[0]], str(len(kinds))
+        binding, number = self.bindings[kinds[0]], str(len(kinds))
         is_local = "$B" in binding.formula
         if (in_scope and "$A" in binding.definitions) or (
             binding.configuration and not module.is_root

@@ -12,6 +12,7 @@ from __future__ import annotations
 import argparse
 import gc
 import json
+import lzma
 import re
 import sys
 import tempfile
@@ -23,6 +24,7 @@ from benchmarks.tlc_oracle import Answer, Tlc, agrees, our_answer
 
 from .binding_models import binding_model
 from .mutated_models import mutated_model
+from .other_state_models import other_state_model
 from .random_models import random_model
 from .structure_models import structure_model
 from .verdicts import CASES
@@ -32,6 +34,7 @@ FAMILIES = {
     "binding": binding_model,
     "structure": structure_model,
     "mutated": mutated_model,
+    "other_state": other_state_model,
 }
 TLC_DECLINES = re.compile(
     "cannot handle the temporal formula|encountered a temporal formula|constraint of .* is equal to"
@@ -42,7 +45,7 @@ TLC_DECLINES = re.compile(
 
 def recorded_path(family: str) -> Path:
     name = "tlc_answers.json" if family == "random" else f"tlc_{family}_answers.json"
-    return Path(__file__).with_name(name)
+    return Path(__file__).with_name(name + ".xz" * (family == "other_state"))
 
 
 def write_model(files: dict[str, str], folder: Path) -> Path:
@@ -109,7 +112,8 @@ def main() -> int:
     if given.record:
         lines = (f'"{seed}": {json.dumps(answer)}' for seed, answer in answers.items())
         path = recorded_path(given.family)
-        path.write_text("{\n" + ",\n".join(lines) + "\n}\n", encoding="utf-8")
+        data = ("{\n" + ",\n".join(lines) + "\n}\n").encode()
+        path.write_bytes(lzma.compress(data) if path.suffix == ".xz" else data)
     print(", ".join(f"{count} {outcome}" for outcome, count in totals.most_common()))
     return int(bool(totals["DISAGREE"]))
 

@@ -1,6 +1,7 @@
 """Random models get the answers that TLC gave, as recorded by ``differential.py --record``."""
 
 import json
+import lzma
 from collections import Counter
 
 from ballotproof.model_check.system_loading import Engine
@@ -12,7 +13,8 @@ from .random_models import random_model
 
 def read_answers(family):
     path = recorded_path(family)
-    return {int(seed): Answer(*each) for seed, each in json.loads(path.read_text()).items()}
+    data = lzma.decompress(path.read_bytes()) if path.suffix == ".xz" else path.read_bytes()
+    return {int(seed): Answer(*each) for seed, each in json.loads(data).items()}
 
 
 ANSWERS, BINDING_ANSWERS = read_answers("random"), read_answers("binding")
