@@ -119,6 +119,7 @@ class TlcOrderSearch(Search):
             self.record_violations(
                 self.claims.check_initial_state(state), self._path_to_current_state
             )
+            self.system.check_early_conjuncts(state)
         self._looking_at = None
 
     def _expand(self, number: int) -> None:

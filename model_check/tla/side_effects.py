@@ -28,6 +28,7 @@ __all__ = [
     "find_tlc_helper_call",
     "init_writes_registers",
     "must_reevaluate_on_duplicate_states",
+    "refuse_registers_in_view",
     "refuse_tlcget_in_liveness",
 ]
 
@@ -182,6 +183,16 @@ def stays_false_at_greater_depth(machine: Evaluator, code: ast.AST | None) -> bo
             return is_level(small) and is_level_free(large)
         case _:
             return False
+
+
+def refuse_registers_in_view(machine: Evaluator, view: Compiled) -> None:
+    """Check the VIEW of a model with side effects and liveness properties. **Errors** TlaError."""
+    if found := find_tlc_helper_call(machine, READERS + WRITERS + NEED_ORDER, view):
+        raise unsupported_tlc_feature_error(
+            "a register or a counter in a VIEW, with a liveness property,",
+            "TLC evaluates the VIEW again for liveness; check the safety properties alone",
+            machine.x.code.tla_span_of_generated_line(found.lineno),
+        )
 
 
 def refuse_tlcget_in_liveness(machine: Evaluator, *functions: Compiled) -> None:

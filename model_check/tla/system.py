@@ -36,6 +36,7 @@ from .side_effects import (
     find_tlc_helper_call,
     init_writes_registers,
     must_reevaluate_on_duplicate_states,
+    refuse_registers_in_view,
 )
 from .temporal import TemporalDecomposer, tautology_error
 
@@ -160,12 +161,15 @@ class TlaSystem:
         # Where registers change, these conjuncts are evaluated as each initial state is generated.
         self._early_conjuncts = conjuncts if self.has_side_effects or self._init_writes else {}
         self._early_violations: dict[tuple[str, int], TlaState] = {}
+        self._last_checked_early: TlaState | None = None
         self.reevaluates = self.has_side_effects or (sampling and machine.x.asks_level)
         self._fast_successors, labels = machine.compile_successor_function()
         self.actions = tuple(label.name for label in labels)
         self.invariants = tuple(dict.fromkeys(claim.name for claim in invariants))
         self.step_invariants = tuple(dict.fromkeys(claim.name for claim in step_claims))
         self.liveness = tuple(name for name, parts in self.parts.items() if parts.long_run)
+        if self.liveness and self.has_side_effects:
+            refuse_registers_in_view(machine, self.formulas.view)
         reduces = self.formulas.view is not None or self.formulas.group
         self.key: Callable[[State], Hashable] | None = (
             self._key_under_view_and_symmetry if reduces else None
@@ -246,19 +250,27 @@ class TlaSystem:
                 visit(state)
             return
         found: dict[State, None] = {}
-        violations = self._early_violations
 
         def add(values: Values) -> None:
             state = TlaState(values)
             is_new = state not in found
             found[state] = None
             visit(state)
-            for key, holds in self._early_conjuncts.items() if is_new else ():
-                if key not in violations and self.run_formula(holds, 1, values) is not True:
-                    violations[key] = state
+            if is_new and self._early_conjuncts and state is not self._last_checked_early:
+                registers = dict(REGISTERS)  # TLC skips a state that SYMMETRY or VIEW merges
+                self.check_early_conjuncts(state)
+                REGISTERS.clear()
+                REGISTERS.update(registers)
 
         self._evaluate_with_visitor(self._starts, 1, visit=add)
         self._initial = list(found)
+
+    def check_early_conjuncts(self, state: TlaState) -> None:
+        """Evaluate in an initial state the predicates of each PROPERTY that use registers."""
+        violations, self._last_checked_early = self._early_violations, state
+        for key, holds in self._early_conjuncts.items():
+            if key not in violations and self.run_formula(holds, 1, state.values) is not True:
+                violations[key] = state
 
     def _evaluate_with_visitor(
         self,
@@ -464,7 +476,10 @@ class TlaSystem:
     ) -> Sequence[str]:
         """Return the names of the formulas that are false in a state, or on a step."""
         level, values = states[0].level, [state.values for state in states]
-        if conjunction is None or self.run_formula(conjunction, level, *values) is True:
+        if conjunction is None:
+            return ()
+        # An impure formula that is false may be true when it is evaluated again.
+        if not self.machine.x.impure and self.run_formula(conjunction, level, *values) is True:
             return ()
         names: dict[str, None] = {}
         for claim in claims:
