@@ -119,6 +119,7 @@ class TlcOrderSearch(Search):
             self.record_violations(
                 self.claims.check_initial_state(state), self._path_to_current_state
             )
+            self._evaluate_unchecked_invariants(state)
             self.system.check_early_conjuncts(state)
         self._looking_at = None
 
@@ -153,9 +154,17 @@ class TlcOrderSearch(Search):
         counts.discovered += is_new
         if is_new or not admitted:
             self.record_violations(self.claims.check_state(target), self._path_to_current_state)
+            self._evaluate_unchecked_invariants(target)
+        if system.has_side_effects and not self.claims.step_invariants:
+            system.broken_step_invariants(source, target)
         self.record_violations(self.claims.check_step(source, target), self._path_to_current_state)
         REGISTERS["queue"] += is_new
         self._looking_at = None
+
+    def _evaluate_unchecked_invariants(self, state: TlaState) -> None:
+        """A search that only builds the graph still needs the registers that properties write."""
+        if self.system.has_side_effects and not self.claims.invariants:
+            self.system.broken_invariants(state)
 
     def _count_and_check_constraints(self, state: TlaState) -> bool:
         REGISTERS["generated"] += 1

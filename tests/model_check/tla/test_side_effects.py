@@ -56,3 +56,15 @@ def test_a_liveness_property_must_not_write_what_is_read(tmp_path: Path, reader:
     assert verdict_of(tmp_path, body, "PROPERTY L") == "holds"
     with pytest.raises(TlaError, match="TLCSet in a liveness property"):
         verdict_of(tmp_path, body, f"PROPERTY L {reader} Q")
+
+
+def test_invariants_write_registers_in_the_search_for_liveness(tmp_path: Path) -> None:
+    body = r"""CONSTANT S
+ASSUME TLCSet(1, 0)
+Init == x = 0
+Next == x' = IF TLCGet(1) = 0 THEN 1 ELSE 2
+I == TLCSet(1, x + 1)
+L == <>[](x # 2)
+Sym == Permutations(S)"""
+    configuration = "CONSTANT S = {a, b} SYMMETRY Sym INVARIANT I PROPERTY L"
+    assert verdict_of(tmp_path, body, configuration) == "violated"
