@@ -21,12 +21,16 @@ CONFIGURATION = "INIT Init NEXT Next INVARIANT Inv CONSTANTS N = 1 M = 1 S = {a,
 @pytest.mark.parametrize(
     ("definition", "claim", "condition"),
     [
-        (r"IF Rare THEN Z ELSE CHOOSE s \in S : TRUE", r"K \in S", "has its"),
-        (r"CHOOSE s \in S : ~Rare", "K = K", "has its"),
+        (
+            r"IF Rare THEN Z ELSE CHOOSE s \in S : TRUE",
+            r"K \in S",
+            "has its configured type and K is in S",
+        ),
+        (r"CHOOSE s \in S : ~Rare", "K = K", "has its configured type and K is in S"),
         (
             "IF Rare THEN {{Z}} ELSE {S, {}}",
             r"\A q \in K : q \subseteq S",
-            "is a non-empty set of its",
+            "is a non-empty set of its configured type",
         ),
     ],
 )
@@ -35,4 +39,4 @@ def test_the_type_of_a_replaced_constant_is_a_condition(tmp_path, definition, cl
     path.write_text(MODULE.format(definition=definition, claim=claim))
     path.with_suffix(".cfg").write_text(CONFIGURATION)
     done = run("prove", str(path))
-    assert f"if K is E and K {condition} configured type;" in " ".join(done.output.split())
+    assert f"if K is E and K {condition};" in " ".join(done.output.split())
