@@ -38,7 +38,8 @@ def test_without_validation_the_mutant_gives_a_false_proof(name, tmp_path):
         done = prove_with_mutant(name, tmp_path)
     assert done.exit_code == 0, done.output
     # These conditions are true of the failing constants.
-    headline = re.sub(" if (quorums intersect|Tolerated is not empty)", "", done.output)
+    true = r"quorums intersect|Tolerated is not empty|\w+ is (in|a subset of) Node"
+    headline = re.sub(f" (if|and) ({true})", "", done.output)
     assert "proved for every size;" in headline
 
 
