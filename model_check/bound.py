@@ -189,8 +189,7 @@ def _check_vacuity(verdict: Holds, loaded: LoadedProtocol, system: System) -> Ve
         first = breadth_first(system, PropertyChecker(system, ()), Limits(depth=1))
     except RuntimeErrorFound:  # in a step beyond the bound
         return verdict
-    if first.stopped is StopReason.INTERRUPTED:
-        raise KeyboardInterrupt
+    first.raise_if_interrupted()
     evidence, cuts = verdict.evidence, tuple(loaded.warn_of_blocking_constraints(first))
     evidence = replace(evidence, warnings=evidence.warnings + cuts, cut_off=bool(cuts))
     return Holds(evidence) if first.initial else Unknown(evidence, StopReason.NOTHING)

@@ -23,7 +23,7 @@ from .backends.interpret import Interpreter
 from .coverage import measure_coverage_of_run
 from .explore.property_checks import PropertyChecker
 from .explore.resources import NO_RESOURCES
-from .explore.search import Limits, RuntimeErrorFound, StopReason
+from .explore.search import Limits, RuntimeErrorFound
 from .explore.system import State
 from .frontend.read import read
 from .ir import nodes as n
@@ -189,8 +189,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
             return InclusionResult()
         except RuntimeErrorFound as mistake:
             raise mistake.error from None
-        if found.stopped is StopReason.INTERRUPTED:
-            raise KeyboardInterrupt
+        found.raise_if_interrupted()
         if found.findings and (path := found.findings[0].path) is not None:
             return InclusionResult(behaviour_from_path(system, path))
         coverage = measure_coverage_of_run(one, system, found)

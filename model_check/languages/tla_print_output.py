@@ -114,8 +114,7 @@ class PrintOutput:
                     search.run()
             finally:
                 states = search.result.states
-            if search.result.stopped is StopReason.INTERRUPTED:
-                raise KeyboardInterrupt
+            search.result.raise_if_interrupted()
             self._is_pending = search.result.stopped is not None
         if self._is_pending:
             self.notes = (
