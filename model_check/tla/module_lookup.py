@@ -57,6 +57,18 @@ def folders_in_tla_path() -> list[Path]:
     return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
+def _is_equivalent_copy(name: str, module: s.Module) -> bool:
+    """Whether reading this copy of a built-in module changes no state. In TLAPS, each definition
+    names a prover and has the value TRUE."""
+    if module.variables or module.constants:
+        return False
+    if name == "TLAPS":
+        return not (module.extends or module.instances) and all(
+            isinstance(d.body, s.Apply) and d.body.name == "TRUE" for d in module.definitions
+        )
+    return all(d.home or is_released(name, d) for d in module.definitions)
+
+
 class ModuleLoader:
     """Finds and parses modules, and caches them by name."""
 
@@ -65,6 +77,7 @@ class ModuleLoader:
         self.libraries = [*libraries, *folders_in_tla_path()]
         self.read: dict[str, s.Module] = {}
         self.files: dict[str, str] = {}  # the text that was parsed; the file may change later
+        self.searched: list[Path] = []  # where modules were looked for, whether found or not
         self.appended: dict[str, s.Module] = {}  # those that follow the root module in its file
         self.built_in: set[str] = set()
         self.warnings: list[str] = []
@@ -113,8 +126,11 @@ class ModuleLoader:
         return self.read[name]
 
     def find_file(self, name: str) -> Path | None:
-        paths = (folder / f"{name}.tla" for folder in (self.folder, *self.libraries))
-        return next(filter(Path.is_file, paths), None)
+        for folder in (self.folder, *self.libraries):
+            self.searched.append(path := folder / f"{name}.tla")
+            if path.is_file():
+                return path
+        return None
 
     def find_appended_module(self, name: str) -> s.Module | None:
         if name in self.appended and (
@@ -137,11 +153,10 @@ class ModuleLoader:
         )
 
     def texts_of_equivalent_copies(self) -> Iterator[str]:
-        """Yield the copies of TLAPS, and of standard modules whose definitions mean the same."""
+        """Yield the copies of TLAPS and of the standard modules that mean the same as ours."""
         for name in (*STANDARD_EXTENDS, "TLAPS"):
             if (module := self.read.get(name)) and Path(module.at.file).stem == name:
-                is_same = all(d.home or is_released(name, d) for d in module.definitions)
-                if is_same or name == "TLAPS":
+                if _is_equivalent_copy(name, module):
                     yield self.files[module.at.file]
 
     def warn_of_ignored_definitions(self, facts: AnalysisResult) -> None:

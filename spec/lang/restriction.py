@@ -87,13 +87,14 @@ def file_digest(file: Path) -> str:
 def require_unchanged(copy: str, originals: Mapping[str, str]) -> None:
     """Refuse a file that holds the translation of other files, once one of those has changed.
 
-    ``originals`` has their digests, by their paths from the folder of ``copy``. **Errors**
-    UsageError.
+    ``originals`` has their digests, by their paths from the folder of ``copy``. An empty digest
+    stands for a file that did not exist, and would have been read. **Errors** UsageError.
     """
     for name, digest in originals.items():
         if file_digest(Path(copy).parent / name) != digest:
+            change = "has changed or moved" if digest else "was added"
             raise UsageError(
-                f"{name} has changed or moved since {Path(copy).name} was written from it; delete "
+                f"{name} {change} since {Path(copy).name} was written from it; delete "
                 f"{Path(copy).name}, and run `ballotproof prove --write` on the module again"
             )
 

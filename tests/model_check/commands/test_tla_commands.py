@@ -156,6 +156,20 @@ def test_a_written_proof_is_refused_once_any_input_changes(
     assert f"{edited} has changed" in result.output
 
 
+@pytest.mark.parametrize("added", ["Library", "Json"])
+def test_a_written_proof_is_refused_once_a_file_hides_a_module(
+    added: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("TLA_PATH", "shared")
+    write_flip("To", library=Path("shared"))
+    proof = f"proof_without_{added}.py"
+    assert run("prove", "-j", "1", "Flip.tla", "--write", proof).exit_code == 0
+    Path(f"{added}.tla").write_text(f"---- MODULE {added} ----\nTo == TRUE\n====", "utf-8")
+    result = run("prove", "-j", "1", proof)
+    assert result.exit_code != 0
+    assert f"{added}.tla was added" in result.output
+
+
 def test_a_written_proof_says_that_it_rests_on_the_environment(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -339,7 +339,11 @@ def test_compare_sees_a_rewording_behind_an_instance(old: str, new: str) -> None
 
 @pytest.mark.parametrize(
     ("name", "text", "resumes"),
-    [("TLAPS", "SMT == TRUE", True), ("Bags", "SubBag(B) == {B}\nEmptyBag == <<>>", False)],
+    [
+        ("TLAPS", "SMT == TRUE", True),
+        ("TLAPS", "SubBag(B) == {B}", False),
+        ("Bags", "SubBag(B) == {B}\nEmptyBag == <<>>", False),
+    ],
 )
 def test_a_checkpoint_that_ignored_a_copy(name: str, text: str, resumes: bool) -> None:
     Path("Count.tla").write_text(
