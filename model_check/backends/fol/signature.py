@@ -59,6 +59,7 @@ from .flat_shapes import (
     match_absent_option,
 )
 from .smtlib import (
+    escape_name,
     format_declarations,
     format_with_sharing,
     quote_symbol,
@@ -153,7 +154,7 @@ class Signature:
                 return t.INT
             case EnumSort():
                 name = _prefixed_sort_name(sort)
-                self.enums.setdefault(name, tuple(f"{name}.{m}" for m in sort.members))
+                self.enums.setdefault(name, tuple(f"{name}.{escape_name(m)}" for m in sort.members))
                 return name
             case ElementSort():
                 if sort.ordered and self.style.order == "int":
@@ -190,7 +191,7 @@ class Signature:
             name += "/more"  # such as the lengths of nested sequences
             found = self._functions.get(name)
         if found is None:
-            found = self._functions[name] = Function(name, names, own)
+            found = self._functions[name] = Function(escape_name(name), names, own)
             self._add_trigger_tag_axiom(found, domain, range_, relation=not total)
         return found
 
@@ -273,9 +274,8 @@ class Signature:
 
     def enum_member(self, sort: EnumSort, index: int) -> Term:
         """Return the term for a member of an enumeration."""
-        return t.enum_member(
-            f"{_prefixed_sort_name(sort)}.{sort.members[index]}", self.sort_name(sort)
-        )
+        name = self.sort_name(sort)
+        return t.enum_member(f"{name}.{escape_name(sort.members[index])}", name)
 
     def make_guarded_element_family(
         self, name: str, sort: Sort, guard: Callable[[Term], Term]
@@ -674,7 +674,7 @@ class Signature:
 def _prefixed_sort_name(sort: Sort) -> str:
     """Return the name of a sort, with a prefix if the specification defines it."""
     if isinstance(sort, EnumSort | ElementSort | SubsetSort):
-        return f"%{sort.name}"
+        return f"%{escape_name(sort.name)}"
     return str(sort)
 
 

@@ -10,6 +10,7 @@ from functools import lru_cache
 from .terms import BOOL, INT, Function, Term, subterms
 
 __all__ = [
+    "escape_name",
     "format_declarations",
     "format_term",
     "format_with_sharing",
@@ -20,10 +21,21 @@ __all__ = [
 
 SIMPLE = re.compile(r"[A-Za-z~!@$%^&*_+=<>.?/-][A-Za-z0-9~!@$%^&*_+=<>.?/-]*\Z")
 NUMBERED = re.compile(r"(?<![^\s()|])([^\s()|]*)([!?])(\d+)\b")
-"""Matches a fresh name: a variable has ``?`` before its number, any other symbol ``!``. No name in
-a specification contains either."""
+"""Matches a fresh name: a variable has ``?`` before its number, any other symbol ``!``. The names
+of a specification contain neither, after :func:`escape_name`."""
+RESERVED = re.compile(r"[!?|\\#\x00-\x1f]")
 CACHE_SIZE = 1 << 11
 """The number of formulas whose text is cached: lemmas and axioms occur in many queries."""
+
+
+def escape_name(name: str) -> str:
+    """Escape the characters that mark a fresh name or cannot be quoted. A generated class or
+    member may have any name. Different names stay different.
+
+    >>> escape_name("ch?0"), escape_name("ch#3f0")
+    ('ch#3f0', 'ch#233f0')
+    """
+    return RESERVED.sub(lambda m: f"#{ord(m[0]):02x}", name)
 
 
 def quote_symbol(name: str) -> str:

@@ -202,3 +202,75 @@ def test_every_word_of_the_solvers_is_a_name_like_any_other(place: str, tmp_path
     for word in dict.fromkeys(WORDS):
         if usable(word) and (place == "sort" or word.istitle()):
             judged(word, place, tmp_path)
+
+
+GENERATED_NAMES = """
+from enum import Enum
+from ballotproof.spec.lang import *
+
+
+class Operation(Enum):
+    vars()[{first!r}] = 0
+    vars()[{second!r}] = 1
+
+
+class Node(Sort): ...
+
+
+@record
+class Ask:
+    node: Node
+
+
+@record
+class Reply:
+    node: Node
+
+
+FIRST, SECOND = Operation
+if {rename_classes}:
+    Node.__name__, Ask.__name__, Reply.__name__ = "N" + SECOND.name, FIRST.name, SECOND.name
+
+
+class Subject(Protocol):
+    operation: Operation
+    sent: Set[Ask | Reply]
+    count: int
+
+    def init(self) -> None:
+        self.operation = FIRST
+        self.sent = Set()
+        self.count = 0
+
+    @action
+    def step(self, node: Node) -> None:
+        require(self.operation == FIRST and Reply(node) not in self.sent)
+        self.sent.add(Ask(node))
+        self.count += 1
+
+    @invariant
+    def never_second(self) -> bool:
+        return self.operation != SECOND
+
+    @invariant
+    def small(self) -> bool:
+        return self.count < 5000
+
+
+PROOFS = [Proof(name="any size", protocol=Subject, of=Subject)]
+"""
+
+
+@pytest.mark.parametrize("rename_classes", [False, True])
+@pytest.mark.parametrize(
+    ("first", "second"), [("ch?0", "ch?1"), ("ch!7", "ch!8"), ("a|b", "a\\b"), ("a?", "a#3f")]
+)
+def test_names_that_are_not_identifiers_stay_distinct(
+    first: str, second: str, rename_classes: bool, tmp_path: Path
+) -> None:
+    file = tmp_path / "generated_names.py"
+    text = GENERATED_NAMES.format(first=first, second=second, rename_classes=rename_classes)
+    file.write_text(text, encoding="utf-8")
+    (found,) = find_proofs(str(file))
+    made = prove(found.proof, ProverSettings(resources=100_000), cache=False)
+    assert {r.name for r in made.unproved} == {"step/small"}
