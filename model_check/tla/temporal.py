@@ -23,7 +23,7 @@ from ..explore.ltl_tableau import (
 from . import syntax as s
 from .errors import EvaluationError, TlaError, unsupported_construct_error
 from .evaluate.evaluator import Evaluator
-from .evaluate.levels import NEXT, TEMPORAL
+from .evaluate.levels import LOCAL, NEXT, TEMPORAL
 from .evaluate.sets import LazySet
 from .evaluate.values import show
 from .model import Fairness, Formula, NamedFormula, bare_action_error, unfold_application
@@ -105,7 +105,9 @@ class TemporalDecomposer:
             return False
         if level & NEXT and not self.is_box_action_form(e, scope):
             raise bare_action_error("PROPERTY", e)
-        (found.steps if level & NEXT else found.invariants).append((e, scope))
+        # Without any variable, a prime still changes TLCGet("level").
+        of_step = level & NEXT or (level & LOCAL and self.is_box_action_form(e, scope))
+        (found.steps if of_step else found.invariants).append((e, scope))
         return True
 
     def is_box_action_form(self, e: s.Expr, scope: Scope) -> bool:

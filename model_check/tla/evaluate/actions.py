@@ -30,7 +30,7 @@ from ..names import (
 from ..traversal import bound_names
 from .action_context import ActionContext, ActionLabel, CompileMode, Continuation
 from .ast_builder import is_cheap_and_total
-from .binders import compile_quantifier_bounds, evaluate_sets_of_skipped_loops
+from .binders import compile_quantifier_bounds, evaluate_sets_of_skipped_loops, hoist_impure_sets
 from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
@@ -243,6 +243,7 @@ class ActionCompiler:
     def compile_action_by_node_type(
         self, e: s.Expr, scope: Scope, frame: Frame, place: ActionContext, then: Continuation
     ) -> list[ast.stmt]:
+        rest = frame, place, then
         match e:
             case s.Apply():
                 meaning, _ = self.x.levels.resolve_name(e, scope)
@@ -250,9 +251,10 @@ class ActionCompiler:
                     return self.compile_named_action(meaning, e, scope, frame, place, then)
                 return self.compile_built_in(e, scope, frame, place, then)
             case s.Subexpression():
-                return self.compile_action(
-                    *self.x.levels.resolve_subexpression(e, scope), frame, place, then
-                )
+                return self.compile_action(*self.x.levels.resolve_subexpression(e, scope), *rest)
+            case s.Quantified() if hoisted := hoist_impure_sets(self.x, e, scope, frame):
+                binder, inside, values = hoisted
+                return self.code.assign_all(values) + self.compile_action(binder, inside, *rest)
             case s.Quantified("\\E"):
                 return self.compile_exists(e, scope, frame, place, then)
             case s.Quantified("\\A"):
@@ -270,10 +272,7 @@ class ActionCompiler:
                 return self.compile_action(body, inside, frame, place, then)
             case s.Let():
                 inside, values = self.x.compile_let_bindings(e, scope, frame)
-                return [
-                    *(self.code.assign(name, value) for name, value in values),
-                    *self.compile_action(e.body, inside, frame, place, then),
-                ]
+                return self.code.assign_all(values) + self.compile_action(e.body, inside, *rest)
             case s.SubscriptedAction(action, subscript, angle):
                 stays = s.Apply("UNCHANGED", (subscript,), at=e.at)
                 if angle:

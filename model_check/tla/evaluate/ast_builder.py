@@ -178,8 +178,17 @@ class AstBuilder:
         return ast.DictComp(key, value, generators, **self.where)
 
     # ------------------------------------------------------------------------ statements
+    def let(self, values: Sequence[tuple[str, ast.expr]], body: ast.expr) -> ast.expr:
+        """Bind names to values, in order, around an expression."""
+        for name, value in reversed(values):
+            body = self.call(self.lambda_([name], body), value)
+        return body
+
     def assign(self, name: str, value: ast.expr) -> ast.stmt:
         return ast.Assign([self.store_name(name)], value, **self.where)
+
+    def assign_all(self, values: Sequence[tuple[str, ast.expr]]) -> list[ast.stmt]:
+        return [self.assign(name, value) for name, value in values]
 
     def if_statement(
         self, test: ast.expr, then: list[ast.stmt], orelse: list[ast.stmt] | None = None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -34,6 +35,7 @@ __all__ = [
     "compile_quantifier_bounds",
     "compile_quantifier_loops_in_tlc_order",
     "evaluate_sets_of_skipped_loops",
+    "hoist_impure_sets",
     "is_stored_with_key_list_in_tlc",
     "may_hold_failed_argument",
 ]
@@ -71,6 +73,26 @@ def compile_quantifier_bounds(
         else:
             found += [(x.code.store_name(code), over) for code in codes.values()]
     return found, scope.child_scope(names)
+
+
+def hoist_impure_sets(
+    x: Compiler, e: s.Expr, scope: Scope, frame: Frame
+) -> tuple[s.Expr, Scope, list[tuple[str, ast.expr]]] | None:
+    """Name the sets of a binder that are random or use registers: TLC evaluates each once, which
+    nested loops would not. Return the new binder, its scope, and the names and values to compute
+    first; None if there are none."""
+    if not isinstance(e, s.Quantified | s.SetMap | s.FunctionLiteral):
+        return None
+    if sum(1 if bound.tuple else len(bound.names) for bound in e.bounds) == 1:
+        return None
+    bounds, values = list(e.bounds), list[tuple[str, ast.expr]]()
+    for i, bound in enumerate(e.bounds):
+        if bound.domain is not None and x.levels.level_of(bound.domain, scope) & (DRAWN | REGISTER):
+            name, code = f"set {i}", x.code.fresh_name("over")  # no module's name has a space
+            values.append((code, x.compile_expression(bound.domain, scope, frame)))
+            bounds[i] = replace(bound, domain=s.Apply(name, at=bound.domain.at))
+            scope = scope.child_scope({name: LocalBinding(code)})
+    return (replace(e, bounds=tuple(bounds)), scope, values) if values else None
 
 
 def tuple_unpacking_target(x: Compiler, codes: Sequence[str]) -> ast.expr:
@@ -428,7 +450,8 @@ def compile_except_clause(
     """Compile one clause of an EXCEPT. Its value is needed only if the path is in the domain.
     ``level`` is that of ``f``."""
     code = x.code
-    if len(path) == 1 and not count_uses(value, s.AT):
+    uses_register = x.levels.level_of(value, scope) & REGISTER
+    if len(path) == 1 and not count_uses(value, s.AT) and not uses_register:
         new = x.compile_expression(value, scope, frame)
         return code.call("except_at_key", f, path[0], code.defer_error(new))
     old = code.fresh_name("old")

@@ -33,7 +33,12 @@ from ..names import (
     Variable,
 )
 from .ast_builder import AstBuilder, compile_ast_to_bytecode, free_names, is_cheap_and_total
-from .binders import BINDERS, compile_function_domain_and_body, may_hold_failed_argument
+from .binders import (
+    BINDERS,
+    compile_function_domain_and_body,
+    hoist_impure_sets,
+    may_hold_failed_argument,
+)
 from .built_in_modules import MODULES
 from .frames import CLOSED, Frame, PartialState, WholeState
 from .levels import (
@@ -167,7 +172,8 @@ class ExpressionCompiler:
                 raise self.temporal_formula_error(e)
             case _:
                 pass
-        return BINDERS[type(e)](self, e, scope, frame)
+        e, scope, values = hoist_impure_sets(self, e, scope, frame) or (e, scope, [])
+        return self.code.let(values, BINDERS[type(e)](self, e, scope, frame))
 
     def temporal_formula_error(self, e: s.Expr) -> TlaError:
         return unsupported_construct_error(
@@ -637,10 +643,7 @@ class ExpressionCompiler:
     # --------------------------------------------------------------------------------- LET
     def compile_let(self, e: s.Let, scope: Scope, frame: Frame) -> ast.expr:
         scope, values = self.compile_let_bindings(e, scope, frame)
-        body = self.compile_expression(e.body, scope, frame)
-        for name, value in reversed(values):
-            body = self.code.call(self.code.lambda_([name], body), value)
-        return body
+        return self.code.let(values, self.compile_expression(e.body, scope, frame))
 
     def compile_let_bindings(
         self, e: s.Let, scope: Scope, frame: Frame

@@ -17,7 +17,7 @@ from .. import syntax as s
 from ..errors import EvaluationError
 from ..names import CachedExpression, DefinedOperator, LocalBinding, Meaning, Scope, Substitution
 from ..traversal import bound_names
-from .binders import compile_quantifier_loops_in_tlc_order
+from .binders import compile_quantifier_loops_in_tlc_order, hoist_impure_sets
 from .frames import Frame
 from .levels import DRAWN
 from .recursive_actions import RecursiveActionCompiler
@@ -93,6 +93,10 @@ class _NonShortCircuitGuardCompiler:
                 return code.conditional(self.compile_short_circuiting(test, scope), *arms)
             case s.Case():
                 return self.compile_case(e, scope)
+            case s.Quantified() if hoisted := hoist_impure_sets(x, e, scope, self.frame):
+                binder, inside, values = hoisted
+                body = self.compile(binder, inside)
+                return body and code.let(values, body)
             case s.Quantified("\\E" | "\\A"):
                 return self.compile_quantifier(e, scope)
             case s.FunctionApplication():
@@ -102,9 +106,7 @@ class _NonShortCircuitGuardCompiler:
             case s.Let():
                 inside, values = x.compile_let_bindings(e, scope, self.frame)
                 body = self.compile(e.body, inside)
-                for name, value in reversed(values):
-                    body = body and code.call(code.lambda_([name], body), value)
-                return body
+                return body and code.let(values, body)
             case _:
                 return None
 

@@ -141,7 +141,9 @@ def set_register(key: Value, value: Value) -> bool:
 
 
 def register_or_default(key: Value, default: Value) -> Value:
-    """Evaluate ``TLCGetOrDefault(key, default)``."""
+    """Evaluate ``TLCGetOrDefault(key, default)``. **Errors** TlaError."""
+    if type(key) is int and key < 0:
+        raise EvaluationError(f"there is no register {key}", "number the registers from 0")
     return REGISTERS.get(key, default) if is_user_register(key) else default
 
 

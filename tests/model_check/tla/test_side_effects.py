@@ -6,6 +6,7 @@ import pytest
 
 from ballotproof.model_check.answers.verdict import verdict_json_keyword
 from ballotproof.model_check.check import check
+from ballotproof.model_check.languages.base import RuntimeErrorWithTrace
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla_model import TlaModel
 
@@ -68,3 +69,43 @@ L == <>[](x # 2)
 Sym == Permutations(S)"""
     configuration = "CONSTANT S = {a, b} SYMMETRY Sym INVARIANT I PROPERTY L"
     assert verdict_of(tmp_path, body, configuration) == "violated"
+
+
+@pytest.mark.parametrize(
+    ("step", "evaluations"),
+    [
+        (r"\E i, j \in 0..Count : x' = 1", 1),
+        (r"\A i \in 1..2, j \in 0..Count : x' = 1", 1),
+        (r"x' = 1 /\ \A i, j \in 0..Count : TRUE", 1),
+        (r"x' = 1 /\ {i : i \in 1..2, j \in 0..Count} # {}", 1),
+        (r"x' = 1 /\ DOMAIN [i, j \in 0..Count |-> 0] # {}", 1),
+        ("x' = [<<1>> EXCEPT ![2] = Count][1]", 0),
+    ],
+)
+def test_operands_are_evaluated_as_often_as_in_tlc(
+    tmp_path: Path, step: str, evaluations: int
+) -> None:
+    body = "ASSUME TLCSet(1, 0)\nCount == IF TLCSet(1, TLCGet(1) + 1) THEN 1 ELSE 0\n"
+    body += f"Init == x = 0\nNext == x = 0 /\\ {step}\nP == TLCGet(1) = {evaluations}"
+    assert verdict_of(tmp_path, body, "CHECK_DEADLOCK FALSE POSTCONDITION P") == "holds"
+
+
+@pytest.mark.parametrize("step", [r"{} /\ x' = 1", r"({}) /\ x' = 1", "x' = IF {} THEN 1 ELSE 0"])
+def test_names_of_one_bound_share_a_random_set(tmp_path: Path, step: str) -> None:
+    step = step.format(r"\E i, j \in {RandomElement(1..9999)} : i = j")
+    body = f"Init == x = 0\nNext == {step}\nP == x = 0"
+    assert verdict_of(tmp_path, body, "CHECK_DEADLOCK FALSE INVARIANT P") == "violated"
+
+
+@pytest.mark.parametrize(("action", "expected"), [("L' < 2", "violated"), ("L' > L", "holds")])
+def test_an_action_property_may_mention_only_the_level(
+    tmp_path: Path, action: str, expected: str
+) -> None:
+    body = f"""Init == x = 0\nNext == x' = 1\nL == TLCGet("level")\nP == [][{action}]_L"""
+    assert verdict_of(tmp_path, body, "PROPERTY P") == expected
+
+
+def test_a_negative_register_has_no_default(tmp_path: Path) -> None:
+    body = "INSTANCE TLCExt\nInit == x = 0\nNext == x' = TLCGetOrDefault(-1, x)"
+    with pytest.raises(RuntimeErrorWithTrace, match="no register -1"):
+        verdict_of(tmp_path, body, "")
