@@ -127,6 +127,7 @@ def import_model(
     if model.next is None:
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
+    machine.symmetry_generators()  # as in TLC, a malformed SYMMETRY is an error
     if not with_liveness:
         lessons.unfair = "a fair action that does not imply Next for all constants"
     with attach_location_to_errors(model.next[0]), machine.translating_errors():

@@ -9,8 +9,10 @@ by :mod:`.tlc_operators`.
 
 from __future__ import annotations
 
+import os
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from functools import partial
 
 from ....spec.lang.errors import Span
 from ...explore.search import SimulationSettings
@@ -52,6 +54,11 @@ POSSIBLE = "s:_possible"
 """The register in which TLC counts how often each formula of ``_POSSIBLE`` is true."""
 COMPOSITION = "-Dtlc2.tool.impl.Tool.cdot"
 """The property that lets TLC evaluate ``\\cdot``, which is always evaluated here."""
+JAVA_PROPERTIES = {COMPOSITION: "true", "-Dfile.separator": os.sep, "-Dpath.separator": os.pathsep}
+PREDEFINED_PROPERTIES = (
+    "file", "java", "jdk", "line", "native", "os", "stderr", "stdin", "stdout", "sun", "user",
+)  # fmt: skip
+"""The first components of the system properties that a Java virtual machine sets itself."""
 
 
 class CounterUnavailable(TlaError):
@@ -99,26 +106,46 @@ def get_register(key: Value) -> Value:
         case "config":
             return REGISTERS[key]
         case "stats":
-            return LazyFunction(WALK_STATISTICS if _is_simulation() else STATISTICS, get_counter)
+            fields = WALK_STATISTICS if _is_simulation() else STATISTICS | {"worker"}
+            return LazyFunction(fields, partial(_read_counter, _current_counters(fields)))
         case "all" | "all:named":  # each register has one value for each worker
             kind = int if key == "all" else str
             own = (k for k in REGISTERS if is_user_register(k) and type(k) is kind)
             return make_canonical_function({k: (REGISTERS[k],) for k in own})
         case str() if key in COUNTERS:
             return get_counter(key)
-        case str() if key.startswith("-D"):
-            return "true" if key == COMPOSITION else key
+        case str() if key in JAVA_PROPERTIES:
+            return JAVA_PROPERTIES[key]
+        case str() if key.startswith("-D") and not _is_predefined_property(key[2:]):
+            return key  # TLC's value for a property that is not set
         case _:
             advice = "remove it, or check this model with TLC"
             raise unsupported_tlc_feature_error(f"TLCGet({show(key)})", advice)
 
 
+def _is_predefined_property(name: str) -> bool:
+    return "." in name and name.partition(".")[0] in PREDEFINED_PROPERTIES
+
+
 def get_counter(name: str) -> Value:
     if name == "duration" and "started" in REGISTERS:
         return int(time.monotonic() - REGISTERS["started"])
-    if name not in REGISTERS:
+    return _read_counter(REGISTERS, name)
+
+
+def _current_counters(names: frozenset[str]) -> dict[Value, Value]:
+    """Copy the available counters, since a register may keep them while the search goes on."""
+    counters: dict[Value, Value] = {"worker": 0}
+    counters.update((name, REGISTERS[name]) for name in names if name in REGISTERS)
+    if "started" in REGISTERS:
+        counters["duration"] = get_counter("duration")
+    return counters
+
+
+def _read_counter(counters: Mapping[Value, Value], name: str) -> Value:
+    if name not in counters:
         raise CounterUnavailable(f"TLCGet({show(name)})")
-    return REGISTERS[name]
+    return counters[name]
 
 
 def get_trace() -> Value:

@@ -76,3 +76,12 @@ def test_the_headline_says_that_a_constant_stays_in_a_sort(
     )
     result = run("prove", str(path), "--quiet")
     assert (result.exit_code, condition in result.output) == (0, not is_assumed), result.output
+
+
+@pytest.mark.parametrize("command", ["import", "bound", "prove"])
+def test_a_malformed_symmetry_is_rejected_as_by_check(command, tmp_path):
+    configuration = "SPECIFICATION Spec INVARIANT Small CONSTANT N = 2 SYMMETRY Numbers"
+    path = put(tmp_path, FAIR + "\nNumbers == {1}", configuration)
+    result = run(command, str(path))
+    assert result.exit_code == run("check", str(path)).exit_code == 65
+    assert "SYMMETRY" in result.output

@@ -109,3 +109,23 @@ def test_a_negative_register_has_no_default(tmp_path: Path) -> None:
     body = "INSTANCE TLCExt\nInit == x = 0\nNext == x' = TLCGetOrDefault(-1, x)"
     with pytest.raises(RuntimeErrorWithTrace, match="no register -1"):
         verdict_of(tmp_path, body, "")
+
+
+@pytest.mark.parametrize(
+    "invariant",
+    [
+        r'(x = 1 => TLCSet(1, TLCGet("stats"))) /\ (x > 0 => TLCGet(1).distinct = 2)',
+        'x = 1 => TLCGet("stats").worker = 0',
+        'x = 1 => TLCGet("-Duser") = "-Duser"',
+        r'x = 1 => TLCGet("-Dfile.separator") \in {"/", "\\"}',
+    ],
+)
+def test_statistics_and_system_properties_have_tlcs_values(tmp_path: Path, invariant: str) -> None:
+    body = f"Init == x = 0\nNext == x' = (x + 1) % 4\nP == {invariant}"
+    assert verdict_of(tmp_path, body, "INVARIANT P") == "holds"
+
+
+def test_a_property_that_java_sets_is_refused(tmp_path: Path) -> None:
+    body = """ASSUME TLCGet("-Duser.name") = "-Duser.name"\nInit == x = 0\nNext == x' = x"""
+    with pytest.raises(TlaError, match="is not supported"):
+        verdict_of(tmp_path, body, "")
