@@ -171,8 +171,9 @@ def _import_module_as_model(
     SOURCE_PROPERTIES[main.protocol] = sources
     drop_properties(main.protocol, omitted)
     path = found.model.path
-    inputs = (*source.root.library.files, *source.root.library.searched, *FILES_READ)
-    files = [x for x in map(Path, inputs) if x.parent != STANDARD]
+    library = source.root.library
+    inputs = [*map(Path, library.files), *library.searched, *map(Path, FILES_READ)]
+    files = [x for x in inputs if x.parent != STANDARD]
     IMPORTED_FROM[main.protocol] = [*files, found.model.configuration or path.with_suffix(".cfg")]
     restrict(main.protocol, conditions=[f"VIEW {view} is ignored"] if view else [])
     if for_proof and translation.correspondence.t.narrowing.depends_on_order:

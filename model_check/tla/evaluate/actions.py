@@ -251,7 +251,8 @@ class ActionCompiler:
                     return self.compile_named_action(meaning, e, scope, frame, place, then)
                 return self.compile_built_in(e, scope, frame, place, then)
             case s.Subexpression():
-                return self.compile_action(*self.x.levels.resolve_subexpression(e, scope), *rest)
+                part, inside = self.x.levels.resolve_subexpression(e, scope)
+                return self.compile_action(part, inside, *rest)
             case s.Quantified() if hoisted := hoist_impure_sets(self.x, e, scope, frame):
                 binder, inside, values = hoisted
                 return self.code.assign_all(values) + self.compile_action(binder, inside, *rest)

@@ -44,6 +44,9 @@ class AstLocation(TypedDict):
     end_col_offset: int
 
 
+NamedValues = Sequence[tuple[str, ast.expr]]
+
+
 class AstBuilder:
     """Creates Python ``ast`` nodes at ``where``, the location of the text being compiled."""
 
@@ -178,7 +181,7 @@ class AstBuilder:
         return ast.DictComp(key, value, generators, **self.where)
 
     # ------------------------------------------------------------------------ statements
-    def let(self, values: Sequence[tuple[str, ast.expr]], body: ast.expr) -> ast.expr:
+    def let(self, values: NamedValues, body: ast.expr) -> ast.expr:
         """Bind names to values, in order, around an expression."""
         for name, value in reversed(values):
             body = self.call(self.lambda_([name], body), value)
@@ -187,7 +190,7 @@ class AstBuilder:
     def assign(self, name: str, value: ast.expr) -> ast.stmt:
         return ast.Assign([self.store_name(name)], value, **self.where)
 
-    def assign_all(self, values: Sequence[tuple[str, ast.expr]]) -> list[ast.stmt]:
+    def assign_all(self, values: NamedValues) -> list[ast.stmt]:
         return [self.assign(name, value) for name, value in values]
 
     def if_statement(
