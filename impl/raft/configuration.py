@@ -59,7 +59,7 @@ class Configuration(Struct, frozen=True, tag=True):
         """Whether these servers are a quorum. A joint configuration needs a majority of each
         half."""
         return sum(n in of for n in self.voters) >= majority(self.voters) and (
-            not self.outgoing or sum(n in of for n in self.outgoing) >= majority(self.outgoing)
+            not self.joint or sum(n in of for n in self.outgoing) >= majority(self.outgoing)
         )
 
     def reached(self, by: Callable[[NodeId], int]) -> int:
@@ -74,6 +74,12 @@ class Configuration(Struct, frozen=True, tag=True):
             old = sorted([by[n] for n in self.outgoing])
             return min(highest, old[len(old) - majority(self.outgoing)])
         return highest
+
+    def joined_with(self, final: Configuration, automatic: bool) -> Configuration:
+        """Return the joint configuration that leads from this one to ``final``."""
+        learners = tuple([n for n in final.learners if n not in self.voters])
+        leaving = tuple([n for n in final.learners if n in self.voters])
+        return Configuration(final.voters, learners, self.voters, leaving, automatic)
 
     def left(self) -> Configuration:
         """Return the configuration that results from leaving this joint one."""

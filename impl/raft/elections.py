@@ -10,7 +10,16 @@ from .log import Entry, Index, Term
 from .messages import RequestVote, VoteReply
 from .progress import Progress
 from .replication import replicate
-from .server import Effects, Reads, Role, Server, append, election_timer, heartbeat_timer
+from .server import (
+    Effects,
+    Reads,
+    Role,
+    Server,
+    append_own,
+    election_timer,
+    heartbeat_timer,
+    members,
+)
 from .terms import adopt
 
 __all__ = ["campaign", "may_stand", "on_request_vote", "on_vote_reply", "up_to_date", "voters"]
@@ -105,8 +114,9 @@ def become_leader_if_elected(s: Server) -> tuple[Server, Effects]:
         role=Role.LEADER,
         leader=s.me,
         recent=False,
-        progress=tuple((n, begin) for n in s.configuration.members),
+        progress=tuple((n, begin) for n in members(s)),
         reads=Reads(first=s.log.last_index + 1),
+        transfer=None,
     )
-    s, sent = replicate(append(s, s.log.last_index, (Entry(s.term, None),)))
+    s, sent = replicate(append_own(s, Entry(s.term, None)))
     return s, (heartbeat_timer(s), *quorum_timer(s), *sent)

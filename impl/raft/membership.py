@@ -8,13 +8,12 @@ membership changes", raft-dev, 10 July 2015).
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from msgspec.structs import replace
 
 from ..core import Deliver, NodeId
 from .configuration import Configuration
 from .log import Entry
+from .placed import Placed, followed_by, latest
 from .progress import Progress
 from .replication import replicate
 from .requests import (
@@ -27,7 +26,7 @@ from .requests import (
     Remove,
     Transition,
 )
-from .server import Effects, Role, Server, append, rejected
+from .server import Effects, Role, Server, append_own, members, progress_at, rejected
 
 __all__ = ["change_membership", "changed", "follow_up"]
 
@@ -37,7 +36,7 @@ def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effec
         return s, rejected(s, asked, Reason.NO_LEADER)
     if s.transfer is not None:
         return s, rejected(s, asked, Reason.TRANSFER)
-    if s.configurations[-1].index > s.commit:
+    if latest(s.configurations).index > s.commit:
         return s, rejected(s, asked, Reason.PENDING)
     if s.commit < s.reads.first:
         return s, rejected(s, asked, Reason.EARLY)
@@ -53,7 +52,7 @@ def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effec
 
 
 def changed(
-    c: Configuration, changes: Iterable[Change], transition: Transition
+    c: Configuration, changes: tuple[Change, ...], transition: Transition
 ) -> Configuration | None:
     """Return the next configuration for these changes, applied in order: the final one, or a joint
     one. Return None if they change nothing, or would leave no voter.
@@ -61,6 +60,16 @@ def changed(
     Majorities of two configurations that differ by one voter intersect, so no joint configuration
     is needed between them (4.1).
     """
+    final = with_changes(c, changes)
+    if final is None or not final.voters:
+        return None
+    if transition is Transition.AUTOMATIC and len(set(final.voters) ^ set(c.voters)) <= 1:
+        return final
+    return c.joined_with(final, transition is not Transition.EXPLICIT)
+
+
+def with_changes(c: Configuration, changes: tuple[Change, ...]) -> Configuration | None:
+    """Return the voters and learners after these changes, or None if they stay the same."""
     voters, learners = set(c.voters), set(c.learners)
     for change in changes:
         voters.discard(change.node)
@@ -72,37 +81,28 @@ def changed(
                 learners.add(node)
             case Remove():
                 pass
-    old = set(c.voters)
-    if not voters or (voters == old and learners == set(c.learners)):
+    if voters == set(c.voters) and learners == set(c.learners):
         return None
-    if transition is Transition.AUTOMATIC and len(voters ^ old) <= 1:
-        return Configuration(sorted_nodes(voters), sorted_nodes(learners))
-    return Configuration(
-        voters=sorted_nodes(voters),
-        learners=sorted_nodes(learners - old),
-        outgoing=c.voters,
-        leaving=sorted_nodes(learners & old),
-        automatic=transition is not Transition.EXPLICIT,
-    )
-
-
-def sorted_nodes(nodes: Iterable[NodeId]) -> tuple[NodeId, ...]:
-    return tuple(sorted(nodes))
+    return Configuration(tuple(sorted(voters)), tuple(sorted(learners)))
 
 
 def append_configuration(s: Server, new: Configuration) -> tuple[Server, Effects]:
     """Append a configuration to the leader's log, where it takes effect at once. New members start
     with unknown progress, and removed members are sent nothing more."""
-    s = append(s, s.log.last_index, (Entry(s.term, new),))
-    known = dict(s.progress)
-    begin = Progress(next=s.log.last_index)
-    return replicate(replace(s, progress=tuple((n, known.get(n, begin)) for n in new.members)))
+    s = append_own(s, Entry(s.term, new))
+    s = replace(s, configurations=followed_by(s.configurations, Placed(s.log.last_index, new)))
+    return replicate(replace(s, progress=tuple((n, kept_progress(s, n)) for n in members(s))))
+
+
+def kept_progress(s: Server, node: NodeId) -> Progress:
+    known = progress_at(s, node)
+    return Progress(next=s.log.last_index) if known is None else known
 
 
 def follow_up(s: Server) -> tuple[Server, Effects]:
     """Continue a change once its configuration and an entry of the current term are committed:
     leave a joint configuration, or step down if no longer a voter (4.2.2)."""
-    placed = s.configurations[-1]
+    placed = latest(s.configurations)
     if placed.index > s.commit or s.commit < s.reads.first:
         return s, ()
     here = placed.configuration

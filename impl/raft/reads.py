@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from ..core import Deliver
+from ..core import Deliver, NodeId
 from .replication import broadcast
 from .requests import Read, ReadReady, Reason
-from .server import Effects, Pending, Reads, Role, Server, rejected
+from .server import Effects, Pending, Reads, Role, Server, progress_at, reached_by_quorum, rejected
 
 __all__ = ["confirm", "heartbeat_round", "read", "settle"]
 
@@ -29,9 +29,7 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
     s = add_pending_read(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:
         return s, ()
-    s, sent = broadcast(begin_confirmation_round(s, asked.now), anyway=True)
-    s, more = confirm(s)
-    return s, (*sent, *more)
+    return broadcast(begin_confirmation_round(s, asked.now), anyway=True)
 
 
 def add_pending_read(s: Server, new: Pending) -> Server:
@@ -43,7 +41,8 @@ def begin_confirmation_round(s: Server, now: int | None) -> Server:
     reads, ticks = s.reads, s.config.lease_ticks
     begun = reads.begun
     if ticks and now is not None and not reads.handed_over:
-        begun = (*(x for x in begun if now - x[1] < ticks), (reads.round + 1, now))
+        expired = max((i + 1 for i in range(len(begun)) if now - begun[i][1] >= ticks), default=0)
+        begun = (*begun[expired:], (reads.round + 1, now))
     return replace(s, reads=replace(reads, round=reads.round + 1, begun=begun))
 
 
@@ -72,32 +71,42 @@ def confirm(s: Server) -> tuple[Server, Effects]:
     reads = s.reads
     if reads.confirmed == reads.round:
         return s, ()
-    rounds = {n: p.round if p.counts else 0 for n, p in s.progress}
-    rounds[s.me] = reads.round
-    confirmed = s.configuration.reached_by_quorum(rounds)
+    confirmed = reached_by_quorum(s, {n: round_of(s, n) for n in s.configuration.electorate})
     if confirmed <= reads.confirmed:
         return s, ()
-    lease, begun = reads.lease, reads.begun
-    while begun and begun[0][0] <= confirmed:
-        lease, begun = begun[0][1], begun[1:]
-    s = replace(s, reads=replace(reads, confirmed=confirmed, lease=lease, begun=begun))
+    begun = reads.begun
+    done = max((i + 1 for i in range(len(begun)) if begun[i][0] <= confirmed), default=0)
+    lease = begun[done - 1][1] if done else reads.lease
+    s = replace(s, reads=replace(reads, confirmed=confirmed, lease=lease, begun=begun[done:]))
     if confirmed == reads.round and any(p.round > confirmed for p in reads.pending):
-        s, sent = broadcast(begin_confirmation_round(s, None), anyway=True)
-        s, more = confirm(s)
-        return s, (*sent, *more)
+        return broadcast(begin_confirmation_round(s, None), anyway=True)
     return s, ()
+
+
+def round_of(s: Server, node: NodeId) -> int:
+    """Return the latest round that a server is known to have acknowledged."""
+    if node == s.me:
+        return s.reads.round
+    p = progress_at(s, node)
+    return p.round if p is not None and p.counts else 0
 
 
 def settle(s: Server) -> tuple[Server, Effects]:
     """Release the reads that can be answered (6.4, steps 2 and 4). Everything committed when they
     arrived is delivered to the state machine first."""
     reads = s.reads
-    ready = [p for p in reads.pending if p.round <= reads.confirmed and p.index <= s.commit]
-    if not ready:
+    if not any(is_ready(s, p) for p in reads.pending):
         return s, ()
-    rest = tuple(p for p in reads.pending if p not in ready)
-    s = replace(s, reads=replace(reads, pending=rest))
-    return s, tuple(Deliver(ReadReady(p.name, p.index)) for p in ready)
+    told = tuple([Deliver(ReadReady(p.name, p.index)) for p in reads.pending if is_ready(s, p)])
+    return replace(s, reads=replace(reads, pending=still_pending(s))), told
+
+
+def is_ready(s: Server, p: Pending) -> bool:
+    return p.round <= s.reads.confirmed and p.index <= s.commit
+
+
+def still_pending(s: Server) -> tuple[Pending, ...]:
+    return tuple([p for p in s.reads.pending if not is_ready(s, p)])
 
 
 def revoke_lease(reads: Reads) -> Reads:

@@ -15,7 +15,9 @@ from .server import (
     Role,
     Server,
     append,
+    append_own,
     progress_at,
+    reached_by_quorum,
     rejected,
     with_progress,
 )
@@ -44,7 +46,7 @@ def propose(s: Server, asked: Propose) -> tuple[Server, Effects]:
     last = s.log.last_index
     if 0 < s.config.most_uncommitted <= last - s.commit:
         return s, rejected(s, asked, Reason.BUSY)
-    s = append(s, last, (Entry(s.term, asked.command),))
+    s = append_own(s, Entry(s.term, asked.command))
     alone = len(s.configuration.voters) == 1  # otherwise appending commits nothing
     s, sent = replicate(s) if alone else broadcast(s, anyway=False)
     return s, (*sent, Deliver(Accepted(last + 1, s.term)))
@@ -154,8 +156,7 @@ def unreachable(s: Server, asked: Unreachable) -> tuple[Server, Effects]:
 def advance_commit(s: Server) -> Server:
     """Commit an entry of the leader's own term, and all before it, once a quorum stores it (5.3,
     5.4.2)."""
-    here = s.configuration
-    stored = here.reached_by_quorum({n: stored_by(s, n) for n in here.electorate})
+    stored = reached_by_quorum(s, {n: stored_by(s, n) for n in s.configuration.electorate})
     if stored <= s.commit or s.log.term_at(stored) != s.term:
         return s
     return replace(s, commit=stored)

@@ -33,6 +33,9 @@ __all__ = [
     "Unreachable",
 ]
 
+ReadName = int
+"""The host's name for a read, which is opaque to the protocol."""
+
 
 # ------------------------------------------------------------------------------------ requests
 class Propose(Struct, frozen=True, tag=True):
@@ -46,7 +49,7 @@ class Read(Struct, frozen=True, tag=True):
     """A client wants to read the state machine. The host chooses ``name``, which is returned in
     :class:`ReadReady` or :class:`Rejected`. **Units** ``now`` in ticks of the host's clock."""
 
-    name: int
+    name: ReadName
     now: int = 0
 
 
@@ -168,7 +171,7 @@ class ReadReady(Struct, frozen=True, tag=True):
     """The state machine may now be read for this request. Everything committed before the request,
     at least up to ``index``, has already been delivered."""
 
-    name: int
+    name: ReadName
     index: Index
 
 

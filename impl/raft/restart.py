@@ -6,9 +6,10 @@ from ..core import Deliver, NodeId, Persist
 from .config import Config
 from .configuration import Configuration
 from .log import Index
+from .placed import Placed, configurations_with, only
 from .records import Durable, Record
 from .requests import Restored
-from .server import Effect, Effects, Placed, Server, configurations_with, election_timer
+from .server import Effect, Effects, Server, election_timer
 
 __all__ = ["recovered"]
 
@@ -40,7 +41,7 @@ def recovered(
     s = Server(
         me,
         config,
-        configurations_with((Placed(first, initial),), first, later),
+        configurations_with(only(Placed(first, initial)), first, later),
         disk.term,
         disk.voted_for,
         disk.log,

@@ -12,6 +12,7 @@ from .config import Config
 from .configuration import Configuration
 from .log import Data, Entry, Index, Log, Term
 from .messages import Message
+from .placed import Configurations, Placed, configurations_with, latest
 from .progress import Progress
 from .records import Record, Snapshot
 from .requests import (
@@ -21,6 +22,7 @@ from .requests import (
     Output,
     Propose,
     Read,
+    ReadName,
     Reason,
     Rejected,
     Request,
@@ -74,18 +76,11 @@ class Timer(Enum):
     """For leaders: the successor has not taken over in time."""
 
 
-class Placed(Struct, frozen=True):
-    """A configuration with the index of its log entry, which is 0 for the initial one."""
-
-    index: Index
-    configuration: Configuration
-
-
 class Pending(Struct, frozen=True):
     """A pending read. It waits until the state machine has reached ``index``, and a quorum has
     acknowledged ``round`` or a later one."""
 
-    name: int
+    name: ReadName
     index: Index
     round: int
 
@@ -135,7 +130,7 @@ class Server(Struct, frozen=True):
 
     me: NodeId
     config: Config
-    configurations: tuple[Placed, ...]
+    configurations: Configurations
     # on disk
     term: Term = 0
     voted_for: NodeId | None = None
@@ -155,7 +150,7 @@ class Server(Struct, frozen=True):
 
     @property
     def configuration(self) -> Configuration:
-        return self.configurations[-1].configuration
+        return latest(self.configurations).configuration
 
     @property
     def snapshot_index(self) -> Index:
@@ -163,7 +158,7 @@ class Server(Struct, frozen=True):
 
     @property
     def others(self) -> tuple[NodeId, ...]:
-        return tuple(n for n in self.configuration.members if n != self.me)
+        return tuple(n for n in members(self) if n != self.me)
 
     def progress_of(self, node: NodeId) -> Progress:
         return dict(self.progress).get(node, Progress())
@@ -207,16 +202,18 @@ def append(s: Server, n: Index, entries: tuple[Entry, ...]) -> Server:
     return replace(s, log=s.log.with_entries(n, entries), configurations=configurations)
 
 
-def configurations_with(
-    configurations: tuple[Placed, ...], n: Index, entries: tuple[Entry, ...]
-) -> tuple[Placed, ...]:
-    """Replace the configurations after index n with those among these entries."""
-    while configurations[-1].index > n:
-        configurations = configurations[:-1]
-    for i, entry in enumerate(entries, n + 1):
-        if isinstance(entry.payload, Configuration):
-            configurations += (Placed(i, entry.payload),)
-    return configurations
+def append_own(s: Server, entry: Entry) -> Server:
+    """Add an entry to the end of a leader's log, and leave its configurations as they are."""
+    return replace(s, log=s.log.with_entries(s.log.last_index, (entry,)))
+
+
+def members(s: Server) -> tuple[NodeId, ...]:
+    return s.configuration.members
+
+
+def reached_by_quorum(s: Server, by: dict[NodeId, int]) -> int:
+    """Return the highest number that a quorum has reached, given each voter's."""
+    return s.configuration.reached_by_quorum(by)
 
 
 def progress_at(s: Server, node: NodeId) -> Progress | None:

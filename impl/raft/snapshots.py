@@ -6,14 +6,14 @@ from msgspec.structs import replace
 
 from ..core import NodeId, Send
 from .check_quorum import contact, heard
-from .config import Config
 from .configuration import Configuration
 from .log import Data, Index
 from .messages import AppendReply, InstallSnapshot, Message, SnapshotReply
+from .placed import Placed, latest_up_to, rebased
 from .progress import Flow, Progress, Sending
 from .records import Snapshot, compact_log
 from .requests import Compact
-from .server import Effects, Incoming, Placed, Role, Server, progress_at, with_progress
+from .server import Effects, Incoming, Role, Server, progress_at, with_progress
 from .terms import adopt
 
 __all__ = ["chunks", "compact", "lacking", "on_install_snapshot", "on_snapshot_reply"]
@@ -32,17 +32,13 @@ def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
 def apply_snapshot_to_log(s: Server, snapshot: Snapshot, base: int) -> Server:
     """Install a snapshot, and keep the log from ``base`` on if it agrees with the snapshot."""
     log = compact_log(s.log, snapshot, base)
-    later = configurations_between(s, snapshot.index, log.last_index)
-    configurations = (Placed(snapshot.index, snapshot.configuration), *later)
+    first = Placed(snapshot.index, snapshot.configuration)
+    configurations = rebased(s.configurations, first, log.last_index)
     return replace(s, snapshot=snapshot, log=log, configurations=configurations)
 
 
 def configuration_at(s: Server, n: Index) -> Configuration:
-    return next(p for p in reversed(s.configurations) if p.index <= n).configuration
-
-
-def configurations_between(s: Server, n: Index, m: Index) -> tuple[Placed, ...]:
-    return tuple(p for p in s.configurations if n < p.index <= m)
+    return latest_up_to(s.configurations, n).configuration
 
 
 # --------------------------------------------------------------------------------- leaders
@@ -64,25 +60,29 @@ def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message
     if sending is None:
         raise AssertionError("no snapshot is being sent")
     x = sending.snapshot
-    parts, sent = next_chunks(sending, s.config, anyway, p.paused)
+    parts, sent = next_chunks(s, sending, anyway, p.paused)
     messages: list[Message] = [
         InstallSnapshot(
-            s.term, x.index, x.term, x.configuration, len(x.data), at, data, s.reads.round
+            s.term, x.index, x.term, x.configuration, size_of(x.data), at, data, s.reads.round
         )
         for at, data in parts
     ]
     return replace(p, paused=True, sending=replace(sending, sent=sent)), messages
 
 
+def size_of(data: Data) -> int:
+    return len(data)
+
+
 def next_chunks(
-    sending: Sending, config: Config, anyway: bool, paused: bool
+    s: Server, sending: Sending, anyway: bool, paused: bool
 ) -> tuple[tuple[tuple[int, Data], ...], int]:
     """Return the chunks to send, with their offsets, and how many bytes have then been sent."""
-    data, most = sending.snapshot.data, config.chunk_bytes
+    data, most = sending.snapshot.data, s.config.chunk_bytes
     begin = sending.arrived if anyway else sending.sent
     if not data:
         return ((0, data),) if anyway or not paused else (), sending.sent
-    offsets = range(begin, min(len(data), sending.arrived + most * max(1, config.window)), most)
+    offsets = range(begin, min(len(data), sending.arrived + most * max(1, s.config.window)), most)
     if anyway:
         offsets = offsets[:1]  # one chunk is enough to get a reply
     end = min(len(data), offsets[-1] + most) if offsets else begin

@@ -74,10 +74,15 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
     **Errors** ProtocolError if a peer sends what no correct peer can send.
     """
     after, effects = handle_input(s, given)
-    told: Effects = ()
     if after.role is Role.LEADER:
         after, more = advance_membership_transfer_and_reads(s, after)
         effects += more
+    return finish_step(s, after, effects)
+
+
+def finish_step(s: Server, after: Server, effects: Effects) -> tuple[Server, Effects]:
+    """Put the step's record before its effects, and what the host may now use after them."""
+    told: Effects = ()
     if s.role is Role.LEADER and after.role is not Role.LEADER:
         after, more = clean_up_after_step_down(after)
         effects += more
@@ -169,9 +174,13 @@ def advance_membership_transfer_and_reads(before: Server, s: Server) -> tuple[Se
             effects += more
     if s.transfer is not None:
         effects += hand_over(before, s)
-    if s.reads.round > s.reads.confirmed:
+    if s.reads.round > s.reads.confirmed and s.role is Role.LEADER:
+        begun = s.reads.round
         s, more = confirm(s)
         effects += more
+        if s.reads.round > begun:  # a cluster of one confirms the next round at once
+            s, more = confirm(s)
+            effects += more
     return s, effects
 
 

@@ -226,8 +226,8 @@ MUTANTS = (
     raft(
         "raft-match-not-reset",
         "elections",
-        "progress=tuple((n, begin) for n in s.configuration.members)",
-        "progress=tuple((n, s.progress_of(n) or begin) for n in s.configuration.members)",
+        "progress=tuple((n, begin) for n in members(s))",
+        "progress=tuple((n, s.progress_of(n) or begin) for n in members(s))",
     ),
     raft("raft-no-step-down", "terms", "role=Role.FOLLOWER", "role=s.role"),
     raft("raft-vote-never-reset", "terms", "voted_for=None", "voted_for=s.voted_for"),
@@ -337,8 +337,8 @@ MUTANTS = (
     raft(
         "impl-snapshot-stale-membership",
         "snapshots",
-        "configurations = (Placed(snapshot.index, snapshot.configuration), *later)",
-        "configurations = (s.configurations[0], *later)",
+        "first = Placed(snapshot.index, snapshot.configuration)",
+        "first = Placed(snapshot.index, s.configurations[0].configuration)",
         SIM,
         "members",
     ),
@@ -401,7 +401,7 @@ MUTANTS = (
     raft(
         "raft-pipelined-changes",
         "membership",
-        "    if s.configurations[-1].index > s.commit:",
+        "    if latest(s.configurations).index > s.commit:",
         "    if s.commit < 0:",
         SIM,
         "members",
@@ -417,9 +417,9 @@ MUTANTS = (
     ),
     raft(
         "raft-config-not-rolled-back",
-        "server",
-        "while configurations[-1].index > n:",
-        "while configurations[-1].index > n + 99:",
+        "placed",
+        "if configurations[-1].index > n:",
+        "if configurations[-1].index > n + 99:",
         SIM,
         "members",
     ),
@@ -443,7 +443,7 @@ MUTANTS = (
     raft(
         "impl-joint-auto-leave-again",
         "membership",
-        "    placed = s.configurations[-1]\n",
+        "    placed = latest(s.configurations)\n",
         "    placed = next(p for p in reversed(s.configurations) if p.index <= s.commit)\n",
         SIM,
         "members",
@@ -478,8 +478,8 @@ MUTANTS = (
     raft(
         "impl-read-index-before-the-round",
         "reads",
-        "if p.round <= reads.confirmed and p.index",
-        "if p.index",
+        "return p.round <= s.reads.confirmed and p.index",
+        "return p.index",
         SIM,
         "Figure",
     ),
@@ -597,8 +597,9 @@ MUTANTS = (
     raft(
         "raft-learner-counted-for-commit",
         "replication",
-        "here = s.configuration\n",
-        "here = replace(s.configuration, voters=s.configuration.members)\n",
+        "reached_by_quorum(s, {n: stored_by(s, n) for n in s.configuration.electorate})",
+        "replace(s.configuration, voters=s.configuration.members)"
+        ".reached(lambda n: stored_by(s, n))",
         SIM,
         "members",
     ),
