@@ -114,9 +114,9 @@ def become_leader_if_elected(s: Server) -> tuple[Server, Effects]:
         role=Role.LEADER,
         leader=s.me,
         recent=False,
+        transfer=None,
         progress=tuple((n, begin) for n in members(s)),
         reads=Reads(first=s.log.last_index + 1),
-        transfer=None,
     )
     s, sent = replicate(append_own(s, Entry(s.term, None)))
     return s, (heartbeat_timer(s), *quorum_timer(s), *sent)

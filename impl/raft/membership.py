@@ -63,7 +63,8 @@ def changed(
     final = with_changes(c, changes)
     if final is None or not final.voters:
         return None
-    if transition is Transition.AUTOMATIC and len(set(final.voters) ^ set(c.voters)) <= 1:
+    old, new = frozenset(c.voters), frozenset(final.voters)
+    if transition is Transition.AUTOMATIC and len((old - new) | (new - old)) <= 1:
         return final
     return c.joined_with(final, transition is not Transition.EXPLICIT)
 

@@ -452,7 +452,7 @@ MUTANTS = (
     raft(
         "impl-read-index-leader-change",
         "elections",
-        "progress=tuple((n, begin) for n in s.configuration.members)",
+        "progress=tuple((n, begin) for n in members(s))",
         "progress=tuple(\n"
         "            (n, replace(begin, round=dict(s.progress).get(n, begin).round))\n"
         "            for n in s.configuration.members\n"
