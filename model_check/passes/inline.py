@@ -16,7 +16,7 @@ from .fresh_names import FreshNames
 from .known_values import KnownValues
 from .memoise import memoise_per_spec
 
-__all__ = ["inline"]
+__all__ = ["inline", "largest_inlined_action"]
 
 Block = tuple[n.Stmt, ...]
 Substitution = Mapping[str, n.Expr]
@@ -52,6 +52,12 @@ def inline(spec: n.Spec, *, sparing: bool = False) -> n.Spec:
         refinements=tuple(_inline_in_refinement(r, helpers) for r in spec.refinements),
         functions=tuple(_inline_in_function(helpers.functions[x], helpers) for x in helpers.spared),
     )
+
+
+def largest_inlined_action(spec: n.Spec) -> int:
+    """Return the most nodes that an action would have with all of its helpers inlined."""
+    helpers = _HelperTable(spec, sparing=False)
+    return max((helpers.inlined_size_of_block(a.body)[0] for a in spec.actions), default=0)
 
 
 class _HelperTable:

@@ -21,7 +21,8 @@ __all__ = ["StateFreeExpressionCompiler"]
 class StateFreeExpressionCompiler:
     """Compiles expressions of one instance, whose helpers read no state."""
 
-    def __init__(self, spec: n.Spec, codec: Codec) -> None:
+    def __init__(self, spec: n.Spec, codec: Codec, *, caches_helpers: bool = True) -> None:
+        self._caches_helpers = caches_helpers
         bare = replace(spec, fields=(), actions=(), properties=(), refinements=())
         self._module = ModuleBuilder(bare, codec, StateLayout(bare, codec))
         self._module.unguarded = True
@@ -36,7 +37,7 @@ class StateFreeExpressionCompiler:
         text = f"lambda {parameters}: {emit_expression(e, builder)}"
         while self._module.blocks:
             exec(_compile_cached("\n".join(self._module.blocks.pop()), "exec"), self._globals)
-        for helper in list(self._module.helpers.values())[helpers:]:
+        for helper in list(self._module.helpers.values())[helpers:] if self._caches_helpers else ():
             self._globals[helper.name] = cache(self._globals[helper.name])
         for name, value in list(self._module.tables.items())[tables:]:
             self._globals[name] = eval(_compile_cached(value), self._globals)

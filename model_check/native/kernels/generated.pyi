@@ -25,6 +25,13 @@ HOOK_CHECK: int
 HOOK_CONTEXT: int
 HOOK_EXPAND: int
 HOOK_INSERTED: int
+# With interned values: see ..lower.interned.lowering.
+MEMO: int
+PERMUTATIONS: int
+RETURNED: int
+SLOTS: int
+SLOT_MOVES: tuple[int, ...]
+UNPERMUTED: int
 # Other sizes and limits: see ..program.builder, .scratch_layout and .compression.
 APART: int
 BATCH_STEPS: int

@@ -29,6 +29,7 @@ from .int_flow import IntFlowGroups
 __all__ = [
     "BRIEF",
     "DENSE",
+    "INTERNED",
     "LARGEST_INT",
     "TOO_LARGE",
     "USE_INTERPRETER",
@@ -39,6 +40,9 @@ __all__ = [
 
 BRIEF = "lines of a function"
 """While this bound exists, programs are generated to compile quickly rather than to run quickly."""
+
+INTERNED = "interned values"
+"""If this bound exists, programs use :mod:`.interned`, whose values need no bounds."""
 
 DENSE = "sets of ints as bits"
 LONG_LIST = 64

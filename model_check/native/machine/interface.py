@@ -72,6 +72,8 @@ SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
 """The further entry points that threads need, which share most of their code with FIRST."""
 
 LOOPS = (
+    "look_up",
+    "evaluate_site",
     "fill_area",
     "unpack_word_into_area",
     "area_inserted_1",

@@ -20,7 +20,7 @@ from types import CodeType
 from typing import Any, Protocol
 
 from ....spec.lang.errors import InternalError
-from ..kernels import intrinsics
+from ..kernels import address_intrinsics, intrinsics
 from . import object_code
 from .bounds_violation import BoundsCheckKind, BoundsViolation
 from .cache import Cache, find_cache_folder, hash_key_parts
@@ -65,8 +65,11 @@ class Code(Protocol):
 class InterpretedProgram:
     """A program run by CPython, for tests and debugging."""
 
-    def __init__(self, source: str) -> None:
+    def __init__(self, source: str, parameters: Mapping[str, int] | None = None) -> None:
         self._names: dict[str, Any] = {x: getattr(intrinsics, x) for x in intrinsics.__all__}
+        if parameters:  # they are addresses
+            self._names |= {x: getattr(address_intrinsics, x) for x in address_intrinsics.__all__}
+            self._names |= parameters
         for part in source.replace("\ndef ", "\n\0def ").split("\0"):
             if part.startswith("def ") and not UNINDENTED.search(part):
                 name = part[4 : part.index("(")]

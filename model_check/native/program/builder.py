@@ -28,10 +28,11 @@ from ...ir.read_write_sets import (
 from ...passes.premise import extract_vacuity_premise
 from ..kernels import join_kernel_sources
 from ..lower import fingerprints
-from ..lower.adaptive_bounds import USE_INTERPRETER, Bounds
+from ..lower.adaptive_bounds import INTERNED, USE_INTERPRETER, Bounds
 from ..lower.branch_flags import number_branch_flags
 from ..lower.canonical import generate_canonicaliser
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
+from ..lower.interned.lowering import InternedLowering
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
 from ..lower.packing import Packing
@@ -116,15 +117,19 @@ class _ProgramBuilder:
     ) -> None:
         self.walks = walks
         self.mark = mark
-        self.spec = spec
         self.codec = codec
         self.bounds = bounds
         self.selected = selected
         self.abstract = abstract
         self.symmetry = symmetry
-        self.layout = Layout(self.spec, codec, bounds)
         self.out = ProgramWriter(bounds, checked)
-        self.lowering = Lowering(self.spec, self.layout, self.out)
+        self.lowering: Lowering | InternedLowering = (
+            InternedLowering(spec, codec, self.out)
+            if INTERNED in bounds.room
+            else Lowering(spec, Layout(spec, codec, bounds), self.out)
+        )
+        self.spec = spec = self.lowering.spec
+        self.layout: Layout = self.lowering.layout
         self.writes = [frozenset(components_written(spec, a)) for a in spec.actions]
         self.memoised: property_memo.BitsRead = {}
         self.function_texts: list[str] = []
@@ -147,7 +152,11 @@ class _ProgramBuilder:
         self.add_terminal_check()
         pending = self.add_witness_detection_function()
         stepping, still = self.add_step_checks()
-        self.function_texts.append(generate_canonicaliser(self.layout, self.out, self.symmetry))
+        self.function_texts.append(
+            self.lowering.generate_runtime(self.symmetry)
+            if isinstance(self.lowering, InternedLowering)
+            else generate_canonicaliser(self.layout, self.out, self.symmetry)
+        )
         batch = max(1, min(MOST_BATCHED, MOST_SUCCESSORS // successors))
         words = self.layout.words
         packing = Packing.from_layout(self.layout)
@@ -408,6 +417,7 @@ class _ProgramBuilder:
             prefix = "" if plain else f"{r.name}:"
             layout = Layout(r.abstract, self.abstract[r.name], self.bounds, prefix)
             lowering = Lowering(r.abstract, layout, self.out, f"{r.name}_")
+            assert isinstance(self.lowering, Lowering)
             written = self.lowering.generate_refinement_test(f"refine_{r.name}", r, lowering)
             values = [b.value for b in r.bindings] + [e for _, e in r.mapping]
             reads = frozenset().union(*(components_read(e) for e in values))

@@ -29,7 +29,7 @@ from ...explore.property_checks import PropertyChecker
 from ...passes.insert_bounds_checks import insert_bounds_checks
 from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
 from ...passes.strict_quantifiers import strict_quantifiers
-from ..lower.adaptive_bounds import Bounds
+from ..lower.adaptive_bounds import INTERNED, Bounds
 from ..lower.layout import Layout
 from ..lower.packing import Packing
 from ..machine import interface
@@ -132,7 +132,8 @@ class ProgramCache:
     ) -> Source:
         """Return the program that searches for violations of the properties. **Errors**
         Unsupported."""
-        if self._kept.folder is None or checked:  # a cached program has no source spans
+        # A cached program has no source spans, and no memo table.
+        if self._kept.folder is None or checked or INTERNED in bounds.room:
             return build_program(self._system, claims, bounds, symmetry, checked=checked, mark=mark)
         options = f"{symmetry is not None} {mark} {selected_property_names(claims)}"
         before = msgspec.json.encode(SavedBounds.from_bounds(bounds)).decode()
@@ -262,10 +263,9 @@ def build_program(
     from .builder import generate_program  # noqa: PLC0415  # not needed for a cached program
 
     strict = strict_quantifiers(system.inlined_spec, symmetric=symmetry is not None)
+    spec = insert_bounds_checks(strict or system.inlined_spec, system.model)
     return generate_program(
-        lift_fields_to_parameters(
-            insert_bounds_checks(strict or system.inlined_spec, system.model)
-        ),
+        spec if INTERNED in bounds.room else lift_fields_to_parameters(spec),
         system.codec,
         bounds,
         selected_property_names(claims),

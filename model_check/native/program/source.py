@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import ClassVar
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
 from ..lower.adaptive_bounds import Bounds
+from ..lower.interned.layout import InternedLayout
 from ..lower.layout import Layout
 from ..lower.packing import Packing
+from ..machine.runtime import Code
 
 __all__ = ["Source"]
 
@@ -50,6 +52,21 @@ class Source:
     def stride(self) -> int:
         """The number of bytes stored for each state."""
         return self.packing.size if self.hash_multiplier_offset is None else self.mark
+
+    @property
+    def slowdown(self) -> int:
+        """How many times less work fits between two checks of the clock, if Python takes part."""
+        return 32 if isinstance(self.layout, InternedLayout) else 1
+
+    @property
+    def interned_bytes(self) -> int:
+        """The memory of the interned values and their memo table."""
+        return self.layout.table.used_bytes if isinstance(self.layout, InternedLayout) else 0
+
+    def compile(self, code: Callable[[str], Code], before: str = "", after: str = "") -> Code:
+        """Compile the program, with further text around it."""
+        text, layout = before + self.text + after, self.layout
+        return layout.table.link(code, text) if isinstance(layout, InternedLayout) else code(text)
 
     def span_of_line(self, line: int) -> Span | None:
         """Return the source span from which a line of the program was generated. Lines count from

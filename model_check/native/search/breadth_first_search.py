@@ -23,8 +23,9 @@ from ...explore.search import (
     SearchContext,
 )
 from ...support.resources import NO_RESOURCES, Resources
-from ..lower.adaptive_bounds import BRIEF, Bounds
+from ..lower.adaptive_bounds import BRIEF, INTERNED, Bounds
 from ..lower.int_flow import find_int_flow_groups
+from ..lower.interned.suitability import suits_interning
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.cache import Cache
 from ..machine.runtime import Code, CompiledProgram
@@ -72,7 +73,10 @@ def explore_natively(
     """
     programs = ProgramCache(system, kept)
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
-    if not programs.load_sampled_bounds(bounds):
+    # Identifiers mean nothing to another process.
+    if resources.checkpoint is None and make is None and suits_interning(system.spec, symmetry):
+        bounds.capacity(INTERNED)
+    elif not programs.load_sampled_bounds(bounds):
         estimate_bounds(system, bounds)
         bounds.equalise_related_int_bounds()
         programs.save_sampled_bounds(bounds)

@@ -86,7 +86,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         self.source: Source = programs.load_or_build_program(
             claims, bounds, symmetry, checked=checked, mark=mark
         )
-        compiled, marks = code(self.source.text), None
+        compiled, marks = self.source.compile(code), None
         if seed is not None and self.source.hash_multiplier_offset is not None:
             marks = Fingerprinter(self.source.packing, seed, mark)
         stored = StoredStateDecoder(system, self.source, compiled, symmetry, marks)
@@ -215,8 +215,8 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
     @property
     def _states_per_round(self) -> int:
         """How many states a shard expands at once; fewer if there is a memory limit."""
-        if len(self.shards) == 1:
-            return BUDGET
+        if len(self.shards) == 1 or self.source.slowdown > 1:
+            return max(1, BUDGET // self.source.slowdown)
         return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
 
     @property
@@ -243,6 +243,9 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
                 self.shards, self._states_per_round, self.budget.remaining_bytes(used)
             )
         super()._reserve_memory_or_spill()
+
+    def _successor_generator_memory_bytes(self) -> int:
+        return self.source.interned_bytes
 
     def _move_to_disk(self) -> None:
         super()._move_to_disk()

@@ -20,7 +20,7 @@ from __future__ import annotations
 
 import random
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from itertools import chain
 from typing import Any, NamedTuple
@@ -38,8 +38,9 @@ from ...explore.search import (
 )
 from ...support.interruption import deferred_interrupts
 from ..kernels import join_kernel_sources
-from ..lower.adaptive_bounds import BRIEF, Bounds
+from ..lower.adaptive_bounds import BRIEF, INTERNED, Bounds
 from ..lower.int_flow import find_int_flow_groups
+from ..lower.interned.suitability import suits_interning
 from ..machine.interface import Meta, Status, Swarm, Walk
 from ..machine.runtime import Code, CompiledProgram
 from ..program.program_cache import build_program
@@ -67,9 +68,9 @@ VALIDATED = 100
 """The number of states of a round that are offered to translation validation."""
 
 
-def compile_swarm(text: str) -> Code:
+def compile_swarm(text: str, parameters: Mapping[str, int] | None = None) -> Code:
     """Compile a program for swarm search to native code."""
-    code = CompiledProgram(text, exported=EXPORTED)
+    code = CompiledProgram(text, exported=EXPORTED, parameters=parameters)
     code.set_remaining_work_estimate(1.0)
     return code
 
@@ -102,7 +103,10 @@ class SwarmSearch:
         self._bounds = Bounds(find_int_flow_groups(system.inlined_spec))
         self._program: _CompiledSwarmProgram | None = None
         self._too_narrow: list[int] = []
-        estimate_bounds(system, self._bounds)
+        if suits_interning(system.spec):
+            self._bounds.capacity(INTERNED)
+        else:
+            estimate_bounds(system, self._bounds)
         # Deep states have larger counters than the sample, and widening costs a compilation.
         largest = min(LEAST_INT_BOUND, max(self._bounds.high.values(), default=0))
         for place in list(self._bounds.high):
@@ -150,7 +154,7 @@ class SwarmSearch:
                 self._bounds.widen(number)
             source = build_program(self.system, self.claims, self._bounds, None, walks=True)
             constants = "".join(f"{word.name} = {word.value}\n" for word in Swarm)
-            code = self._compile(constants + source.text + join_kernel_sources("swarm"))
+            code = source.compile(self._compile, constants, join_kernel_sources("swarm"))
             self._program = _CompiledSwarmProgram(
                 source, code, ProjectionSampler(self.system.inlined_spec, source.layout)
             )
@@ -238,7 +242,7 @@ class _SwarmRound(SinglePathSearch):
         with deferred_interrupts(self._set_interrupt_flag):
             while left > 0 and swarm[Swarm.IDLE_WALKS] < PATIENCE and not self.bounds_to_widen():
                 self.report_progress()
-                self.walk[Walk.STEPS] = min(left, STEPS // 4)
+                self.walk[Walk.STEPS] = min(left, STEPS // 4 // self.source.slowdown)
                 left -= self.walk[Walk.STEPS]
                 status = run_swarm(
                     self.meta, self.walk, swarm, self.tree, self.cells, self.regions, self.members,

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -31,8 +31,9 @@ from ...explore.search import (
 from ...explore.system import State, Transition
 from ...support.interruption import deferred_interrupts
 from ...validation.iteration_orders import raise_set_order_errors_in_states
-from ..lower.adaptive_bounds import Bounds, OutOfBounds, widen_bounds_to_fit
+from ..lower.adaptive_bounds import INTERNED, Bounds, OutOfBounds, widen_bounds_to_fit
 from ..lower.int_flow import find_int_flow_groups
+from ..lower.interned.suitability import suits_interning
 from ..machine.bounds_violation import BoundsViolation
 from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Walk
 from ..machine.runtime import Code, CompiledProgram
@@ -60,9 +61,17 @@ class WalkPlan:
         self.seed, self.walks, self.steps, self.first = seed, walks, steps, first
 
 
-def compile_walks(source: str, *, checked: bool = False, cache: bool = True) -> Code:
+def compile_walks(
+    source: str,
+    *,
+    checked: bool = False,
+    cache: bool = True,
+    parameters: Mapping[str, int] | None = None,
+) -> Code:
     """Compile a program for walks to native code."""
-    return CompiledProgram(source, checked=checked, cache=cache, exported=WALKS_EXPORTED)
+    return CompiledProgram(
+        source, checked=checked, cache=cache, exported=WALKS_EXPORTED, parameters=parameters
+    )
 
 
 def run_native_walks(
@@ -83,7 +92,10 @@ def run_native_walks(
     this engine cannot do.
     """
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
-    estimate_bounds(system, bounds)
+    if suits_interning(system.spec):
+        bounds.capacity(INTERNED)
+    else:
+        estimate_bounds(system, bounds)
     bounds.equalise_related_int_bounds()
     context = SearchContext.of(context)
     found: list[Finding] = []
@@ -240,7 +252,7 @@ class NativeWalks(SinglePathSearch):
         most: int,
     ) -> None:
         source = build_program(system, claims, bounds, None, checked=checked, walks=True)
-        super().__init__(system, claims, context, source, code(source.text))
+        super().__init__(system, claims, context, source, source.compile(code))
         self.plan = plan
         self.most = most
         self._reach = self.source.states_per_batch * self.source.max_successors
@@ -287,7 +299,7 @@ class NativeWalks(SinglePathSearch):
             while walk[Walk.WALK] < walk[Walk.LAST]:
                 self._update_statistics()
                 self.report_progress()
-                walk[Walk.STEPS] = STEPS
+                walk[Walk.STEPS] = max(1, STEPS // self.source.slowdown)
                 status = Status(
                     self._walks(
                         self.keys, self.flags, self.table, meta, walk, self.counts, self.out,

@@ -147,14 +147,14 @@ class KeyWidener:
     def create(
         cls, old: StoredStateDecoder, to: StoredStateDecoder, code: Callable[[str], Code]
     ) -> KeyWidener | None:
-        """Return a widener, or None if only fingerprints are stored.
+        """Return a widener, or None if fingerprints or interned values are stored.
 
         If an orbit has several representatives, two may get the same key. That key is then stored
         and counted twice, as the two were before.
         """
         from ..program.widening import generate_widening_program  # noqa: PLC0415  # only when a program is made
 
-        if any(s.marks for s in (*old.shards, *to.shards)):
+        if to.source.interned_bytes or any(s.marks for s in (*old.shards, *to.shards)):
             return None
         try:
             text, scratch = generate_widening_program(old.source, to.source)

@@ -1,0 +1,136 @@
+"""The interned values of a model, and the Python side of :mod:`...kernels.memo_table`."""
+
+from __future__ import annotations
+
+import ctypes
+import weakref
+from collections.abc import Callable, Hashable, Iterable
+from functools import partial
+from threading import Lock
+from typing import Any
+
+from ....backends.codec import Value
+from ....support.interruption import deferred_interrupts
+from ...machine.runtime import Code, Function, NativeMemory
+
+__all__ = [
+    "EMPTY_SET",
+    "EMPTY_TUPLE",
+    "END",
+    "ID_BITS",
+    "RETURNED",
+    "SMALL_INTS",
+    "MemoTable",
+    "item_or_end",
+]
+
+ID_BITS = 24
+SMALL_INTS = 1024
+"""The ints below this number are their own identifiers. So are bools and the elements of sorts."""
+EMPTY_SET, EMPTY_TUPLE, END = range(SMALL_INTS, SMALL_INTS + 3)
+FIRST_ENTRIES = 1 << 14
+VALUE_BYTES = 400
+"""An estimate of the memory that one value does not share with others."""
+RETURNED = 0x5A << 56
+"""Marks the result of a callback. One that a second Ctrl-C ends early returns an arbitrary word."""
+
+Callback = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_int64, ctypes.c_int64)
+
+
+def item_or_end(items: tuple[Value, ...], i: int) -> Value:
+    """Return an item of a tuple, or after the last one the value whose identifier is END."""
+    return items[i] if i < len(items) else ...
+
+
+class MemoTable:
+    """Values by identifier, and the results of *sites*: numbered functions of two values."""
+
+    def __init__(self) -> None:
+        self.values: list[Value] = [*range(SMALL_INTS), frozenset(), (), ...]
+        self._ids = {x: i for i, x in enumerate(self.values)}
+        self._functions: list[Callable[[Value, Value], Value]] = []
+        self._sites: dict[Hashable, int] = {}
+        self._lock = Lock()
+        self._interruption: BaseException | None = None
+        self._tables: list[NativeMemory] = []  # another thread may still be reading an old one
+        self._context = NativeMemory(4)
+        table = weakref.proxy(self)
+        self._callbacks = (
+            Callback(lambda site, operands: table._evaluate(site, operands)),  # noqa: PLW0108  # no cycle
+            Callback(lambda entries, _: table._allocate(entries)),
+        )
+        self._context[0] = self._allocate(FIRST_ENTRIES) ^ RETURNED
+        for i, callback in enumerate(self._callbacks, 1):
+            self._context[i] = ctypes.cast(callback, ctypes.c_void_p).value or 0
+
+    @property
+    def used_bytes(self) -> int:
+        return VALUE_BYTES * len(self.values) + 8 * sum(map(len, self._tables))
+
+    def intern(self, value: Value) -> int:
+        """Return the identifier of a value. **Errors** MemoryError if none is left."""
+        with self._lock:
+            if (new := len(self.values)) >> ID_BITS:
+                raise MemoryError
+            if (found := self._ids.setdefault(value, new)) == new:
+                self.values.append(value)
+            return found
+
+    def add_sites(
+        self, key: Hashable, build: Callable[[], Iterable[Callable[[Value, Value], Value]]]
+    ) -> int:
+        """Return the first number of consecutive sites, which are built once for each key."""
+        if key not in self._sites:
+            functions = list(build())
+            self._sites[key] = len(self._functions)
+            self._functions += functions
+        return self._sites[key]
+
+    def _evaluate(self, site: int, operands: int) -> int:
+        """Return the marked identifier of a result, or -1. The interpreter explains errors."""
+        try:
+            a, b = self.values[operands & 0xFFFFFFFF], self.values[operands >> 32]
+            return RETURNED | self.intern(self._functions[site](a, b))
+        except (MemoryError, KeyboardInterrupt) as stop:
+            self._interruption = stop
+        except Exception:
+            return -1
+        return -1
+
+    def _allocate(self, entries: int) -> int:
+        """Return the marked address of an empty hash table, or 0."""
+        try:
+            table = NativeMemory(2 * entries + 2)
+        except (OSError, MemoryError):
+            self._interruption = MemoryError()
+            return 0
+        table[0] = entries - 1
+        self._tables.append(table)
+        return RETURNED | table.address
+
+    def link(self, compile_program: Callable[..., Code], text: str) -> Code:
+        """Compile a program that uses this table."""
+        code = compile_program(text, parameters={"MEMO": self._context.address})
+        return _LinkedCode(code, self)
+
+    def call(self, function: Function, *args: Any) -> int:
+        """Call native code, and raise what could not be raised through it."""
+        with deferred_interrupts(lambda: setattr(self, "_interruption", KeyboardInterrupt())):
+            result = function(*args)
+        if (stop := self._interruption) is not None:
+            self._interruption = None
+            raise stop
+        return result
+
+
+class _LinkedCode:
+    """A :class:`Code` that keeps its table alive, and calls its functions through that."""
+
+    def __init__(self, code: Code, table: MemoTable) -> None:
+        self._code, self._table = code, table
+
+    def function(self, name: str) -> Function:
+        return partial(self._table.call, self._code.function(name))
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._code, name)
