@@ -1,10 +1,12 @@
 """Why Bracha's broadcast is safe: only one value collects a quorum of echoes.
 
-**Theorem** For every *n* > 3 *f*, correct replicas deliver the same value, which is the sender's if
-that is correct (:mod:`ballotproof.spec.byzantine.bracha`).
+**Theorem** If at most *f* of *n* > 3 *f* nodes are faulty, then correct replicas deliver the same
+value, which is the sender's if that is correct (:mod:`ballotproof.spec.byzantine.bracha`).
 
-**Idea** Two sets of more than (*n* + *f*) / 2 replicas share a correct one, which echoes only once.
-The prover derives that from the thresholds.
+**Idea** A replica *echoes* the sender's value to all. It announces that it is *ready* for a value
+that is *supported*: a quorum has echoed it, or *f* + 1 replicas are ready for it. Two sets of more
+than (*n* + *f*) / 2 replicas share a correct one, which echoes only once. The prover derives that
+from the thresholds.
 
 **The argument**
 

@@ -1,10 +1,11 @@
 """Why Byzantine Paxos is safe: a correct acceptor endorses only values that are safe.
 
-**Theorem** For every *n* > 3 *f*, at most one value is chosen
+**Theorem** If at most *f* of *n* > 3 *f* nodes are faulty, then at most one value is chosen
 (:mod:`ballotproof.spec.byzantine.byzantine_paxos`).
 
 **Idea** Any two quorums share a correct acceptor, so the argument of Paxos holds for the correct
-acceptors. A value that a quorum has endorsed plays the part of the leader's proposal.
+acceptors. A leader may lie, so each acceptor checks a suggested value itself, and announces that it
+*endorses* it. A value that a quorum has endorsed plays the part of the leader's proposal.
 
 **The argument**
 
@@ -79,7 +80,8 @@ class ByzantinePaxosProof(ByzantinePaxos):
     def votes_known(self) -> bool:
         """An acceptor remembers its highest vote, and has joined that ballot or a higher one.
 
-        Holds because it never votes below its ballot, and because of `one_value_per_ballot`.
+        Holds because it never votes below the ballot that it has joined, and all correct votes of
+        one ballot are for the same value (`one_value_per_ballot`).
         """
         return all(
             self.covers(self.vote[m.acceptor], m) and self.promised[m.acceptor] >= m.ballot
@@ -91,7 +93,8 @@ class ByzantinePaxosProof(ByzantinePaxos):
         """The sender of a promise stays in that ballot or above, and has reported its highest vote
         below it.
 
-        Holds because of `votes_known`, and since it casts no such vote later.
+        Holds because it reports the highest vote that it has cast, and afterwards never votes in a
+        lower ballot (`votes_known`).
         """
         return all(
             self.promised[m.acceptor] >= m.ballot
@@ -107,8 +110,9 @@ class ByzantinePaxosProof(ByzantinePaxos):
     def endorsements_safe(self) -> bool:
         """Below the ballot of a correct endorsement, no other value can be chosen.
 
-        Holds because of `promises_truthful` from the highest reported ballot on. Below that it
-        holds by induction, since a correct acceptor has endorsed the value there or later.
+        Holds because a quorum's promises rule out other values from the highest reported ballot on
+        (`promises_truthful`). The induction hypothesis covers the lower ballots, since a correct
+        acceptor has endorsed the value in that ballot or a later one.
         """
         return all(
             v == m.value
@@ -122,7 +126,9 @@ class ByzantinePaxosProof(ByzantinePaxos):
     def votes_safe(self) -> bool:
         """Below the ballot of a correct vote, no other value can be chosen.
 
-        Holds because of `votes_endorsed` and `endorsements_safe`: a quorum has a correct member.
+        Holds because a quorum has endorsed the value of the vote. That quorum has a correct member,
+        to whose endorsement the previous lemma applies. This uses `votes_endorsed` and
+        `endorsements_safe`.
         """
         return all(
             v == m.value

@@ -1,10 +1,12 @@
 """Why PBFT is safe: a new view carries on every request that may have been committed.
 
-**Theorem** For every *n* > 3 *f*, correct replicas execute the same request
-(:mod:`ballotproof.spec.byzantine.pbft`).
+**Theorem** If at most *f* of *n* > 3 *f* nodes are faulty, then correct replicas execute the same
+request (:mod:`ballotproof.spec.byzantine.pbft`).
 
-**Idea** A quorum of commits and a quorum of view changes share a correct replica, which passes its
-certificate on. So the highest certificate in a new-view message is at least that recent.
+**Idea** A *view* is a period with one primary. The prepare messages of a quorum for one request
+form a *certificate*, and a replica that has one sends a commit message. A quorum of commits and a
+quorum of view changes share a correct replica, which passes its certificate on. So the highest
+certificate in a new-view message is at least that recent.
 
 **The argument**
 

@@ -42,8 +42,8 @@ class Passed:
 class DiskPaxosProof(DiskPaxos):
     """Disk Paxos, remembering what was done in phase 2."""
 
-    proposed: Set[Vote]
-    passed: Set[Passed]
+    proposed: Set[Vote]  # every proposal, with its ballot
+    passed: Set[Passed]  # the blocks that each ballot has passed
 
     def init(self) -> None:
         super().init()
@@ -140,9 +140,11 @@ class DiskPaxosProof(DiskPaxos):
 
     @invariant
     def passed_written(self) -> bool:
-        """A ballot that has passed a block has an owner, whose vote on that disk is no lower.
+        """If a ballot has passed a block on some disk, its owner's block on that disk holds a vote
+        of that ballot or a higher one.
 
-        Holds because the owner writes first: by `disks_behind` and `blocks_fit`.
+        Holds because a processor writes its own block before it reads the others, and its votes
+        only get higher. This uses `disks_behind` and `blocks_fit`.
         """
         return all(
             any(
@@ -208,9 +210,11 @@ class DiskPaxosProof(DiskPaxos):
 
     @invariant
     def committed_passed(self) -> bool:
-        """What is committed was proposed, and has passed all blocks on a quorum of disks.
+        """A committed value was proposed in a ballot that has passed all blocks on a quorum of
+        disks.
 
-        Holds because of `done_passed`, `blocks_fit` and `votes_proposed`.
+        Holds because a processor commits its own proposal, and only after it has read or written
+        all those blocks in phase 2. This uses `done_passed`, `blocks_fit` and `votes_proposed`.
         """
         return all(
             w in self.proposed

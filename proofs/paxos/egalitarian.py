@@ -7,7 +7,18 @@ depends on the other (:mod:`ballotproof.spec.paxos.egalitarian`).
 Paxos. A fast commit needs so many equal answers that every recovery finds them. Any two commands
 ask a common replica, which makes the later one depend on the earlier.
 
-**The argument** A ballot is *lost* if a quorum has left it without voting.
+**Definitions**
+
+- The *leader* of an instance is the replica that received its command. It sends its *list* of the
+  commands that it has seen in a PreAccept message. Each replica *answers* with that list and the
+  commands that it has seen itself. It *agrees* if it adds nothing.
+- On the *fast path*, a large *fast quorum* agrees, and the leader commits at once. On the *slow
+  path*, it proposes the union of a quorum's answers, and the replicas vote.
+- In a *recovery*, a replica finishes the instance in a higher ballot. The replicas that join this
+  ballot *report* their latest vote, and whether they agreed.
+- A ballot is *lost* if a quorum has left it without voting.
+
+**The argument**
 
 1. As in Paxos, a ballot adopts the highest reported vote. It collects dependencies afresh only if
    no vote is reported (`restarts_free`, `proposals_safe`).
@@ -52,8 +63,8 @@ class Earlier:
 class EgalitarianProof(Egalitarian):
     """EPaxos, remembering the order of arrival, and what took the fast path."""
 
-    earlier: Set[Earlier]
-    fast: Set[Command]
+    earlier: Set[Earlier]  # the order in which each replica saw the commands
+    fast: Set[Command]  # the commands that were committed on the fast path
 
     def init(self) -> None:
         super().init()
@@ -89,7 +100,8 @@ class EgalitarianProof(Egalitarian):
     def begun_by_leader(self) -> bool:
         """Nothing happens in an instance before it has a leader.
 
-        Holds because every other step needs a message of it, or a leader.
+        Holds because every step but the receipt of the command needs an earlier message of the
+        instance, or its leader.
         """
         return (
             all(self.leader[m.command] is not None for m in self.sent.of(PreAccept))
@@ -103,7 +115,8 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def one_proposal(self) -> bool:
-        """An instance has one list in its PreAccepts, and a ballot has one proposal.
+        """All PreAccept messages of an instance carry the same list, and each ballot has at most
+        one proposal.
 
         Holds because a command is received once (`begun_by_leader`), and recovery repeats its list.
         """
@@ -136,7 +149,8 @@ class EgalitarianProof(Egalitarian):
     def reports_truthful(self) -> bool:
         """A report correctly describes its sender's votes in all lower ballots.
 
-        Holds because of `votes_known` and `begun_by_leader`, and since its sender has left them.
+        Holds because a replica reports its highest vote, and afterwards never votes below the
+        ballot that it has joined. This uses `votes_known` and `begun_by_leader`.
         """
         return all(
             Ballot.first() < m.ballot <= self.promised[m.replica, m.command]
@@ -152,9 +166,10 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def restarts_free(self) -> bool:
-        """All ballots below a PreAccept are lost.
+        """If a PreAccept is sent in some ballot, all lower ballots of that instance are lost.
 
-        Holds because no vote was reported (`reports_truthful`).
+        Holds because a recovery sends one only if a quorum has joined its ballot and reported no
+        vote (`reports_truthful`).
         """
         return all(
             self.is_lost(m.command, b)
@@ -167,7 +182,10 @@ class EgalitarianProof(Egalitarian):
     def proposals_safe(self) -> bool:
         """Each ballot below a proposal has proposed the same value, or is lost.
 
-        Holds because of `restarts_free`, or of `reports_truthful` and by induction.
+        Holds because a proposal either follows a PreAccept, below which all ballots are lost, or
+        repeats the highest vote that a quorum reports. In the second case the ballots above that
+        vote are lost, and the induction hypothesis covers those below it. This uses `restarts_free`
+        and `reports_truthful`.
         """
         return all(
             Accept(m.command, b, m.deps) in self.sent or self.is_lost(m.command, b)
@@ -182,7 +200,8 @@ class EgalitarianProof(Egalitarian):
         """A replica is marked as agreeing exactly if it answered with the leader's list. The leader
         is such a replica.
 
-        Holds because there is one such list (`one_proposal`, `begun_by_leader`).
+        Holds because a replica sets the mark when it answers, and all PreAccept messages of an
+        instance carry the same list. This uses `one_proposal` and `begun_by_leader`.
         """
         return all(
             self.agreed[r, m.command]
@@ -196,7 +215,8 @@ class EgalitarianProof(Egalitarian):
     def fast_earned(self) -> bool:
         """Where the fast path was taken, the leader has voted and a fast quorum has agreed.
 
-        Holds because of `agreed_answered`.
+        Holds because the leader votes in the step that takes the fast path, and that step needs
+        answers from a fast quorum that equal its list (`agreed_answered`).
         """
         return all(
             any(
@@ -225,7 +245,9 @@ class EgalitarianProof(Egalitarian):
         """While the fast path is taken or possible, a replica that reports no vote is not the
         leader. If it is in the fast quorum, it has agreed with the leader.
 
-        Holds because of `fast_earned` and `reports_truthful`.
+        Holds because a replica that reports has left the first ballot. If the leader left it
+        without a vote, or a member of the fast quorum without agreeing, the fast path would be
+        impossible. This uses `fast_earned` and `reports_truthful`.
         """
         return all(
             m.replica != r and (m.agreed or m.replica not in f)
@@ -238,10 +260,11 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def fast_large(self) -> bool:
-        """The assumption on the size of fast quorums holds for the leader of each instance.
+        """Take a quorum without an instance's leader, and a fast quorum with it. Their common
+        members and the leader together include a quorum.
 
-        Holds because it is assumed. As a lemma, the solver can be given it without the other
-        axioms.
+        Holds because the specification assumes that fast quorums are this large. Stating it as a
+        lemma lets the solver use it without the other axioms.
         """
         return all(
             any(all(x == r or (x in f and x in q) for x in p) for p in SlowQuorum)
@@ -257,7 +280,7 @@ class EgalitarianProof(Egalitarian):
         """Take a quorum without the leader, and a fast quorum with it. If all their common members
         report that they agreed, then a quorum has agreed, counting the leader.
 
-        Holds because of `fast_large`.
+        Holds because the common members and the leader together include a quorum (`fast_large`).
         """
         return all(
             self.quorum_agreed(c, b, q)
@@ -275,8 +298,9 @@ class EgalitarianProof(Egalitarian):
         """While the fast path is taken or possible, no recovery collects dependencies afresh, and
         every proposal is the leader's list.
 
-        Holds because recovery finds a vote or a quorum that has agreed (`reports_truthful`,
-        `fast_earned`, `begun_by_leader`).
+        Holds because a recovery either finds a vote, which is for the leader's list by induction,
+        or finds that a quorum has agreed. In both cases it proposes that list. This uses
+        `reports_truthful`, `fast_earned` and `begun_by_leader`.
         """
         return all(
             all(m.ballot == Ballot.first() for m in self.sent.of(PreAccept) if m.command == c)
@@ -295,7 +319,8 @@ class EgalitarianProof(Egalitarian):
     def fast_final(self) -> bool:
         """Where the fast path was taken, all proposals are equal.
 
-        Holds because of `fast_earned`, `fast_binds` and `one_proposal`.
+        Holds because each of them is then the leader's list, and there is only one such list. This
+        uses `fast_earned`, `fast_binds` and `one_proposal`.
         """
         return all(
             m.deps == n.deps
@@ -348,7 +373,7 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def seen_in_order(self) -> bool:
-        """Of two commands that a replica has seen, one came earlier.
+        """For any two commands that a replica has seen, the proof has recorded which it saw first.
 
         Holds because it sees one at a time, and forgets none.
         """
@@ -361,9 +386,10 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def answers_complete(self) -> bool:
-        """An answer has all that its sender saw earlier.
+        """A replica's answer for a command lists every command that it saw before that one.
 
-        Holds because it has all that its sender had seen (`seen_in_order`).
+        Holds because the answer lists all commands that the replica has seen so far
+        (`seen_in_order`).
         """
         return all(
             self.accounts_for(m.deps, m.replica, m.command) for m in self.sent.of(PreAcceptOk)
@@ -371,10 +397,11 @@ class EgalitarianProof(Egalitarian):
 
     @invariant
     def proposals_complete(self) -> bool:
-        """A proposal has all that the members of a quorum saw earlier.
+        """Unless it is a no-op, a proposal for a command lists every command that the members of
+        some quorum saw before that one.
 
-        Holds because it has their answers (`answers_complete`, `agreed_answered`), or repeats
-        another (`reports_truthful`).
+        Holds because it either contains the answers of a quorum, or repeats an earlier proposal.
+        This uses `answers_complete`, `agreed_answered` and `reports_truthful`.
         """
         return all(
             m.deps is None

@@ -3,9 +3,10 @@
 **Theorem** A value is chosen once one proposer has no rival and a quorum responds, whatever the
 lower ballots have done and still do (:mod:`ballotproof.spec.paxos.live`).
 
-**The argument** The *rank* is the work that is left in the leader's ballot: to start it, to collect
-the promises of the responsive quorum, to propose, and to collect the votes. Messages are never
-taken back, so no step adds to that work. It remains to see that some fair step always does a part.
+**The argument** Call that proposer the *leader*, and that quorum *responsive*. The *rank* is the
+work that is left in the leader's ballot: to start it, to collect the promises of the responsive
+quorum, to propose, and to collect the votes. Messages are never taken back, so no step adds to that
+work. It remains to see that some step which must eventually happen always does a part of it.
 
 1. No acceptor gets above the leader's ballot (`no_rival`), since it joins only ballots that were
    started (`joined_started`, `proposals_started`). So it can always vote in that ballot.
@@ -33,7 +34,7 @@ class UnrivalledPaxosProof(SingleDecreeProof, UnrivalledPaxos):
     def quorum_named(self) -> bool:
         """Where there is a leader, there is a responsive quorum.
 
-        Holds because one step names both.
+        Holds because the step that chooses the leader also chooses that quorum.
         """
         return self.leader is None or self.responsive is not None
 
@@ -55,9 +56,10 @@ class UnrivalledPaxosProof(SingleDecreeProof, UnrivalledPaxos):
 
     @invariant
     def joined_by_promise(self) -> bool:
-        """An acceptor is in a ballot because it has promised so, or because that has a proposal.
+        """If an acceptor is in a ballot, it has sent a promise for that ballot, or the ballot has a
+        proposal.
 
-        Holds because it joins in no other way.
+        Holds because an acceptor joins a ballot only by promising or by voting.
         """
         return all(
             self.has_joined(a, b) or self.has_proposal(b)
@@ -68,9 +70,10 @@ class UnrivalledPaxosProof(SingleDecreeProof, UnrivalledPaxos):
 
     @invariant
     def joined_started(self) -> bool:
-        """An acceptor is in a ballot that was started.
+        """Every ballot that an acceptor has joined was started.
 
-        Holds because of `joined_by_promise`, `promises_started` and `proposals_started`.
+        Holds because such a ballot has a promise or a proposal, and both occur only in started
+        ballots. This uses `joined_by_promise`, `promises_started` and `proposals_started`.
         """
         return all(
             Prepare(b) in self.sent for a in Acceptor for b in Ballot if self.promised[a] == b
@@ -80,15 +83,16 @@ class UnrivalledPaxosProof(SingleDecreeProof, UnrivalledPaxos):
     def no_rival(self) -> bool:
         """No ballot above the leader's is started.
 
-        Holds because that is the timing assumption.
+        Holds because the theorem assumes that the leader has no rival, and a guard of the protocol
+        expresses that.
         """
         return all(self.leader is None or m.ballot <= self.leader for m in self.sent.of(Prepare))
 
     @invariant
     def highest_vote_exists(self) -> bool:
-        """Some value is that of the highest vote that a quorum reports for a ballot, if any does.
+        """If a quorum's promises for a ballot report any votes, one of those votes is the highest.
 
-        Holds because a new report is the highest one, or the highest one stays.
+        Holds because each new report either becomes the highest or leaves the highest unchanged.
         """
         return all(
             any(self.follows(v, self.reported(b, q)) for v in Value) for b in Ballot for q in Quorum
@@ -106,7 +110,8 @@ class UnrivalledPaxosProof(SingleDecreeProof, UnrivalledPaxos):
     def some_value_safe(self) -> bool:
         """Where a quorum has promised, some value may be proposed.
 
-        Holds because that quorum shows one to be safe (`highest_vote_exists`).
+        Holds because the leader may propose the value of the highest reported vote, or any value if
+        no vote is reported (`highest_vote_exists`).
         """
         return all(
             any(self.shown_safe_at(b, v) for v in Value)

@@ -1,10 +1,12 @@
 """Why Multi-Paxos stays safe when its group changes and its log is compacted.
 
 **Theorem** No two servers execute different entries in one slot, and all who know the group of a
-slot know the same (:mod:`ballotproof.spec.paxos.reconfiguration`). Safety does not depend on the
-size of the window, so the theorem is about ``AnyDelay``, of which every window is an instance.
+slot know the same (:mod:`ballotproof.spec.paxos.reconfiguration`). A slot's *group* is the set of
+servers that vote on it, and a change of the group takes effect a fixed number of slots later.
+Safety does not depend on that number, so the theorem is about ``AnyDelay``, which allows any fixed
+rule for the delay.
 
-**Proof**
+**The argument**
 
 1. *A slot has one group.* The ghost field ``deciders`` records the group that the slot's proposers
    used. A proposer has executed all slots that determine the group, so its view never changes
@@ -38,7 +40,7 @@ from ...spec.voting import Ballot
 class ReconfigurationProof(AnyDelay):
     """Reconfigurable Multi-Paxos, with the group of each slot that has a proposal."""
 
-    deciders: Map[Slot, frozenset[Server]]
+    deciders: Map[Slot, frozenset[Server]]  # the group that the slot's first proposer used
 
     def init(self) -> None:
         super().init()
@@ -152,7 +154,8 @@ class ReconfigurationProof(AnyDelay):
     # -------------------------------------------------------------------------------- groups
     @invariant
     def proposers_know_deciders(self) -> bool:
-        """The leader that made a proposal knows the slot's group, which is its deciders.
+        """A leader that has proposed in a slot knows the slot's group, and that group equals the
+        recorded deciders.
 
         Holds because a later proposer agrees with the first (`deciders_known`), and a snapshot
         changes no executed entry (`replicas_equal`, `snapshots_executed`).
@@ -165,9 +168,11 @@ class ReconfigurationProof(AnyDelay):
 
     @invariant
     def deciders_known(self) -> bool:
-        """Whoever knows the group of a slot with a proposal knows its deciders.
+        """If a slot has a proposal, every server that knows the slot's group finds it equal to the
+        recorded deciders.
 
-        Holds because it agrees with the proposer (`proposers_know_deciders`, `replicas_equal`).
+        Holds because the server has executed the same earlier entries as the proposer. This uses
+        `proposers_know_deciders` and `replicas_equal`.
         """
         return all(
             self.group(n, m.slot) == self.deciders[m.slot]
@@ -206,9 +211,12 @@ class ReconfigurationProof(AnyDelay):
 
     @invariant
     def majorities_bind(self) -> bool:
-        """If a majority has voted for a proposal, none from its ballot on has another entry.
+        """If a majority has voted for a proposal, every proposal for that slot in the same or a
+        higher ballot has the same entry.
 
-        Holds because no majority can abstain as well (`proposals_safe`, `one_entry_per_ballot`).
+        Holds because another entry could be proposed only if a majority had left that ballot
+        without voting, and two majorities of one group intersect. This uses `proposals_safe` and
+        `one_entry_per_ballot`.
         """
         return all(
             x.entry == y.entry

@@ -2,9 +2,10 @@
 
 **Theorem** At most one value is ever chosen (:mod:`ballotproof.spec.paxos.vertical`).
 
-**Idea** A ballot chooses only if all its members vote, so it is *lost* once one member has left it
-without voting. The master calls a ballot *complete* when it has chosen a value, or when all lower
-ballots are lost. Either way, lower ballots have nothing more to tell a new leader.
+**Idea** A reliable *master* starts each ballot, and names its acceptors, the *members*. A ballot
+chooses only if all its members vote, so it is *lost* once one member has left it without voting.
+The master calls a ballot *complete* when it has chosen a value, or when all lower ballots are lost.
+Either way, lower ballots have nothing more to tell a new leader.
 
 **The argument**
 
@@ -73,8 +74,9 @@ class VerticalProof(Vertical):
 
     @invariant
     def looks_back(self) -> bool:
-        """The complete ballot is the first or was started, and a NewBallot message names as
-        complete the first ballot or one below its own.
+        """The highest ballot that the master knows as complete is the first ballot, or one that it
+        has started. When it starts a ballot, the complete ballot that it announces is the first
+        ballot or a lower one.
 
         Holds because the master starts ballots in order.
         """
@@ -100,7 +102,11 @@ class VerticalProof(Vertical):
     def proposals_safe(self) -> bool:
         """Each ballot below a proposal has proposed the same value, or is lost.
 
-        Holds because of `reports_truthful`, with `complete_suffices` and `looks_back` for the rest.
+        Holds because the leader asks about each lower ballot, from the highest down, and a report
+        without a vote shows that ballot to be lost. If it finds a vote, it adopts that value, and
+        the induction hypothesis covers the rest. Otherwise it reaches a complete ballot that has
+        not chosen, below which all ballots are lost. This uses `reports_truthful`,
+        `complete_suffices` and `looks_back`.
         """
         return all(
             Accept(b, m.value) in self.sent or self.is_lost(b)

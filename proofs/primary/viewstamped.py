@@ -3,9 +3,11 @@
 **Theorem** One operation is committed under a number, and it is in all logs of later views
 (:mod:`ballotproof.spec.primary.viewstamped`). Recovery is not covered by this proof.
 
-**Idea** Each view has one log, that of its primary, which only grows (`primaries_ahead`). A new
-primary collects the logs of a quorum and takes the best: the one from the latest view, and of those
-the longest. That quorum includes a replica that stored each committed operation.
+**Idea** A *view* is a period with one primary. A replica is *normal* in a view once it has taken
+over that view's log, and sends its log to the next primary in a DoViewChange message. Each view has
+one log, that of its primary, which only grows (`primaries_ahead`). A new primary collects the logs
+of a quorum and takes the best: the one from the latest view, and of those the longest. That quorum
+includes a replica that stored each committed operation.
 
 **The argument**
 
@@ -41,10 +43,10 @@ from ...spec.primary.viewstamped import (
 class ViewstampedProof(Viewstamped):
     """The protocol, remembering the log of each view and who has had how much of it."""
 
-    started: Map[View, bool]
+    started: Map[View, bool]  # whether the view's primary has started it
     whole: Map[View, Log]  # the log of its primary
     initial: Map[View, int]  # how long that was when the view began
-    stored: Map[tuple[Replica, View], int]
+    stored: Map[tuple[Replica, View], int]  # how much of the view's log the replica has stored
     kept: Map[tuple[View, View], int]  # how much of the second view the first began with
 
     def init(self) -> None:
@@ -148,7 +150,9 @@ class ViewstampedProof(Viewstamped):
     def logs_backed(self) -> bool:
         """A replica has a prefix of the log of its last normal view, and nothing of a later one.
 
-        Holds because of `messages_backed`, `primaries_ahead` and `views_once`.
+        Holds because a backup takes its log only from the messages of its view's primary, which
+        carry parts of that view's log. This uses `messages_backed`, `primaries_ahead` and
+        `views_once`.
         """
         return all(
             self.is_backed(self.last_normal[r], self.log[r])
@@ -162,7 +166,8 @@ class ViewstampedProof(Viewstamped):
         """A DoViewChange carries a prefix of the log of its sender's last normal view, and the
         sender has stored nothing in the views in between.
 
-        Holds because of `logs_backed` and `views_once`, and since its sender has left those views.
+        Holds because this is true of the sender's log when it sends the message, and it never
+        returns to those views. This uses `logs_backed` and `views_once`.
         """
         return all(
             m.last_normal < m.view <= self.view[m.replica]
@@ -220,7 +225,9 @@ class ViewstampedProof(Viewstamped):
     def committed_by_quorum(self) -> bool:
         """What is committed is in the log of its view, and a quorum has stored it there.
 
-        Holds because of `answers_truthful`, `logs_backed` and `views_once`.
+        Holds because the primary commits only an operation that a quorum has acknowledged, and a
+        backup acknowledges only what it has stored. This uses `answers_truthful`, `logs_backed` and
+        `views_once`.
         """
         return all(
             self.started[c.view]
@@ -233,7 +240,8 @@ class ViewstampedProof(Viewstamped):
     def committed_kept(self) -> bool:
         """A committed operation is in the initial log of every later view.
 
-        Holds because quorums intersect: by `committed_by_quorum`, `kept_suffices` and
+        Holds because the quorum that stored the operation intersects a quorum that has stored no
+        more than the later view kept. This uses `committed_by_quorum`, `kept_suffices` and
         `kept_agrees`.
         """
         return all(

@@ -3,9 +3,9 @@
 **Theorem** A leader begins with all that earlier epochs commit, and followers deliver in one order
 (:mod:`ballotproof.spec.primary.zab`). The queues of ``ConnectedZab`` are not covered by this proof.
 
-**Idea** A new leader collects the histories of a quorum and takes the best: the one from the latest
-epoch, and of those the longest. That quorum includes a follower that acknowledged each committed
-transaction.
+**Idea** An *epoch* is a period with one leader, and a *history* is a log of transactions. A new
+leader collects the histories of a quorum and takes the best: the one from the latest epoch, and of
+those the longest. That quorum includes a follower that acknowledged each committed transaction.
 
 **The argument**
 
@@ -41,7 +41,7 @@ from ...spec.primary.zab import (
 class ZabProof(Zab):
     """Zab, remembering how much of each epoch a later one has kept."""
 
-    kept: Map[tuple[Epoch, Epoch], int]
+    kept: Map[tuple[Epoch, Epoch], int]  # how much of the second epoch the first began with
 
     def init(self) -> None:
         super().init()
@@ -74,9 +74,11 @@ class ZabProof(Zab):
 
     @invariant
     def leaders_in_bounds(self) -> bool:
-        """Nothing is proposed before discovery ends, or committed before synchronisation does.
+        """A leader proposes nothing before it has chosen its initial history, and commits nothing
+        before a quorum has acknowledged that history.
 
-        Holds because phases only go forward.
+        Holds because guards require those phases to be over, and a leader never returns to an
+        earlier phase.
         """
         return all(
             0 <= self.initial[e] <= len(self.proposed[e])
@@ -104,7 +106,8 @@ class ZabProof(Zab):
         """A report carries a prefix of the history of its sender's last epoch, and the sender has
         acknowledged nothing in the epochs in between.
 
-        Holds because of `histories_backed`, and since its sender has left those epochs.
+        Holds because this is true of the sender's history when it reports, and it never returns to
+        those epochs (`histories_backed`).
         """
         return all(
             m.current < m.epoch <= self.promised[m.follower]
@@ -115,9 +118,11 @@ class ZabProof(Zab):
 
     @invariant
     def initial_acknowledged(self) -> bool:
-        """ACK-LD acknowledges the initial history.
+        """A follower that has accepted a new leader, with the message ACK-LD, has acknowledged all
+        of that leader's initial history.
 
-        Holds because acknowledgements only grow (`histories_backed`).
+        Holds because it stores the history in the same step, and acknowledgements only grow
+        (`histories_backed`).
         """
         return all(
             self.phase[m.epoch] != Phase.DISCOVERY
@@ -163,10 +168,11 @@ class ZabProof(Zab):
 
     @invariant
     def committed_by_quorum(self) -> bool:
-        """A quorum has acknowledged what is committed.
+        """A quorum has acknowledged every committed transaction.
 
-        Holds because of `initial_acknowledged`, and since acknowledgements only grow
-        (`histories_backed`, `leaders_in_bounds`).
+        Holds because the leader waits for a quorum before it commits its initial history or a
+        proposal, and acknowledgements only grow. This uses `initial_acknowledged`,
+        `histories_backed` and `leaders_in_bounds`.
         """
         return all(
             any(all(self.acknowledged[f, e] >= self.committed[e] for f in q) for q in Quorum)
@@ -176,9 +182,10 @@ class ZabProof(Zab):
 
     @invariant
     def delivered_committed(self) -> bool:
-        """What is delivered is committed at that place, in some epoch.
+        """Every delivered transaction was committed at the same position, in some epoch.
 
-        Holds because of `histories_backed` and `leaders_in_bounds`.
+        Holds because a follower delivers only as far as its leader has committed, and its history
+        is a prefix of that leader's. This uses `histories_backed` and `leaders_in_bounds`.
         """
         return all(
             any(

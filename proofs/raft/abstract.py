@@ -5,22 +5,35 @@
 This holds for any number of servers, terms, entries and changes. One fact about counting is used:
 majorities of *adjacent* configurations, which differ in at most one server, intersect.
 
-**The argument** The ghosts record the `Prefix` with which each leader was elected, the prefix by
-whose configuration each commit was counted (`Decision`), and the commit that allowed each
-configuration (`Change`). Induction shows that these records are true. The rest follows in any
-single state:
+**Idea** A quorum that commits an entry and a quorum that elects a later leader may belong to
+different configurations, so they need not intersect. The rules for changes ensure that they do
+intersect where it matters. If a leader lacked committed entries, the earliest of those commits
+would have used a configuration adjacent to its own. One of its voters would then have the entry,
+and would have refused its vote.
 
-1. A decision *precedes* a prefix if the leader who made the prefix's latest change had made the
-   decision before. A prefix *covers* another if it contains every decision that precedes the other.
-   Two prefixes that cover each other have adjacent configurations (`covering_prefixes_adjacent`).
-   This needs all three conditions of a change.
-2. Take the first leader that lacks an earlier decision, and of those decisions one with the
-   shortest prefix. By (1), the configurations of the election and of the decision are adjacent
-   (`lacking_is_adjacent`).
-3. So some voter has stored the entry. No earlier leader lacks it, so the voter has vouched that the
-   new log has it: a contradiction (`elections_lack_none`).
+**Definitions**
 
-**Source** Ours.
+- A *configuration* is the set of servers whose votes count. It is stored as a log entry.
+- A *prefix* is an initial segment of a leader's log. Its configuration is the latest one in it.
+- A *decision* is one step in which a leader commits an entry. Its prefix is the leader's log at
+  that moment. An *election* likewise has the prefix with which the leader was elected.
+- A *change* is a configuration entry that a leader has appended. Its *basis* is the last entry that
+  the leader had committed by then.
+- A decision *precedes* a prefix if one leader made first that decision and then the prefix's latest
+  change. A prefix *covers* another if it contains the entries of all decisions that precede the
+  other.
+- A leader is *complete* if its log has the entries of all decisions of earlier terms.
+
+**The argument** Ghost fields record every election, decision and change, and induction shows that
+these records are accurate. The rest is reasoning about a single state:
+
+1. Two prefixes that cover each other have adjacent configurations (`covering_prefixes_adjacent`).
+   This needs all three conditions of a change: it adds or removes one server, the previous change
+   is committed, and so is an entry of the leader's own term. 2. Take the first leader that lacks an
+   earlier decision, and of those decisions one with the shortest prefix. By (1), the configurations
+   of the election and of the decision are adjacent (`lacking_is_adjacent`). 3. So some voter has
+   stored the entry. No earlier leader lacks it, so the election's guard requires the new leader's
+   log to have it. That is a contradiction (`elections_lack_none`).
 """
 
 from __future__ import annotations
@@ -33,8 +46,8 @@ from ...spec.raft.replication import Value
 
 @record
 class Prefix:
-    """The first ``length`` entries of the log of ``term``. The latest configuration among them is
-    at the index ``change``, which is 0 for that of the founders."""
+    """The first ``length`` entries of the log of the leader of ``term``. The latest configuration
+    among them is at the index ``change``, which is 0 for the initial configuration."""
 
     term: Term
     length: int
@@ -65,8 +78,8 @@ class AbstractRaftProof(AbstractRaft):
 
     prefixes: Set[Prefix]  # the logs that leaders have had
     elections: Set[Prefix]  # those with which they were elected
-    decisions: Set[Decision]
-    changes: Set[Change]  # the founders count as a change at index 0
+    decisions: Set[Decision]  # every commit by a leader
+    changes: Set[Change]  # every change; the initial configuration counts as one at index 0
     voters: Map[Term, frozenset[Server]]  # who has elected the leader
     change: Map[Term, int]  # the index of the latest configuration in the log
 
@@ -136,9 +149,10 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def log_terms(self) -> bool:
-        """A log has no entries of later terms.
+        """The log of a term's leader has no entries of later terms.
 
-        Holds because it starts from an earlier log.
+        Holds because it starts as a prefix of an earlier leader's log, and gains only entries of
+        its own term.
         """
         return all(self.log[t][i].term <= t for t in Term for i in range(len(self.log[t])))
 
@@ -158,9 +172,11 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def logs_match(self) -> bool:
-        """Logs with entries of one term at one place are equal up to there.
+        """If the logs of two leaders have entries of the same term at one index, they are equal up
+        to that index (Log Matching).
 
-        Holds because other lemmas imply it (`logs_backed`).
+        Holds because up to that index, both equal the log of the leader that created the entry
+        (`logs_backed`).
         """
         return all(
             self.log[t][j] == self.log[u][j]
@@ -175,7 +191,8 @@ class AbstractRaftProof(AbstractRaft):
     def logs_sorted(self) -> bool:
         """Along a log, terms do not decrease.
 
-        Holds because other lemmas imply it (`logs_backed`, `log_terms`).
+        Holds because the entries before an entry of term t are in the log of t's leader, which has
+        no entry of a later term. This uses `logs_backed` and `log_terms`.
         """
         return all(
             self.log[t][j].term <= self.log[t][i].term
@@ -186,9 +203,11 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def indices_in_logs(self) -> bool:
-        """What is stored lies within the log, and a commit is of an entry of its own term.
+        """No server has stored more of a leader's log than exists. A leader's commit index is 0, or
+        points to an entry of its own term.
 
-        Holds because logs only grow (`only_leaders_append`).
+        Holds because the guards for storing and committing require this, and logs only grow
+        (`only_leaders_append`).
         """
         return all(
             0 <= self.stored[s, t] <= len(self.log[t]) for s in Server for t in Term
@@ -196,9 +215,11 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def prefixes_in_logs(self) -> bool:
-        """A prefix lies within a leader's log, and its change is a configuration.
+        """Every recorded prefix lies within its leader's log, and the index of its latest change
+        points to a configuration entry, or is 0.
 
-        Holds because logs only grow (`leaders_prefix`).
+        Holds because this is true when the prefix is recorded, and a leader's log only grows
+        afterwards (`leaders_prefix`).
         """
         return all(
             self.leader[p.term] is not None
@@ -209,10 +230,12 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def prefixes_latest(self) -> bool:
-        """A prefix has no configuration after its change.
+        """A recorded prefix has no configuration entry after the one that it names as its latest
+        change.
 
-        Holds because that is how it is recorded (`leaders_prefix`), and what a leader appends comes
-        after it (`prefixes_in_logs`).
+        Holds because the record is made with the latest configuration entry, and entries that the
+        leader appends later lie beyond the prefix. This uses `leaders_prefix` and
+        `prefixes_in_logs`.
         """
         return all(
             not self.is_change(p.term, i) for p in self.prefixes for i in range(p.change, p.length)
@@ -222,16 +245,19 @@ class AbstractRaftProof(AbstractRaft):
     def leaders_prefix(self) -> bool:
         """The whole log of each leader is recorded as a prefix.
 
-        Holds because it is recorded whenever it changes.
+        Holds because a new prefix is recorded when the leader is elected, and whenever it appends
+        an entry.
         """
         return all(self.whole_log(t) in self.prefixes for t in Term if self.leader[t] is not None)
 
     @invariant
     def leaders_change(self) -> bool:
-        """The latest configuration of a leader is the recorded one.
+        """The index that the proof records for a leader's latest change is that of the last
+        configuration entry in the leader's log.
 
-        Holds because other lemmas imply it (`leaders_prefix`, `prefixes_in_logs`,
-        `prefixes_latest`).
+        Holds because the leader's whole log is a recorded prefix, and such a prefix names its last
+        configuration entry correctly. This uses `leaders_prefix`, `prefixes_in_logs` and
+        `prefixes_latest`.
         """
         return all(
             self.latest_change(self.log[t]) == self.change[t]
@@ -243,9 +269,9 @@ class AbstractRaftProof(AbstractRaft):
     # ----------------------------------------------------------------------------- elections
     @invariant
     def leaders_elected(self) -> bool:
-        """Every leader has an election.
+        """Every term with a leader has a recorded election.
 
-        Holds because both are recorded together.
+        Holds because the step that elects a leader also records the election.
         """
         return all(
             any(k.term == t for k in self.elections) for t in Term if self.leader[t] is not None
@@ -253,9 +279,9 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def elections_recorded(self) -> bool:
-        """An election is a prefix.
+        """The log with which a leader was elected is a recorded prefix.
 
-        Holds because both are recorded together.
+        Holds because the step that elects a leader records both the election and the prefix.
         """
         return all(k in self.prefixes for k in self.elections)
 
@@ -279,8 +305,8 @@ class AbstractRaftProof(AbstractRaft):
     def elected_by_majority(self) -> bool:
         """The voters of a leader are a majority of the configuration of its election.
 
-        Holds because that is a guard, and logs only grow (`elections_recorded`,
-        `prefixes_in_logs`).
+        Holds because the election's guard requires such a majority, and the entries with which the
+        leader was elected never change. This uses `elections_recorded` and `prefixes_in_logs`.
         """
         return all(
             self.majority_of(self.members_in(k), self.voters[k.term]) for k in self.elections
@@ -301,17 +327,20 @@ class AbstractRaftProof(AbstractRaft):
         """A leader's log has each entry that its voters stored in the entry's own, earlier term,
         unless a leader in between lacks it.
 
-        Holds because they store nothing in earlier terms (`voters_joined`, `indices_in_logs`), and
-        a leader that lacks an entry of an earlier term never gets it (`only_leaders_append`).
+        Holds because the election's guard requires this. Afterwards the voters store nothing more
+        in earlier terms, and a leader that lacks an entry of an earlier term never gets it. This
+        uses `voters_joined`, `indices_in_logs` and `only_leaders_append`.
         """
         return all(self.vouches(r, self.log[u], u) for u in Term for r in self.voters[u])
 
     # ----------------------------------------------------------------------------- decisions
     @invariant
     def decisions_in_logs(self) -> bool:
-        """A decision is for an entry of the leader's own term, in a recorded prefix.
+        """The entry that a decision commits lies in the decision's prefix, and has the deciding
+        leader's own term.
 
-        Holds because that is a guard (`indices_in_logs`, `leaders_prefix`, `prefixes_in_logs`).
+        Holds because Raft's commit rule lets a leader count copies only for an entry of its own
+        term. This uses `indices_in_logs`, `leaders_prefix` and `prefixes_in_logs`.
         """
         return all(
             0 < e.index <= self.commit[e.prefix.term]
@@ -322,10 +351,12 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def decisions_stored(self) -> bool:
-        """A majority of the configuration of a decision has stored its entry.
+        """The entry of each decision is stored by a quorum of the configuration that the leader
+        used for that decision.
 
-        Holds because the leader has counted them (`leaders_change`), and nothing committed is lost
-        (`decisions_in_logs`, `prefixes_in_logs`, `indices_in_logs`).
+        Holds because the leader counted those copies before it committed, and no server's stored
+        index falls below a committed entry. This uses `leaders_change`, `decisions_in_logs`,
+        `prefixes_in_logs` and `indices_in_logs`.
         """
         return all(
             self.majority_of(
@@ -337,9 +368,10 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def commits_decided(self) -> bool:
-        """What a leader has committed ends with a decision.
+        """If a leader has committed anything, the highest index that it has committed belongs to a
+        recorded decision.
 
-        Holds because it records each one.
+        Holds because every step in which a leader commits records a decision.
         """
         return all(
             self.commit[t] == 0
@@ -350,10 +382,12 @@ class AbstractRaftProof(AbstractRaft):
     # ------------------------------------------------------------------ configuration changes
     @invariant
     def changes_in_logs(self) -> bool:
-        """A change comes after a committed entry of its term, and that after the previous change.
+        """The basis of a change is an entry of the leader's own term. It lies before the change,
+        and at or after the previous configuration entry.
 
-        Holds because those are two of its conditions (`leaders_change`, `leaders_prefix`,
-        `prefixes_in_logs`, `indices_in_logs`, `only_leaders_append`).
+        Holds because a leader may append a change only after it has committed both the previous
+        change and an entry of its own term. This uses `leaders_change`, `leaders_prefix`,
+        `prefixes_in_logs`, `indices_in_logs` and `only_leaders_append`.
         """
         return all(
             0 <= g.previous <= g.basis
@@ -366,10 +400,11 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def changes_consecutive(self) -> bool:
-        """There is no configuration between a change and the previous one.
+        """No configuration entry lies between a change and the entry that it records as the
+        previous configuration.
 
-        Holds because the previous one was the latest (`leaders_prefix`, `prefixes_latest`,
-        `changes_in_logs`, `only_leaders_append`).
+        Holds because that entry was the leader's latest configuration when it appended the change.
+        This uses `leaders_prefix`, `prefixes_latest`, `changes_in_logs` and `only_leaders_append`.
         """
         return all(
             not self.is_change(g.term, i)
@@ -379,10 +414,10 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def changes_adjacent(self) -> bool:
-        """A change adds or removes one server.
+        """A change adds or removes at most one server.
 
-        Holds because that is its third condition (`leaders_change`, `indices_in_logs`,
-        `changes_in_logs`, `only_leaders_append`).
+        Holds because a guard lets the leader append no other configuration. This uses
+        `leaders_change`, `indices_in_logs`, `changes_in_logs` and `only_leaders_append`.
         """
         return all(
             self.adjacent(self.members_at(g.term, g.previous), self.members_at(g.term, g.index))
@@ -391,10 +426,11 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def changes_decided(self) -> bool:
-        """The basis of a change is a decision that its leader made before.
+        """The leader that made a change had committed its basis by an earlier decision.
 
-        Holds because it was the leader's commit index (`commits_decided`, `decisions_in_logs`,
-        `prefixes_in_logs`).
+        Holds because the basis was the leader's commit index and an entry of its own term, which
+        only a decision of that leader can commit. This uses `commits_decided`, `decisions_in_logs`
+        and `prefixes_in_logs`.
         """
         return all(
             any(
@@ -407,10 +443,10 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def changes_recorded(self) -> bool:
-        """Every configuration that a leader has appended is a change.
+        """Every configuration entry that a leader has appended is recorded as a change.
 
-        Holds because it is recorded then, and a new leader has no entries of its term
-        (`logs_backed`, `only_leaders_append`).
+        Holds because the step that appends the entry also records it, and a newly elected leader
+        has no entries of its own term yet. This uses `logs_backed` and `only_leaders_append`.
         """
         return Change(Term.first(), 0, 0, 0) in self.changes and all(
             any(g.term == t and g.index == i + 1 for g in self.changes)
@@ -442,17 +478,20 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def prefixes_have_changes(self) -> bool:
-        """The latest change of a prefix is recorded.
+        """The latest configuration entry of every prefix is a recorded change.
 
-        Holds because other lemmas imply it (`prefixes_in_logs`, `logs_backed`, `changes_recorded`).
+        Holds because the entry was copied from the log of the leader that appended it, and was
+        recorded at that time. This uses `prefixes_in_logs`, `logs_backed` and `changes_recorded`.
         """
         return all(any(self.ends_with(p, g) for g in self.changes) for p in self.prefixes)
 
     @invariant
     def prefixes_members(self) -> bool:
-        """A prefix has the configuration of its latest change.
+        """The latest configuration entry of a prefix equals the entry that the leader which made
+        that change appended.
 
-        Holds because other lemmas imply it (`logs_match`, `changes_in_logs`).
+        Holds because both entries have the same index and term, so Log Matching makes them equal.
+        This uses `logs_match` and `changes_in_logs`.
         """
         return all(
             self.is_same_change(p.term, p.change, g.term, g.index)
@@ -463,13 +502,15 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def covering_changes_consecutive(self) -> bool:
-        """If two prefixes contain each other's basis, they end with the same change, or with
-        consecutive ones.
+        """Take two prefixes, each of which contains the basis of the other's latest change. Then
+        their latest changes are the same, or one directly follows the other.
 
-        Holds because other lemmas imply it. Both agree up to the later basis (`logs_match`,
-        `changes_in_logs`). If one change is before that, it is the other's previous one or the same
-        (`changes_consecutive`, `prefixes_in_logs`, `prefixes_latest`). Otherwise both changes are
-        of the term of that basis (`logs_sorted`), and so are the same.
+        Holds because the prefixes are equal up to the later of the two bases, by Log Matching. If
+        one change lies in that common part, it is the last configuration there, so the other change
+        equals it or directly follows it. Otherwise both changes have the term of that basis. One
+        leader then appended both as its next configuration, so they are the same. This uses
+        `logs_match`, `changes_in_logs`, `changes_consecutive`, `prefixes_in_logs`,
+        `prefixes_latest` and `logs_sorted`.
         """
         return all(
             self.is_same_change(g.term, g.index, h.term, h.index)
@@ -488,9 +529,11 @@ class AbstractRaftProof(AbstractRaft):
     def covering_prefixes_adjacent(self) -> bool:
         """Prefixes that cover each other have adjacent configurations.
 
-        Holds because other lemmas imply it (`prefixes_have_changes`, `changes_decided`,
-        `changes_in_logs`, `prefixes_in_logs`, `covering_changes_consecutive`, `prefixes_members`,
-        `changes_adjacent`).
+        Holds because the basis of a change is a decision that precedes it, so each prefix contains
+        the other's basis. Their latest changes are then equal or consecutive, and one change adds
+        or removes only one server. This uses `prefixes_have_changes`, `changes_decided`,
+        `changes_in_logs`, `prefixes_in_logs`, `covering_changes_consecutive`, `prefixes_members`
+        and `changes_adjacent`.
         """
         return all(
             self.adjacent(self.members_in(p), self.members_in(other))
@@ -542,10 +585,12 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def election_covers_lacking(self) -> bool:
-        """Of the decisions that an election lacks, it covers one with the shortest prefix.
+        """Suppose that a leader was elected without some earlier decisions, and take one of them
+        with the shortest prefix. The log with which the leader was elected covers that prefix.
 
-        Holds because other lemmas imply it: what precedes that one has a shorter prefix
-        (`decisions_in_logs`, `prefixes_in_logs`, `log_terms`).
+        Holds because any decision that precedes this prefix has a still shorter one, and so is not
+        among the missing decisions. This uses `decisions_in_logs`, `prefixes_in_logs` and
+        `log_terms`.
         """
         return all(
             self.lacks_none(k)
@@ -560,10 +605,13 @@ class AbstractRaftProof(AbstractRaft):
 
     @invariant
     def lacking_is_adjacent(self) -> bool:
-        """The first incomplete leader lacks a decision of an adjacent configuration.
+        """If the first incomplete leader lacks any decision, it lacks one whose configuration is
+        adjacent to that of its own election.
 
-        Holds because other lemmas imply it (`lacking_covers_election`, `election_covers_lacking`,
-        `covering_prefixes_adjacent`, `decisions_in_logs`, `elections_recorded`).
+        Holds because the election's prefix and the shortest prefix of a missing decision cover each
+        other, which makes their configurations adjacent. This uses `lacking_covers_election`,
+        `election_covers_lacking`, `covering_prefixes_adjacent`, `decisions_in_logs` and
+        `elections_recorded`.
         """
         return all(
             self.lacks_none(k)
@@ -578,10 +626,12 @@ class AbstractRaftProof(AbstractRaft):
     # ------------------------------------------------------------ step 3: Leader Completeness
     @invariant
     def voters_lack_too(self) -> bool:
-        """No voter of the first incomplete leader has stored a decision that it lacks.
+        """If the first incomplete leader lacks a decision, none of its voters has stored that
+        decision's entry.
 
-        Holds because other lemmas imply it: no earlier leader has abandoned the entry
-        (`voters_vouch`, `decisions_in_logs`, `elections_divide`).
+        Holds because a leader must have each entry that a voter has stored, unless a leader in
+        between lacks it. Here all earlier leaders are complete. This uses `voters_vouch`,
+        `decisions_in_logs` and `elections_divide`.
         """
         return all(
             self.stored[r, e.prefix.term] < e.index
@@ -596,17 +646,20 @@ class AbstractRaftProof(AbstractRaft):
     def elections_lack_none(self) -> bool:
         """If the leaders before it are complete, a leader was elected with all earlier decisions.
 
-        Holds because other lemmas imply it. Otherwise its voters (`elected_by_majority`) and those
-        who stored a decision that it lacks (`decisions_stored`) are **majorities of adjacent
-        configurations** (`lacking_is_adjacent`), and have a server in common (`voters_lack_too`).
+        Holds because the leader would otherwise lack a decision of an adjacent configuration. Its
+        voters and the servers that stored that decision would be **majorities of adjacent
+        configurations**, and so share a server. But none of its voters has stored a decision that
+        it lacks. This uses `elected_by_majority`, `decisions_stored`, `lacking_is_adjacent` and
+        `voters_lack_too`.
         """
         return all(self.lacks_none(k) for k in self.elections if self.complete_before(k.term))
 
     @invariant
     def completeness_continues(self) -> bool:
-        """If the leaders before a term are complete, so is its own.
+        """If the leaders of all earlier terms are complete, so is the leader of this term.
 
-        Holds because other lemmas imply it (`leaders_elected`, `elections_lack_none`).
+        Holds because it was then elected with all earlier decisions, and a leader deletes no entry.
+        This uses `leaders_elected` and `elections_lack_none`.
         """
         return all(self.is_complete(u) for u in Term if self.complete_before(u))
 
@@ -614,16 +667,18 @@ class AbstractRaftProof(AbstractRaft):
     def none_first_incomplete(self) -> bool:
         """There is no first term whose leader is not complete.
 
-        Holds because other lemmas imply it (`completeness_continues`).
+        Holds because all leaders before such a term would be complete, which makes its own leader
+        complete too (`completeness_continues`).
         """
         first = min((u for u in Term if not self.is_complete(u)), default=Term.first())
         return self.is_complete(first)
 
     @invariant
     def leaders_complete(self) -> bool:
-        """Every leader has all decisions of earlier terms.
+        """Every leader's log has the entries of all decisions of earlier terms.
 
-        Holds because other lemmas imply it (`none_first_incomplete`).
+        Holds because if any leader were incomplete there would be a first one, and there is none
+        (`none_first_incomplete`).
         """
         return all(self.is_complete(u) for u in Term)
 

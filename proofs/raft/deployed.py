@@ -1,32 +1,49 @@
 """Why the Raft that ``ballotproof serve`` runs is safe, and why its reads are fresh.
 
-**Theorem** For :mod:`ballotproof.spec.raft.deployed`, with any number of servers, terms, entries
-and configuration changes, with restarts, and with messages that are lost, repeated or reordered:
-the five properties of Figure 3 of the Raft paper, `fresh_read` and `lease_exclusive`. Reads under a
-lease rest on the assumption `clocks_suffice`, and on clocks that differ by at most ``skew``. It
-also refines :mod:`ballotproof.spec.raft.abstract` (:mod:`ballotproof.proofs.raft.refinement`), and
-the last of :mod:`ballotproof.spec.raft.layers`: a read under a lease is ``take_at_once`` there.
+**Theorem** :mod:`ballotproof.spec.raft.deployed` has the five safety properties in Figure 3 of the
+Raft paper. Every read reflects all writes that were committed before it began (`fresh_read`). While
+a leader has a lease, no server leads a later term (`lease_exclusive`). This holds for any number of
+servers, terms, entries and configuration changes, with restarts, and with messages that are lost,
+repeated or reordered.
+
+Leases need two assumptions. Any two clocks differ by at most ``skew``, and a lease is shorter than
+the minimum election time-out by at least twice that (`clocks_suffice`).
+
+The protocol also refines :mod:`ballotproof.spec.raft.abstract`, and the last layer of
+:mod:`ballotproof.spec.raft.layers`. That is, each of its steps is a step of those simpler
+protocols, or changes nothing in them.
 
 **The argument** has three parts. Each is a class, and adds ghosts and lemmas to the one before: the
 logs (:mod:`ballotproof.proofs.raft.deployed_logs`), the reads
 (:mod:`ballotproof.proofs.raft.deployed_reads`), and here the leases.
 
-A majority has promised not to vote until the lease has ended. That stays true across changes of
-membership, because a server that helps to commit a new entry promises too. The next leader, the
-*successor*, would need the vote of one of them; its voters are called *deposers*. So a leader with
-a lease has no successor (`lease_undisputed`).
+While a leader has a lease, a majority has promised not to vote until the lease has ended. That
+stays true across changes of membership, because a server that helps to commit a new entry promises
+too. The next leader would need the vote of one of these servers, so there is no next leader yet
+(`lease_undisputed`).
 
-**Clocks that drift apart** Real clocks have bounded rates, and no bounded difference. The theorem
-covers them, because the specification's clocks need not be the servers' own. Let them all follow
-one reference clock, which runs at each moment as fast as the fastest real one. By that clock a real
-promise is no shorter than the specification's, and a real lease no longer. A server that waits
-longer only omits steps and ignores messages. This step is argued, not machine-checked; the
-reference of the Raft core has it in full.
+**Definitions**
 
-**Not proved** The invariants `committed_at_quorum` and `asked_first`, the reachability properties,
-and liveness. Nothing here depends on them.
+- A *lease* is a period in which a leader answers reads without contacting other servers. It counts
+  from the start of a confirmed round. Its prefix is the leader's log when the lease was last
+  recorded.
+- A server that answers a leader makes a *promise* not to vote for one minimum election time-out.
+  The promise *outlasts* a lease if it ends at least ``skew`` later, and so later by every clock.
+- A leader *hands over* by sending TimeoutNow, which tells another server to start an election at
+  once.
+- The promises to a leader are *released* once it has handed over, or has a successor.
 
-**Source** Ours.
+**Clocks that drift apart** Real clocks run at nearly the same rate, but their difference can grow
+without bound. The theorem covers them, because the specification's clocks need not be the servers'
+own. Let them all follow one reference clock, which runs at each moment as fast as the fastest real
+one. By that clock a real promise is no shorter than the specification's, and a real lease no
+longer. A server that waits longer only omits steps and ignores messages. This step is argued, not
+machine-checked; the reference of the Raft core has it in full.
+
+**Not proved** Liveness, the reachability properties, and two invariants on which the theorem does
+not depend. `committed_at_quorum` says that each quorum of a later leader includes a server with a
+given committed entry. `asked_first` says that a server starts an election only after a successful
+pre-vote or a leadership transfer.
 """
 
 from __future__ import annotations
@@ -61,9 +78,9 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     promised_to: Map[tuple[Server, Term], int]  # the latest promise to the leader of the term
     handed_over_in: Map[Term, bool]  # whether the leader of the term has told somebody to stand
-    leases: Set[Lease]
+    leases: Set[Lease]  # every lease that a leader has had
     lease_length: Map[Term, int]  # the prefix on which the leader's lease rests now
-    lease_change: Map[Term, int]
+    lease_change: Map[Term, int]  # the index of the latest configuration in that prefix
 
     def init(self) -> None:
         super().init()
@@ -116,13 +133,13 @@ class DeployedProof(ReadsProof, IndicesInRange):
     def clocks_close(self) -> bool:
         """Clocks are not negative, and differ by at most the skew.
 
-        Holds because a clock advances only that far.
+        Holds because a guard stops a clock from ticking further ahead of the others.
         """
         return all(0 <= self.clock[s] <= self.clock[r] + self.skew for s in Server for r in Server)
 
     @invariant
     def rounds_in_past(self) -> bool:
-        """A round began in the past of its leader.
+        """The start time of a round is no later than the current time on its leader's clock.
 
         Holds because clocks do not go back, and the term has no other leader (`leaders_elected`,
         `rounds_begun`, `winners_first`).
@@ -136,19 +153,21 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def leases_short(self) -> bool:
-        """A lease ends no later than if its round had begun now.
+        """A server's lease ends at most one lease duration after the current time on its clock.
 
-        Holds because the round began in the past (`rounds_in_past`, `leaders_elected`,
-        `clocks_close`).
+        Holds because a lease counts from the start of a round, which is in the past. This uses
+        `rounds_in_past`, `leaders_elected` and `clocks_close`.
         """
         return all(self.lease_ends[s] <= self.clock[s] + self.lease for s in Server)
 
     # ------------------------------------------------------------------------------ promises
     @invariant
     def promises_short(self) -> bool:
-        """A promise ends no later than if it were given now, and none is for a term ahead.
+        """A server's promises end at most one minimum election time-out after the current time on
+        its clock. It has made no promise in a term that it has not reached.
 
-        Holds because clocks do not go back, nor do terms.
+        Holds because it promises for that long and only in its current term, and neither clocks nor
+        terms go back.
         """
         return all(
             self.promised_to[r, t] <= self.clock[r] + self.min_timeout
@@ -165,7 +184,8 @@ class DeployedProof(ReadsProof, IndicesInRange):
     def transfers_recorded(self) -> bool:
         """A TimeoutNow message comes from a leader that has handed over.
 
-        Holds because it is recorded when it is sent (`leaders_elected`).
+        Holds because the step that sends the message also records the hand-over
+        (`leaders_elected`).
         """
         return all(
             self.handed_over_in[m.term] and self.leader_of[m.term] is not None
@@ -177,8 +197,9 @@ class DeployedProof(ReadsProof, IndicesInRange):
         """When a leadership transfer starts an election, the promises of all earlier terms are
         released.
 
-        Holds because the leader of the very last term gave the order (`transfers_recorded`), and
-        has succeeded all before it (`later_leaders_succeed`).
+        Holds because the leader of the directly preceding term has handed over, and that leader's
+        election gave every term before it a successor. This uses `transfers_recorded` and
+        `later_leaders_succeed`.
         """
         return all(self.is_released(t) for o in self.ordered for t in Term if t < o.term)
 
@@ -196,10 +217,12 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def promises_remembered(self) -> bool:
-        """A server remembers its promises to every term that is not released.
+        """The time until which a server refuses to vote is no earlier than the end of any of its
+        promises that are not released.
 
-        Holds because a new promise is a later one (`promises_short`), and only an order sets one
-        aside (`orders_release`, `transfers_recorded`, `later_leaders_succeed`).
+        Holds because each new promise ends no earlier than the last. A server discards a promise
+        only in a leadership transfer, which releases it. This uses `promises_short`,
+        `orders_release`, `transfers_recorded` and `later_leaders_succeed`.
         """
         return all(
             self.promised_to[r, t] <= self.promised[r]
@@ -210,8 +233,8 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def promises_kept(self) -> bool:
-        """A server that has voted in a later term has waited for its promise to end, or was
-        released.
+        """If a server has voted in some term, each of its promises to an earlier leader has ended
+        or is released.
 
         Holds because it looks at its clock before it votes (`promises_remembered`), and promises
         only in its own term (`no_votes_ahead`).
@@ -227,10 +250,11 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def deposers_waited(self) -> bool:
-        """The promises of the deposers have ended, unless the leader has handed over.
+        """Each deposer's promise to the old leader has ended, unless that leader has handed over.
 
-        Holds because they voted before there was a successor (`promises_kept`, `votes_counted`),
-        and promise nothing afterwards (`deposers_left`).
+        Holds because the deposer voted before there was a successor, so only a hand-over could have
+        released its promise. It has since left the old term, and promises nothing more there. This
+        uses `promises_kept`, `votes_counted` and `deposers_left`.
         """
         return all(
             self.handed_over_in[t] or self.promised_to[r, t] <= self.clock[r]
@@ -245,12 +269,12 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def echoes_promised(self) -> bool:
-        """A server that has echoed a round has promised for the leases of that round and of earlier
-        ones.
+        """If a server has echoed a round, its promise outlasts any lease that counts from that
+        round or an earlier one.
 
-        Holds because they began before the echo (`rounds_in_past`, `rounds_begun`, `clocks_close`),
-        promises only get later (`promises_short`), and a new round has a higher number
-        (`echoes_in_time`, `leaders_round`).
+        Holds because those rounds began before the echo, and a promise is longer than a lease by at
+        least twice the skew. Later promises only extend it. This uses `rounds_in_past`,
+        `rounds_begun`, `clocks_close`, `promises_short`, `echoes_in_time` and `leaders_round`.
         """
         return all(
             self.outlasts(e.source, e.term, m.began + self.lease)
@@ -261,10 +285,12 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def echoed_promised(self) -> bool:
-        """A server whose echo the leader has received has promised for the lease of that round.
+        """If a leader has noted a server's echo of a round, that server's promise outlasts a lease
+        that counts from the round.
 
-        Holds because it notes no others (`echoes_promised`, `promises_short`, `echoed_in_time`,
-        `leaders_round`, `rounds_begun`, `winners_first`).
+        Holds because the leader notes only echoes that were sent, and the previous lemma applies to
+        those. This uses `echoes_promised`, `promises_short`, `echoed_in_time`, `leaders_round`,
+        `rounds_begun` and `winners_first`.
         """
         return all(
             self.outlasts(r, m.term, m.began + self.lease)
@@ -277,10 +303,12 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def stored_promised(self) -> bool:
-        """A server that has stored more than the prefix of the lease has promised for that lease.
+        """If a follower has stored an entry beyond the prefix of its leader's lease, its promise
+        outlasts that lease.
 
-        Holds because it did so after the lease was taken (`stored_in_leader_log`, `leases_short`,
-        `clocks_close`, `promises_short`, `leaders_elected`).
+        Holds because the entry was appended after the lease began, and the follower made a new
+        promise when it stored the entry. This uses `stored_in_leader_log`, `leases_short`,
+        `clocks_close`, `promises_short` and `leaders_elected`.
         """
         return all(
             self.outlasts(r, self.term[s], self.lease_ends[s])
@@ -292,10 +320,11 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def lease_prefix_current(self) -> bool:
-        """The prefix of a lease is current.
+        """The prefix of a leader's lease is a current prefix.
 
-        Holds because it moves with every commit beyond it (`leaders_prefix`, `leaders_elected`,
-        `leaders_log_length`, `decided_in_log`, `winners_first`).
+        Holds because it is reset to the leader's whole log at the election, and whenever the leader
+        commits beyond it. This uses `leaders_prefix`, `leaders_elected`, `leaders_log_length`,
+        `decided_in_log` and `winners_first`.
         """
         return all(
             self.lease_prefix(t) in self.prefixes and self.is_current(self.lease_prefix(t))
@@ -305,9 +334,10 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def leases_recorded(self) -> bool:
-        """The lease of a leader is recorded.
+        """Every leader's lease is in the proof's set of recorded leases.
 
-        Holds because it is recorded whenever it changes (`leaders_elected`, `winners_first`).
+        Holds because each step that renews a lease or moves its prefix records it. This uses
+        `leaders_elected` and `winners_first`.
         """
         return all(
             self.lease_ends[s] == 0 or self.lease_of(s) in self.leases
@@ -319,17 +349,20 @@ class DeployedProof(ReadsProof, IndicesInRange):
     def leases_in_logs(self) -> bool:
         """The configuration of a lease is in the log of its leader.
 
-        Holds because that only grows (`leaders_elected`, `leaders_prefix`, `prefixes_in_logs`,
-        `leaders_log_length`, `winners_first`, `only_leaders_append`).
+        Holds because it was there when the lease was recorded, and a leader's recorded log only
+        grows. This uses `leaders_elected`, `leaders_prefix`, `prefixes_in_logs`,
+        `leaders_log_length`, `winners_first` and `only_leaders_append`.
         """
         return all(x.prefix.change <= len(self.leader_log[x.prefix.term]) for x in self.leases)
 
     @invariant
     def leases_promised(self) -> bool:
-        """A majority of the configuration of a lease has promised for it, or is its leader.
+        """For each lease, the servers whose promises outlast it, together with the leader, include
+        a majority of the lease's configuration.
 
-        Holds because it has echoed the round, or has stored a later entry; promises only get later
-        (`promises_short`).
+        Holds because a lease is recorded only when a majority has echoed its round, or has stored
+        an entry beyond its previous prefix. Both make such a promise, and later promises only
+        extend it (`promises_short`).
         """
         return all(
             self.majority_of(
@@ -343,11 +376,13 @@ class DeployedProof(ReadsProof, IndicesInRange):
 
     @invariant
     def lease_excludes_deposers(self) -> bool:
-        """While a leader has a lease, nobody who has promised for it is a deposer.
+        """While a leader has a lease, neither it nor any server whose promise outlasts the lease is
+        a deposer.
 
-        Holds because other lemmas imply it: that promise has not ended (`deposers_waited`,
-        `clocks_close`), and the leader has not handed over (`handed_over_gave_up`, `leases_short`)
-        or left its term (`deposers_left`).
+        Holds because a deposer's promise has ended unless the leader has handed over, and a leader
+        that hands over gives up its lease. The leader itself has not left its term. This uses
+        `deposers_waited`, `clocks_close`, `handed_over_gave_up`, `leases_short` and
+        `deposers_left`.
         """
         return all(
             r != s and not self.outlasts(r, self.term[s], self.lease_ends[s])
@@ -360,9 +395,10 @@ class DeployedProof(ReadsProof, IndicesInRange):
     def lease_undisputed(self) -> bool:
         """A leader with a lease has no successor.
 
-        Holds because other lemmas imply it: the majority of its lease (`leases_recorded`,
-        `leases_promised`, `clocks_close`) would have a deposer (`leaders_elected`,
-        `lease_prefix_current`, `deposers_in_majorities`, `lease_excludes_deposers`).
+        Holds because with a successor, every majority of the lease's configuration would include a
+        deposer. But the majority that has promised for the lease includes none. This uses
+        `leases_recorded`, `leases_promised`, `clocks_close`, `leaders_elected`,
+        `lease_prefix_current`, `deposers_in_majorities` and `lease_excludes_deposers`.
         """
         return all(not self.succeeded[self.term[s]] for s in Server if self.has_lease(s))
 
@@ -371,8 +407,8 @@ class DeployedProof(ReadsProof, IndicesInRange):
     def lease_excludes_entries(self) -> bool:
         """While a leader has a lease, no log ends with an entry of a later term.
 
-        Holds because other lemmas imply it: a successor would have made it (`log_backed`,
-        `only_leaders_append`, `later_leaders_succeed`, `lease_undisputed`).
+        Holds because only a later leader could have created such an entry, and there is none. This
+        uses `log_backed`, `only_leaders_append`, `later_leaders_succeed` and `lease_undisputed`.
         """
         return all(
             self.term_at(self.log[r], len(self.log[r])) <= self.term[s]

@@ -7,10 +7,9 @@
 **The argument** extends that of :mod:`ballotproof.proofs.raft.membership_single`. Pre-votes and
 CheckQuorum only keep servers from acting, and a leadership transfer starts an ordinary election.
 Pipelining sends nothing but entries of the leader's log. A snapshot is a committed part of that log
-(`snapshot_agrees`). A leader that loses the end of its log has not counted it yet
+(`snapshot_agrees`). A leader may send entries before they are on its disk, and lose them in a
+crash. That is harmless, because its own copy has not yet counted towards a commit
 (`replies_from_others`).
-
-**Source** Ours.
 """
 
 from __future__ import annotations
@@ -70,7 +69,7 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def snapshots_truthful(self) -> bool:
-        """What InstallSnapshot carries is the beginning of the leader's log.
+        """The entries in an InstallSnapshot message are an initial segment of its sender's log.
 
         Holds because the leader takes it from there (`leaders_log`, `leaders_log_length`), and
         changes no entry (`snapshots_consistent`, `winners_first`).
@@ -83,7 +82,8 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def snapshots_decided(self) -> bool:
-        """What InstallSnapshot carries was committed by its sender or by an earlier leader.
+        """The entries in an InstallSnapshot message were committed by its sender or by an earlier
+        leader.
 
         Holds because that is true of the sender's snapshot (`snapshot_decided`).
         """
@@ -105,9 +105,10 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def snapshot_agrees(self) -> bool:
-        """A server's snapshot is what leaders have committed there.
+        """The entries in a server's snapshot equal those that leaders have committed at the same
+        indices.
 
-        Holds because it is taken of what is committed, and no leader overwrites that.
+        Holds because a snapshot contains only committed entries, and no leader overwrites those.
         """
         return all(
             self.same(self.log[s], self.leader_log[t], i)
@@ -121,8 +122,9 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
     def snapshot_led(self) -> bool:
         """A server's snapshot is in the logs of the leaders of its term and of later ones.
 
-        Holds because other lemmas imply it (`snapshot_decided`, `snapshot_agrees`,
-        `later_leaders_complete`).
+        Holds because its entries were committed in the server's term or earlier, and every later
+        leader has all committed entries. This uses `snapshot_decided`, `snapshot_agrees` and
+        `later_leaders_complete`.
         """
         return all(
             self.same(self.log[s], self.leader_log[t], i)
@@ -134,10 +136,12 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def known_in_leader_log(self) -> bool:
-        """What a server knows to be committed is no longer than the logs of those leaders.
+        """The highest index that a server knows to be committed lies within the log of every leader
+        of its term or a later one.
 
-        Holds because other lemmas imply it (`commit_decided`, `snapshot_decided`,
-        `decided_by_quorum`, `decided_in_log`, `leaders_complete`).
+        Holds because that index was committed in the server's term or earlier, and every later
+        leader has all committed entries. This uses `commit_decided`, `snapshot_decided`,
+        `decided_by_quorum`, `decided_in_log` and `leaders_complete`.
         """
         return all(
             self.known(s) <= len(self.leader_log[t])
@@ -148,10 +152,11 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def snapshots_match(self) -> bool:
-        """A log with the last entry of a snapshot has all of it.
+        """If the receiver's log has the last entry of a snapshot, it has all entries of the
+        snapshot.
 
-        Holds because other lemmas imply it (`snapshots_consistent`, `snapshots_truthful`,
-        `log_backed`, `leader_log_backed`).
+        Holds because up to that entry, both equal the log of the leader that created it. This uses
+        `snapshots_consistent`, `snapshots_truthful`, `log_backed` and `leader_log_backed`.
         """
         return all(
             self.same(m.data, self.log[m.dest], i)
@@ -162,9 +167,9 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def snapshot_loaded(self) -> bool:
-        """Candidates and leaders know that their snapshots are committed.
+        """The commit index of a candidate or leader is at least the last index of its snapshot.
 
-        Holds because a server loads its snapshot before it stands.
+        Holds because a server loads its snapshot before it starts an election.
         """
         return all(
             self.snapshot[s] <= self.commit[s] for s in Server if self.role[s] != Role.FOLLOWER
@@ -173,19 +178,20 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
     # ---------------------------------------------------------------- sending before storing
     @invariant
     def appends_to_others(self) -> bool:
-        """A leader sends no entries to itself.
+        """No AppendEntries message is addressed to the leader of its term.
 
-        Holds because nobody else leads its term (`leaders_elected`, `appends_consistent`,
-        `winners_first`).
+        Holds because only that leader sends such messages, and it sends them to other servers. This
+        uses `leaders_elected`, `appends_consistent` and `winners_first`.
         """
         return all(self.leader_of[m.term] != m.dest for m in self.network.of(AppendEntries))
 
     @invariant
     def replies_from_others(self) -> bool:
-        """A leader has not told anybody that it has stored its own entries, so it may lose them.
+        """No successful reply in a term comes from that term's leader. So a leader that loses
+        unsynced entries in a crash contradicts no reply.
 
-        Holds because only others are asked (`appends_to_others`, `appends_consistent`,
-        `snapshots_consistent`, `winners_first`).
+        Holds because entries and snapshots are sent only to other servers. This uses
+        `appends_to_others`, `appends_consistent`, `snapshots_consistent` and `winners_first`.
         """
         return all(
             self.leader_of[m.term] is not None and self.leader_of[m.term] != m.source
@@ -195,9 +201,10 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
     @invariant
     def own_vote_counted(self) -> bool:
-        """Candidates and leaders have their own votes, so a restart changes their votes.
+        """Every candidate and leader has counted its own vote. A restart empties the set of counted
+        votes, so step invariants can recognise a restart by that change.
 
-        Holds because a server votes for itself when it stands.
+        Holds because a server votes for itself when it starts an election.
         """
         return all(s in self.votes[s] for s in Server if self.role[s] != Role.FOLLOWER)
 
@@ -207,7 +214,7 @@ class ExecutedInRange(SharedReads):
 
     @invariant
     def executed_not_negative(self) -> bool:
-        """lastApplied is never negative.
+        """The index of the last entry that a server has applied is never negative.
 
         Holds because it only grows, or is reset to 0.
         """

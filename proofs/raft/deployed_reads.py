@@ -4,17 +4,23 @@
 reflects every write that was committed before it began (`fresh_read`). This is the second of three
 parts of :mod:`ballotproof.proofs.raft.deployed`.
 
-**The argument** extends that of :mod:`ballotproof.proofs.raft.deployed_logs`. Before it answers a
-read, a leader sends a *round* of heartbeats, and waits until a majority has *echoed* it. The
-*successor* of a term is the first leader to be elected in any later term, and its voters are the
-*deposers*. A round is *undisputed* if it began before there was a successor.
+**Definitions**
 
-The successor's configuration differs from the old leader's by at most one server. So every majority
-of the old leader contains a deposer (`deposers_in_majorities`). A deposer echoes no round that
-begins after its vote. A leader that confirms a round therefore had no successor when the round
-began, and knew of every commit.
+- Before it answers a read, a leader sends a numbered *round* of heartbeats. A follower in its term
+  replies with an *echo*, and the echoes of a majority *confirm* the round.
+- The *successor* of a term, or of its leader, is the first leader to be elected in any later term.
+  A *deposer* is one of the servers that elected the successor.
+- A round is *undisputed* if it began before its leader had a successor.
+- A *current prefix* of a leader's log includes all entries with which the leader was elected, and
+  all that it has committed.
+- To serve a read, a server sends the leader a *question*. The leader *grants* a *read index*, and
+  the server answers once it has applied its log up to that index.
 
-**Source** Ours.
+**The argument** extends that of :mod:`ballotproof.proofs.raft.deployed_logs`. The successor's
+configuration differs from the old leader's by at most one server. So every majority of the old
+leader contains a deposer (`deposers_in_majorities`). A deposer echoes no round that begins after
+its vote. A leader that confirms a round therefore had no successor when the round began, and knew
+of every commit.
 """
 
 from __future__ import annotations
@@ -38,7 +44,7 @@ class Succession:
 class ReadsProof(LogsProof):
     """The second part: reads that wait for a round of heartbeats."""
 
-    successions: Set[Succession]
+    successions: Set[Succession]  # the successor of each term that has one
     succeeded: Map[Term, bool]  # whether some later term has had a leader
     deposers: Map[Term, frozenset[Server]]  # the electors of the first such leader
     last_round: Map[Term, int]  # how many rounds the leader of the term has begun
@@ -73,9 +79,9 @@ class ReadsProof(LogsProof):
     # ---------------------------------------------------------------------------- successors
     @invariant
     def later_leaders_succeed(self) -> bool:
-        """A term is succeeded once a later one has a leader.
+        """Once a term has a leader, every earlier term is marked as having a successor.
 
-        Holds because that is recorded at the election.
+        Holds because the election sets those marks.
         """
         return all(
             self.succeeded[t] for u in Term if self.leader_of[u] is not None for t in Term if t < u
@@ -83,9 +89,9 @@ class ReadsProof(LogsProof):
 
     @invariant
     def successions_recorded(self) -> bool:
-        """A term that is succeeded has a successor.
+        """If a term is marked as having a successor, a record names the successor's term.
 
-        Holds because both are recorded together.
+        Holds because one step sets the mark and makes the record.
         """
         return all(any(x.term == t for x in self.successions) for t in Term if self.succeeded[t])
 
@@ -93,7 +99,8 @@ class ReadsProof(LogsProof):
     def successors_elected(self) -> bool:
         """The deposers of a term are the electors of its successor.
 
-        Holds because a term has one election (`winners_first`).
+        Holds because they are recorded at the successor's election, and a term has only one
+        election (`winners_first`).
         """
         return all(
             self.succeeded[x.term]
@@ -105,7 +112,7 @@ class ReadsProof(LogsProof):
 
     @invariant
     def successors_log(self) -> bool:
-        """The successor of a term stood without entries of later terms.
+        """The successor of term t was elected with no entries of terms after t.
 
         Holds because those terms had no leaders yet (`later_leaders_succeed`,
         `only_leaders_append`, `candidacies_recorded`, `prefixes_in_logs`, `successors_elected`,
@@ -120,9 +127,10 @@ class ReadsProof(LogsProof):
 
     @invariant
     def deposers_left(self) -> bool:
-        """The deposers of a term have left it.
+        """Every deposer of a term is now in a later term.
 
-        Holds because they have voted in a later one (`votes_counted`, `no_votes_ahead`).
+        Holds because it has voted in a later term, and terms do not decrease. This uses
+        `votes_counted` and `no_votes_ahead`.
         """
         return all(self.succeeded[t] and t < self.term[r] for t in Term for r in self.deposers[t])
 
@@ -137,11 +145,13 @@ class ReadsProof(LogsProof):
 
     @invariant
     def successors_cover(self) -> bool:
-        """A current prefix of a term and the log of its successor cover each other.
+        """A current prefix of a leader's log and the log with which its successor was elected cover
+        each other.
 
-        Holds because other lemmas imply it. What precedes either is of that term or an earlier one
-        (`successors_log`, `successors_elected`, `leader_log_terms`, `decisions_in_logs`), and both
-        are complete (`leaders_complete`, `winners_lack_none`).
+        Holds because every decision that precedes either one has the old leader's term or an
+        earlier term, and both logs contain all such decisions. This uses `successors_log`,
+        `successors_elected`, `leader_log_terms`, `decisions_in_logs`, `leaders_complete` and
+        `winners_lack_none`.
         """
         return all(
             self.covers(p, k.prefix) and self.covers(k.prefix, p)
@@ -154,10 +164,11 @@ class ReadsProof(LogsProof):
 
     @invariant
     def successors_adjacent(self) -> bool:
-        """A current prefix of a term and the log of its successor have adjacent configurations.
+        """A current prefix of a leader's log and the log with which its successor was elected have
+        adjacent configurations.
 
-        Holds because other lemmas imply it (`successors_cover`, `candidacies_recorded`,
-        `covering_prefixes_adjacent`).
+        Holds because they cover each other. This uses `successors_cover`, `candidacies_recorded`
+        and `covering_prefixes_adjacent`.
         """
         return all(
             self.adjacent(self.members_in(p), self.members_in(k.prefix))
@@ -170,11 +181,12 @@ class ReadsProof(LogsProof):
 
     @invariant
     def deposers_in_majorities(self) -> bool:
-        """Once a term is succeeded, every majority of a current prefix has a deposer.
+        """Once a leader has a successor, every majority of the configuration of any of its current
+        prefixes includes a deposer.
 
-        Holds because other lemmas imply it: the two are **majorities of adjacent configurations**
-        (`successions_recorded`, `successors_elected`, `leaders_stood`, `successors_adjacent`,
-        `elected_by_quorum`).
+        Holds because the deposers are a majority of the successor's configuration, and **majorities
+        of adjacent configurations** intersect. This uses `successions_recorded`,
+        `successors_elected`, `leaders_stood`, `successors_adjacent` and `elected_by_quorum`.
         """
         return all(
             not self.majority_of(
@@ -186,10 +198,11 @@ class ReadsProof(LogsProof):
 
     @invariant
     def deposers_in_quorums(self) -> bool:
-        """A leader that is succeeded finds no quorum without a deposer.
+        """Once a leader has a successor, each of its quorums includes a deposer.
 
-        Holds because other lemmas imply it: its whole log is current (`leaders_elected`,
-        `leaders_prefix`, `decided_in_log`, `leaders_configuration`, `deposers_in_majorities`).
+        Holds because the leader uses the configuration of its whole log, which is a current prefix.
+        This uses `leaders_elected`, `leaders_prefix`, `decided_in_log`, `leaders_configuration` and
+        `deposers_in_majorities`.
         """
         return all(
             not self.quorum_among(
@@ -204,7 +217,9 @@ class ReadsProof(LogsProof):
     def rounds_counted(self) -> bool:
         """Only leaders begin rounds, and all rounds are undisputed until there is a successor.
 
-        Holds because a leader counts them one by one (`leaders_round`, `leaders_elected`).
+        Holds because a leader that begins a round raises its term's count of rounds, and also the
+        count of undisputed rounds if it has no successor. This uses `leaders_round` and
+        `leaders_elected`.
         """
         return all(
             0 <= self.undisputed[t] <= self.last_round[t]
@@ -215,9 +230,10 @@ class ReadsProof(LogsProof):
 
     @invariant
     def leaders_round(self) -> bool:
-        """A leader is in the last round of its term.
+        """A leader's round number equals the number of rounds that have begun in its term.
 
-        Holds because nobody else begins any (`leaders_elected`, `winners_first`, `rounds_counted`).
+        Holds because no other server begins a round in that term. This uses `leaders_elected`,
+        `winners_first` and `rounds_counted`.
         """
         return all(
             self.round[s] == self.last_round[self.term[s]]
@@ -227,9 +243,10 @@ class ReadsProof(LogsProof):
 
     @invariant
     def rounds_begun(self) -> bool:
-        """Every round was counted.
+        """No heartbeat has a round number above the number of rounds that have begun in its term.
 
-        Holds because the count only grows (`leaders_round`, `leaders_elected`).
+        Holds because a round is counted when it begins, and the count only grows. This uses
+        `leaders_round` and `leaders_elected`.
         """
         return all(
             self.leader_of[m.term] is not None and m.number <= self.last_round[m.term]
@@ -244,8 +261,9 @@ class ReadsProof(LogsProof):
     def echoes_in_time(self) -> bool:
         """A deposer has echoed only undisputed rounds.
 
-        Holds because it has left the term (`deposers_left`, `rounds_begun`, `rounds_counted`,
-        `leaders_round`).
+        Holds because it had left the old term before the successor was elected, and a server echoes
+        only rounds of its current term. This uses `deposers_left`, `rounds_begun`, `rounds_counted`
+        and `leaders_round`.
         """
         return all(self.may_have_echoed(e.source, e.term, e.number) for e in self.echoes)
 
@@ -253,7 +271,8 @@ class ReadsProof(LogsProof):
     def echoed_in_time(self) -> bool:
         """Every echo that a leader has received from a deposer is of an undisputed round.
 
-        Holds because it notes no others (`echoes_in_time`, `rounds_counted`, `leaders_round`).
+        Holds because the leader notes only echoes that were sent, and the previous lemma applies to
+        those. This uses `echoes_in_time`, `rounds_counted` and `leaders_round`.
         """
         return all(
             self.may_have_echoed(r, self.term[s], self.echoed[s, r])
@@ -266,9 +285,9 @@ class ReadsProof(LogsProof):
     def confirmed_undisputed(self) -> bool:
         """A round that is confirmed began before its leader had a successor.
 
-        Holds because a majority has echoed it, of which one would be a deposer
-        (`deposers_in_quorums`); the count of those rounds only grows (`rounds_counted`,
-        `leaders_round`).
+        Holds because a majority has echoed the round. If there is a successor, that majority
+        includes a deposer, which has echoed only undisputed rounds. This uses
+        `deposers_in_quorums`, `rounds_counted` and `leaders_round`.
         """
         return all(
             self.confirmed[s] <= self.undisputed[self.term[s]]
@@ -279,9 +298,9 @@ class ReadsProof(LogsProof):
     # --------------------------------------------------------------------------------- reads
     @invariant
     def acknowledged_decided(self) -> bool:
-        """What a client may have been told was committed by some leader.
+        """Some leader has committed the highest index that may have been acknowledged to a client.
 
-        Holds because both are recorded together.
+        Holds because only a step that commits an index marks it as acknowledged.
         """
         return self.acknowledged == 0 or any(self.acknowledged <= self.decided[t] for t in Term)
 
@@ -297,8 +316,9 @@ class ReadsProof(LogsProof):
     def own_entries_after_decisions(self) -> bool:
         """A leader's own entries come after all that earlier leaders have committed.
 
-        Holds because other lemmas imply it (`decided_by_quorum`, `leaders_complete`,
-        `leader_logs_sorted`, `only_leaders_append`).
+        Holds because its log contains those committed entries, which have earlier terms, and terms
+        do not decrease along a log. This uses `decided_by_quorum`, `leaders_complete`,
+        `leader_logs_sorted` and `only_leaders_append`.
         """
         return all(
             self.decided[t] <= i
@@ -311,12 +331,13 @@ class ReadsProof(LogsProof):
 
     @invariant
     def read_index_suffices(self) -> bool:
-        """The read index of a leader without a successor covers every commit.
+        """The read index of a leader without a successor is at least every acknowledged index.
 
-        Holds because other lemmas imply it (`acknowledged_decided`, `later_leaders_succeed`,
-        `only_leaders_append`, `own_entries_after_decisions`, `leaders_commit`, `decided_in_log`,
-        `commit_in_log`, `leaders_log`, `leaders_log_length`, `leader_logs_sorted`,
-        `leader_log_terms`).
+        Holds because it is at least the leader's commit index, and at least the index of its first
+        own entry, which follows all commits of earlier leaders. There is no later leader. This uses
+        `acknowledged_decided`, `later_leaders_succeed`, `only_leaders_append`,
+        `own_entries_after_decisions`, `leaders_commit`, `decided_in_log`, `commit_in_log`,
+        `leaders_log`, `leaders_log_length`, `leader_logs_sorted` and `leader_log_terms`.
         """
         return all(
             self.acknowledged <= self.read_index(s)
@@ -338,11 +359,13 @@ class ReadsProof(LogsProof):
 
     @invariant
     def pending_fresh(self) -> bool:
-        """A pending question has an index that suffices, or waits for a round that is disputed.
+        """For each question that waits at a leader, either its read index includes all writes that
+        the read must reflect, or it waits for a round that is not undisputed, and so is never
+        confirmed.
 
-        Holds because a leader without a successor knows such an index (`read_index_suffices`,
-        `owed_acknowledged`), and any other waits for a new round (`leaders_round`,
-        `rounds_counted`). A leader with a lease has no successor.
+        Holds because a leader without a successor picks a high enough index. A leader with a
+        successor has no lease, so it makes the question wait for a new round. This uses
+        `read_index_suffices`, `owed_acknowledged`, `leaders_round` and `rounds_counted`.
         """
         return all(
             self.was_asked(p.question)

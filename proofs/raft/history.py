@@ -88,7 +88,7 @@ class RaftHistoryProof(RaftProof, RaftWithHistory):
 
     @invariant
     def last_applied_not_negative(self) -> bool:
-        """lastApplied is never negative.
+        """The index of the last entry that a server has applied is never negative.
 
         Holds because it only grows, or is reset to 0.
         """

@@ -2,21 +2,22 @@
 
 **Theorem** In :mod:`ballotproof.spec.raft.layers`, the first layer refines
 :mod:`ballotproof.spec.raft.abstract`, and each later one refines its predecessor, for every size
-and with restarts. :mod:`ballotproof.proofs.raft.deployed` proves the last step, to leases.
+and with restarts. To *refine* a protocol is to take only steps that it allows, or that change none
+of its fields. :mod:`ballotproof.proofs.raft.deployed` proves the last step, to leases.
 
 **The argument** Only the first layer needs an induction: that of
 :mod:`ballotproof.proofs.raft.deployed_logs`, with the mapping of
 :mod:`ballotproof.proofs.raft.refinement`. Each later mapping just forgets the fields of the new
-feature, and the layer inherits the invariants about logs. An action is the one of the same name in
-the layer before, or changes nothing there, except for these:
+feature, and the layer inherits the invariants about logs. Most actions map to the action of the
+same name in the layer before, or change nothing there. These are the exceptions:
 
-- Pre-vote: ``suspect`` is ``withdraw``, and ``handle_pre_vote_reply`` is ``join``.
-- CheckQuorum: ``check_quorum`` is ``step_down``. A server that has a leader answers with
-  ``refuse_vote`` and ``refuse_pre_vote``.
-- Transfer: ``handle_timeout_now`` is ``stand``, and ``handle_request_vote`` is ``desert``.
-- ReadIndex: none, since reads change nothing but their own fields.
-
-**Source** Ours.
+- With pre-votes, starting a poll (``suspect``) maps to giving up a candidacy (``withdraw``). A
+  reply that reveals a higher term maps to moving to that term (``join``).
+- With CheckQuorum, a leader's failed check for a quorum maps to ``step_down``. A server that
+  refuses a request because it has a leader takes the step ``refuse_vote`` or ``refuse_pre_vote``.
+- With leadership transfer, receiving TimeoutNow maps to starting an election at once (``stand``).
+  Voting in that election despite a live leader maps to ``desert``.
+- ReadIndex needs no exception, since reads change only their own fields.
 """
 
 from __future__ import annotations
@@ -50,8 +51,9 @@ class IndicesInRange(Streaming):
     def indices_in_range(self) -> bool:
         """No index is negative, and a leader's nextIndex is at most one above the end of its log.
 
-        Holds because other lemmas imply it (`commit_not_negative`, `snapshot_decided`,
-        `match_not_negative`, `next_in_log`, `appends_consistent`, `snapshots_consistent`).
+        Holds because it only collects bounds that the lemmas about logs already give. This uses
+        `commit_not_negative`, `snapshot_decided`, `match_not_negative`, `next_in_log`,
+        `appends_consistent` and `snapshots_consistent`.
         """
         return (
             all(self.commit[s] >= 0 and self.snapshot[s] >= 0 for s in Server)

@@ -1,10 +1,15 @@
 """Why Raft elects a leader: in a term of its own, a candidate gets every vote that it asks for.
 
-**Theorem** Once time-outs settle and a quorum responds, the quickest server leads from some time on
-(:mod:`ballotproof.spec.raft.live`). A leader that nobody deposes commits what it has proposed.
+**Theorem** Suppose that time-outs *settle*: from some moment on only one server, the *quickest*,
+times out, until it reaches a fresh term, the *final term*. Suppose also that one quorum is
+*responsive*: its members keep answering. Then the quickest server eventually leads for ever
+(:mod:`ballotproof.spec.raft.live`). Likewise, a leader that nobody deposes commits each entry that
+it has proposed.
 
-**The argument** For the election, the *rank* is the work that is left, most significant first: the
-terms up to the final one, the victory, and the votes that are not counted, granted, or asked for.
+**The argument** uses a *rank*, a measure of the work that is left. No step raises it, and some step
+that must eventually happen lowers it. For the election it counts, most significant first: the terms
+left until the final one, whether the server has yet to win, and the votes that have yet to be
+counted, granted and requested.
 
 1. Nobody gets above the final term (`final_term_highest`), since a message is never ahead of its
    sender (`messages_behind`). So the quickest server is deposed only while it climbs to that term.
@@ -12,10 +17,12 @@ terms up to the final one, the victory, and the votes that are not counted, gran
    is there first, nobody else stands in it, and so nobody votes for another.
 3. So each responsive server grants its request, and with their votes it leads.
 
-**The commit** Each server that lags has a rank of its own: the entries that it is not known to
-store, then nextIndex, then the reply and the message that are still to be sent. A success raises
-matchIndex, and a refusal lowers nextIndex. When the two meet, the server cannot refuse, since it
-stores what the leader knows it to store. That is a part of Raft's safety, so this proof extends
+**The commit** A follower *lags* until the leader knows that it has the proposed entry. A message is
+*useful* if it leads to a higher matchIndex or a lower nextIndex. Each follower that lags has a rank
+of its own: the entries that it is not known to store, then nextIndex, then the reply and the
+message that are still to be sent. A success raises matchIndex, and a refusal lowers nextIndex. Once
+nextIndex is just above matchIndex, the server cannot refuse, since it stores what the leader knows
+it to store. That is a part of Raft's safety, so this proof extends
 :mod:`ballotproof.proofs.raft.replication`, and takes as long: ``prove raft.live --all`` runs it.
 """
 
@@ -44,7 +51,7 @@ class SettledElectionProof(ElectionProof, SettledElection):
     def quorum_named(self) -> bool:
         """Once time-outs have settled, there is a responsive quorum.
 
-        Holds because one step names both.
+        Holds because the step in which time-outs settle also chooses that quorum.
         """
         return self.quickest is None or self.responsive is not None
 
@@ -79,10 +86,12 @@ class SettledElectionProof(ElectionProof, SettledElection):
 
     @invariant
     def final_term_unrivalled(self) -> bool:
-        """In the final term the quickest server stands, and the others follow and elect no other.
+        """If any server is in the final term, the quickest server is a candidate or the leader
+        there. All others in that term are followers, and have voted for no other server.
 
-        Holds because only it times out, the others learn of the term from it (`messages_behind`,
-        `final_requests_own`), and it learns of none that is higher (`final_term_highest`).
+        Holds because only the quickest server times out, so the others learn of the final term from
+        it. There is no higher term that could make it step down. This uses `messages_behind`,
+        `final_requests_own` and `final_term_highest`.
         """
         s = self.quickest
         return s is None or all(
@@ -95,8 +104,8 @@ class SettledElectionProof(ElectionProof, SettledElection):
 
     # ------------------------------------------------------------------------------ ranking
     def work_left(self) -> tuple[bool, frozenset[Term], bool, Servers, Servers, Servers]:
-        """What stands between the quickest server and its victory in the final term. Before
-        time-outs settle, only that does."""
+        """The work that remains until the quickest server wins the final term. Before time-outs
+        settle, the rank only says that they have yet to settle."""
         s = self.quickest
         return (
             s is None,
@@ -167,7 +176,8 @@ class SettledRaftProof(RaftProof, SettledRaft):
 
     @invariant
     def leader_stays(self) -> bool:
-        """The leader leads the highest term, and has a responsive quorum.
+        """Once time-outs have settled, the leader stays in office, no server has a higher term, and
+        there is a responsive quorum.
 
         Holds because nobody times out, no message is of a higher term (`messages_behind`), and its
         own term has no other leader (`leaders_elected`, `appends_leave_leader`).
@@ -183,15 +193,16 @@ class SettledRaftProof(RaftProof, SettledRaft):
     def proposal_stays(self) -> bool:
         """The proposed entry is in the leader's log, and of its term.
 
-        Holds because it takes no entries from others (`leader_stays`, `messages_behind`,
-        `leaders_elected`, `appends_leave_leader`).
+        Holds because the leader stays in office, and so never replaces its entries with another
+        server's. This uses `leader_stays`, `messages_behind`, `leaders_elected` and
+        `appends_leave_leader`.
         """
         s, n = self.leader, self.proposed
         return s is None or (n > 0 and self.holds(self.log[s], n, self.term[s]))
 
     # ------------------------------------------------------------------------------ ranking
     def work_left(self, r: Server) -> tuple[int, int, int, bool, bool]:
-        """What stands between the leader and the commit, as far as server r is concerned. The
+        """The work that remains for server r before the leader can commit the proposed entry. The
         leader keeps its term and its indices (`leader_stays`, `messages_behind`, `leaders_elected`,
         `appends_leave_leader`, `next_above_match`, `match_not_negative`)."""
         s = self.leader
@@ -244,9 +255,9 @@ class SettledRaftProof(RaftProof, SettledRaft):
         return self.lags(s, r) and not self.has_useful_append(s, r)
 
     def must_append(self, m: AppendEntries) -> bool:
-        """A server that lags has not usefully answered a useful message. It refuses none that
-        follows matchIndex (`match_stored`, `nothing_stored_ahead`, `stored_length`, `stored_log`,
-        `appends_consistent`)."""
+        """A server that lags has not usefully answered a useful message. It accepts any message
+        whose entry comes directly after matchIndex (`match_stored`, `nothing_stored_ahead`,
+        `stored_length`, `stored_log`, `appends_consistent`)."""
         s, r = m.source, m.dest
         return (
             s == self.leader

@@ -3,6 +3,10 @@
 **Theorem** No two servers lead one term (:mod:`ballotproof.spec.raft.logless`). The log of
 operations is not covered by this proof.
 
+**Idea** Each server keeps only its latest *configuration*, the set of servers whose votes count.
+Configurations are ordered by a term and then a version, and a voter refuses a candidate with an
+older one. At most two configurations can elect a leader at any time, and their quorums intersect.
+
 **The argument** A configuration is *active* until a leader has moved on from a newer one. An
 inactive one cannot elect a leader (`others_outdated`). Before a change, a leader makes two checks:
 that a quorum has its configuration (Q1), and that a quorum is in its term (Q2).
@@ -11,8 +15,8 @@ that a quorum has its configuration (Q1), and that a quorum is in its term (Q2).
    version name a configuration (`stamps_unique`).
 2. Active configurations overlap (`active_overlap`): when the two checks allow a change, the
    leader's is the only active one, and the next overlaps it.
-3. Every quorum of an active configuration has a member that has reached the term of any
-   configuration (`active_know_terms`).
+3. Every quorum of an active configuration has a member that has reached the term of the latest
+   election (`active_know_terms`).
 4. So an election is for a term above that of every configuration, and by (1) above that of every
    leader: `one_leader_at_a_time`.
 """
@@ -27,7 +31,7 @@ from ...spec.raft.logless import Group, Logless, majorities
 class LoglessProof(Logless):
     """The protocol, with what is true of the configurations that can still elect."""
 
-    active: Map[Server, bool]
+    active: Map[Server, bool]  # whether the server's configuration is active
     old: Group  # the latest change was from this configuration
     new: Group  # to this one
     won: Term  # the term of the latest election
@@ -78,8 +82,9 @@ class LoglessProof(Logless):
     def stamps_unique(self) -> bool:
         """Configurations of one term and version are equal.
 
-        Holds because each stamp is new: by `leader_is_latest`, `winner_is_latest` and
-        `active_are_two`.
+        Holds because an election gives a configuration a term that none had before, and a change
+        gives it a version that is new in that term. This uses `leader_is_latest`,
+        `winner_is_latest` and `active_are_two`.
         """
         return all(
             self.config[s] == self.config[r]
@@ -90,10 +95,12 @@ class LoglessProof(Logless):
 
     @invariant
     def others_outdated(self) -> bool:
-        """Each quorum of a configuration that is not active has a member with a newer one.
+        """Each quorum of an inactive configuration has a member with a newer configuration, which
+        would refuse its vote.
 
-        Holds because of `checked_outdates`, and since configurations only get newer
-        (`winner_is_latest`, `leader_is_latest`, `active_are_two`).
+        Holds because check Q1 establishes this before a change makes the configuration inactive,
+        and a server only ever moves to newer configurations. This uses `checked_outdates`,
+        `winner_is_latest`, `leader_is_latest` and `active_are_two`.
         """
         return all(
             any(self.is_newer(r, s) for r in q)
@@ -105,11 +112,12 @@ class LoglessProof(Logless):
 
     @invariant
     def active_are_two(self) -> bool:
-        """An active configuration is one of the two of the latest change, and none is of a term
-        above that of the latest election.
+        """An active configuration has the members from just before or just after the latest change.
+        No configuration has a term above that of the latest election.
 
-        Holds because of `checked_is_latest`, `winner_is_latest`, `leader_is_latest` and
-        `stamps_unique`.
+        Holds because a leader that makes a change has the newest configuration, so all others
+        become inactive. Only an election introduces a new term. This uses `checked_is_latest`,
+        `winner_is_latest`, `leader_is_latest` and `stamps_unique`.
         """
         return all(
             self.config_term[s] <= self.won
@@ -121,7 +129,7 @@ class LoglessProof(Logless):
     def active_overlap(self) -> bool:
         """The quorums of the configurations before and after the latest change intersect (CF7).
 
-        Holds because the change was allowed.
+        Holds because a guard of the change requires it.
         """
         return self.overlap(self.old, self.new)
 
@@ -144,7 +152,10 @@ class LoglessProof(Logless):
         """A server can be elected only with an active configuration, and only in a term above that
         of the latest election.
 
-        Holds because of `others_outdated`, `active_are_two` and `active_know_terms`.
+        Holds because each quorum of an inactive configuration has a member that refuses its vote.
+        Each quorum of an active one has a member that has reached the term of the latest election,
+        and so votes only in a higher term. This uses `others_outdated`, `active_are_two` and
+        `active_know_terms`.
         """
         return all(
             self.active[s] and self.won < t
@@ -157,10 +168,13 @@ class LoglessProof(Logless):
 
     @invariant
     def checked_is_latest(self) -> bool:
-        """A leader that passes both checks is active, the latest, and has the newest configuration.
+        """A leader that passes checks Q1 and Q2 won the latest election, and its configuration is
+        active and the newest.
 
-        Holds because of `others_outdated`, `active_are_two`, `active_know_terms` and
-        `leader_is_latest`.
+        Holds because an inactive configuration would fail Q1, since each of its quorums has a
+        member with a newer one. An earlier leader would fail Q2, since each of its quorums has a
+        member in a later term. This uses `others_outdated`, `active_are_two`, `active_know_terms`
+        and `leader_is_latest`.
         """
         return all(
             self.active[s] and self.term[s] == self.won and not self.is_newer(r, s)
@@ -171,10 +185,12 @@ class LoglessProof(Logless):
 
     @invariant
     def checked_outdates(self) -> bool:
-        """Once Q1 is passed, every older configuration is outdated too.
+        """Once a quorum has a server's configuration (Q1), each quorum of every older configuration
+        has a member with a newer one.
 
-        Holds because the quorums of an active one intersect that of Q1 (`active_overlap`,
-        `active_are_two`, `others_outdated`).
+        Holds because this is already true of inactive configurations, and each quorum of an active
+        one intersects the quorum of Q1. This uses `active_overlap`, `active_are_two` and
+        `others_outdated`.
         """
         return all(
             any(self.is_newer(r, other) for r in q)

@@ -1,19 +1,33 @@
 """Why changes of membership are safe: competing quorums belong to adjacent configurations.
 
-**Theorem** Leader Completeness and Election Safety follow from one lemma about configurations,
-`covering_prefixes_adjacent`. :mod:`ballotproof.proofs.raft.membership_single` and
-:mod:`ballotproof.proofs.raft.membership_joint` each prove that lemma for their kind of change.
+**Theorem** When Raft's membership changes, every leader has all entries that were committed in
+earlier terms (Leader Completeness), and a term has at most one leader (Election Safety). This page
+derives both from one lemma about configurations, `covering_prefixes_adjacent`.
+:mod:`ballotproof.proofs.raft.membership_single` and :mod:`ballotproof.proofs.raft.membership_joint`
+each prove that lemma for their kind of change.
 
-**The argument** uses the records of :mod:`ballotproof.proofs.raft.membership_tree`. A *prefix* is
-the beginning of a leader's log, and a *decision* is one commit by a leader. A leader is *complete*
-if its log has all decisions of earlier terms. Quorums intersect only if their configurations are
-*adjacent*, for example if they differ by one server. Induction shows what a vote says about the
-candidate's log. The rest follows within any single state:
+**Idea** Quorums of different configurations need not intersect, so the usual argument for Raft
+fails. But if a candidate lacks committed entries, the earliest of those commits used a
+configuration so close to the candidate's that their quorums do intersect. The common server has the
+entry, and refuses its vote.
 
-1. A decision *precedes* a prefix if the prefix's latest change may rest on it. A prefix *covers*
-   another if it contains every decision that precedes the other. If two prefixes cover each other,
-   their configurations are adjacent (`covering_prefixes_adjacent`). This is where the conditions of
-   a change are needed.
+**Definitions**
+
+- Two configurations are *adjacent* if they are so close that their quorums intersect, for example
+  because they differ by one server.
+- A decision *precedes* a prefix if the prefix's latest change may depend on it. With single-server
+  changes, this means that one leader made first the decision and then the change.
+- A prefix *covers* another if it contains the entries of all decisions that precede the other.
+- A leader or candidate is *complete* if its log has the entries of all decisions of earlier terms.
+- An entry is *missed* up to term u if some leader after the entry's term, and no later than u,
+  lacks it. Such a leader may have overwritten the entry on other servers.
+
+**The argument** uses the records of :mod:`ballotproof.proofs.raft.membership_tree`. Induction shows
+that a candidate has the entries of its voters, unless they are missed. The rest is reasoning about
+a single state:
+
+1. If two prefixes cover each other, their configurations are adjacent
+   (`covering_prefixes_adjacent`). This is where the conditions of a change are needed.
 2. Let the leaders before term u be complete, and let a candidate of u lack some earlier decision.
    Take a first one, which no other such decision precedes. By (1), its configuration is adjacent to
    the candidate's (`lacking_is_adjacent`).
@@ -23,8 +37,6 @@ candidate's log. The rest follows within any single state:
 4. In the same way, any candidate with a quorum is complete (`majority_is_complete`). By (1), two
    such candidates of one term have adjacent configurations, and so a common voter: Election Safety
    (`winners_first`).
-
-**Source** Ours.
 """
 
 from __future__ import annotations
@@ -49,7 +61,7 @@ class Missed:
 class ReconfigurationProof(LogTreeProof):
     """The argument that both kinds of membership change share."""
 
-    missed: Set[Missed]
+    missed: Set[Missed]  # the entries that some later leader lacks
 
     def init(self) -> None:
         super().init()
@@ -81,10 +93,9 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def missed_stays(self) -> bool:
-        """An entry is *missed* up to term u if some later leader, of term u at most, lacks it. It
-        is then also missed up to every term after u.
+        """An entry that is missed up to some term is also missed up to every later term.
 
-        Holds because it is recorded for all of them.
+        Holds because a step that records an entry as missed does so for all later terms at once.
         """
         return all(
             Missed(x.term, x.place, u) in self.missed
@@ -95,10 +106,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def missed_by_leader(self) -> bool:
-        """What is recorded as missed is missed by some leader.
+        """If an entry is recorded as missed up to term u, some leader after the entry's term, and
+        no later than u, really lacks it.
 
-        Holds because later leaders have no entry that is appended after their election
-        (`leader_log_backed`), and append only entries of their own terms.
+        Holds because a leader that is elected without an entry of an earlier term never gets it: it
+        appends only entries of its own term (`leader_log_backed`).
         """
         return all(
             any(
@@ -112,10 +124,12 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def unmissed_led(self) -> bool:
-        """A later leader has every entry that is not recorded as missed.
+        """The leader of term u has every entry of an earlier term that is not recorded as missed up
+        to u.
 
-        Holds because the record is made at its election, or when the entry is appended; a new
-        leader has no entries of its term (`log_backed`, `winners_first`, `only_leaders_append`).
+        Holds because its election records every existing entry that it lacks. An entry that an
+        earlier leader appends after that election is recorded at once. This uses `log_backed`,
+        `winners_first` and `only_leaders_append`.
         """
         return all(
             self.holds(self.leader_log[u], n, t)
@@ -128,9 +142,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def missed_earlier(self) -> bool:
-        """What is missed up to a term without a leader is missed up to an earlier term.
+        """If an entry is missed up to a term that has no leader, it is already missed up to an
+        earlier term.
 
-        Holds because other lemmas imply it (`missed_by_leader`, `unmissed_led`).
+        Holds because the leader that lacks the entry must belong to an earlier term. This uses
+        `missed_by_leader` and `unmissed_led`.
         """
         return all(
             any(Missed(x.term, x.place, w) in self.missed for w in Term if w < x.until)
@@ -141,11 +157,13 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def later_logs_have(self) -> bool:
-        """A candidate whose log ends in a later term has every entry that is not missed.
+        """If a candidate's log ends in a later term than that of some entry, the log has that
+        entry, unless it is missed up to the candidate's term.
 
-        Holds because other lemmas imply it: its log is that of a leader who has the entry
-        (`candidate_log_backed`, `candidate_log_terms`, `only_leaders_append`, `missed_stays`,
-        `unmissed_led`), before those of its own term (`leader_logs_sorted`).
+        Holds because the candidate's log is a prefix of the log of that later term's leader. This
+        leader has the entry, and has it before all entries of its own term. This uses
+        `candidate_log_backed`, `candidate_log_terms`, `only_leaders_append`, `missed_stays`,
+        `unmissed_led` and `leader_logs_sorted`.
         """
         return all(
             self.holds(self.candidate_log[c, u], n, t)
@@ -162,7 +180,8 @@ class ReconfigurationProof(LogTreeProof):
         """A candidate whose log ends in the same term as a server's, and is no shorter, has all of
         that log.
 
-        Holds because other lemmas imply it (`log_backed`, `candidate_log_backed`).
+        Holds because both are prefixes of the log of that term's leader. This uses `log_backed` and
+        `candidate_log_backed`.
         """
         return all(
             self.same(self.log[m.dest], self.candidate_log[m.source, m.term], i)
@@ -179,7 +198,8 @@ class ReconfigurationProof(LogTreeProof):
     def logs_end_latest(self) -> bool:
         """The last entry of a log has its highest term.
 
-        Holds because other lemmas imply it (`log_backed`, `leader_log_terms`).
+        Holds because a log that ends in term t is a prefix of the log of t's leader, which has no
+        entries of later terms. This uses `log_backed` and `leader_log_terms`.
         """
         return all(
             self.log[s][i].term <= self.term_at(self.log[s], len(self.log[s]))
@@ -189,11 +209,12 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def up_to_date_has(self) -> bool:
-        """A candidate that passes a server's comparison of logs has the server's entries, unless a
-        leader up to its term misses them.
+        """If a candidate's log passes a server's up-to-date check, it has each of the server's
+        entries that is not missed up to the candidate's term.
 
-        Holds because other lemmas imply it (`requests_truthful`, `logs_end_latest`,
-        `later_logs_have`, `longer_logs_have`).
+        Holds because the check passes in two cases: the candidate's log ends in a later term, or it
+        ends in the same term and is no shorter. A lemma above covers each case. This uses
+        `requests_truthful`, `logs_end_latest`, `later_logs_have` and `longer_logs_have`.
         """
         return all(
             self.holds(self.candidate_log[m.source, m.term], i + 1, self.log[m.dest][i].term)
@@ -206,10 +227,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def choosable_kept(self) -> bool:
-        """A server that has stored an entry has it still, unless a leader up to its term misses it.
+        """A server that stored an entry in the entry's own term still has it, unless the entry is
+        missed up to the server's current term.
 
-        Holds because a server gives up an entry only if a leader sends another for its place
-        (`unmissed_led`, `missed_stays`).
+        Holds because a server deletes an entry only when a leader that lacks it sends a conflicting
+        one. This uses `unmissed_led` and `missed_stays`.
         """
         return all(
             self.holds(self.log[s], n, t)
@@ -221,12 +243,12 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def choosable_voted(self) -> bool:
-        """A candidate has what one of its voters has stored in an earlier term, unless a leader up
-        to the candidate's term misses it.
+        """If a server has stored an entry and votes in a later term, its candidate has that entry,
+        unless the entry is missed up to the candidate's term.
 
-        Holds because the voter has it (`choosable_kept`, `missed_stays`), and has compared the logs
-        (5.4.1). A server that stores something later has not voted yet (`no_votes_ahead`), and
-        nobody stands where it has a vote already (`votes_for_candidates`).
+        Holds because the voter still has the entry, and the candidate has passed its up-to-date
+        check. After voting, a server stores nothing more in earlier terms. This uses
+        `choosable_kept`, `missed_stays`, `no_votes_ahead` and `votes_for_candidates`.
         """
         return all(
             self.holds(self.candidate_log[c, u], n, t)
@@ -242,11 +264,12 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def choosable_led(self) -> bool:
-        """A leader has what one of its electors has stored in an earlier term, unless an *earlier*
-        leader misses it.
+        """A leader has each entry that one of its electors stored in an earlier term, unless some
+        leader strictly in between lacks it.
 
-        Holds because its term had no leader when they voted (`choosable_voted`, `missed_earlier`),
-        and they store nothing in earlier terms afterwards (`electors_voted`, `no_votes_ahead`).
+        Holds because this was true of it as a candidate, when its own term had no leader that could
+        lack the entry. Its electors store nothing more in earlier terms. This uses
+        `choosable_voted`, `missed_earlier`, `electors_voted` and `no_votes_ahead`.
         """
         return all(
             self.holds(self.leader_log[u], n, t)
@@ -284,7 +307,9 @@ class ReconfigurationProof(LogTreeProof):
     def covering_prefixes_adjacent(self) -> bool:
         """Prefixes that cover each other have adjacent configurations.
 
-        Holds because of the conditions of a change: each subclass gives its own reasons.
+        Holds because a leader may append a change only after the previous one is committed. The
+        details depend on the kind of change, and are in the proofs for single-server changes and
+        for joint consensus.
         """
         return all(
             self.are_adjacent(p, other)
@@ -319,13 +344,15 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def lacking_covers_candidate(self) -> bool:
-        """A decision that a candidate lacks covers the candidate's log.
+        """Let all leaders before a candidate's term be complete. If the candidate lacks a decision,
+        that decision's prefix covers the candidate's log.
 
-        Holds because other lemmas imply it. The candidate's latest change is not of a later term
-        than the decision, or it would come with it (`leader_logs_match`, `leader_log_backed`). So
-        the deciding leader has what precedes that change, before its decision
-        (`leader_logs_sorted`, `leader_log_terms`, `decisions_in_logs`, `only_leaders_append`,
-        `candidacies_recorded`, `prefixes_in_logs`).
+        Holds because the candidate's latest change has no later term than the decision. Otherwise a
+        complete leader would have made the change, and the candidate would have received the
+        decision's entry with it. So the deciding leader already had every decision that precedes
+        this change. This uses `leader_logs_match`, `leader_log_backed`, `leader_logs_sorted`,
+        `leader_log_terms`, `decisions_in_logs`, `only_leaders_append`, `candidacies_recorded` and
+        `prefixes_in_logs`.
         """
         return all(
             self.covers(e.prefix, k.prefix)
@@ -337,9 +364,10 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def lacking_has_first(self) -> bool:
-        """If a candidate lacks a decision, it lacks a first one.
+        """If a candidate lacks any decisions, one of them is the first. With single-server changes,
+        that is one with the shortest prefix.
 
-        Holds because other lemmas imply it: the decisions are finite (`decisions_recorded`).
+        Holds because there are only finitely many decisions (`decisions_recorded`).
         """
         return all(
             self.lacks_none(k)
@@ -349,10 +377,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def candidate_covers_lacking(self) -> bool:
-        """A candidate covers the first decisions that it lacks.
+        """A candidate's log covers the prefix of the first decision that it lacks.
 
-        Holds because other lemmas imply it: what precedes such a decision comes before it
-        (`decisions_recorded`, `decisions_in_logs`, `prefixes_in_logs`, `leader_log_terms`).
+        Holds because any decision that precedes this prefix comes before the first missing one, so
+        the candidate has it. This uses `decisions_recorded`, `decisions_in_logs`,
+        `prefixes_in_logs` and `leader_log_terms`.
         """
         return all(
             self.covers(k.prefix, e.prefix)
@@ -363,11 +392,12 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def lacking_is_adjacent(self) -> bool:
-        """If a candidate lacks a decision, it lacks one of an adjacent configuration.
+        """Let all leaders before a candidate's term be complete. If the candidate lacks any
+        decision, it lacks one whose configuration is adjacent to its own.
 
-        Holds because other lemmas imply it (`lacking_has_first`, `lacking_covers_candidate`,
-        `candidate_covers_lacking`, `covering_prefixes_adjacent`, `decisions_recorded`,
-        `candidacies_recorded`).
+        Holds because its log and the prefix of the first missing decision cover each other. This
+        uses `lacking_has_first`, `lacking_covers_candidate`, `candidate_covers_lacking`,
+        `covering_prefixes_adjacent`, `decisions_recorded` and `candidacies_recorded`.
         """
         return all(
             self.lacks_none(k)
@@ -381,10 +411,12 @@ class ReconfigurationProof(LogTreeProof):
     # ------------------------------------------------------------ step 3: Leader Completeness
     @invariant
     def electors_vouch(self) -> bool:
-        """A leader stood with every earlier decision that one of its electors has stored.
+        """If all earlier leaders are complete, a leader was elected with every earlier decision
+        whose entry one of its electors has stored.
 
-        Holds because other lemmas imply it: no earlier leader misses it (`choosable_led`,
-        `missed_by_leader`, `decisions_in_logs`, `winners_keep_log`, `winners_append_own`).
+        Holds because it could lack such an entry only if an earlier leader lacked it too. This uses
+        `choosable_led`, `missed_by_leader`, `decisions_in_logs`, `winners_keep_log` and
+        `winners_append_own`.
         """
         return all(
             self.stored[r, e.prefix.term] < e.index
@@ -397,11 +429,13 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def winners_lack_none(self) -> bool:
-        """If the leaders before it are complete, a leader stood with all earlier decisions.
+        """If all earlier leaders are complete, a leader was elected with all decisions of earlier
+        terms.
 
-        Holds because other lemmas imply it. Otherwise its electors (`elected_by_quorum`) and those
-        who stored a decision that it lacks (`decisions_stored`) are **quorums of adjacent
-        configurations** (`lacking_is_adjacent`), and have a server in common (`electors_vouch`).
+        Holds because it would otherwise lack a decision of an adjacent configuration. Its electors
+        and the servers that stored that decision would be **quorums of adjacent configurations**,
+        and so share a server. But the leader has every decision that an elector has stored. This
+        uses `elected_by_quorum`, `decisions_stored`, `lacking_is_adjacent` and `electors_vouch`.
         """
         return all(
             self.lacks_none(k)
@@ -411,10 +445,10 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def completeness_continues(self) -> bool:
-        """If the leaders before a term are complete, so is its own.
+        """If the leaders of all earlier terms are complete, so is the leader of this term.
 
-        Holds because other lemmas imply it (`leaders_stood`, `winners_lack_none`,
-        `winners_keep_log`, `decisions_in_logs`).
+        Holds because it was then elected with all earlier decisions, and a leader deletes no entry.
+        This uses `leaders_stood`, `winners_lack_none`, `winners_keep_log` and `decisions_in_logs`.
         """
         return all(self.is_complete(u) for u in Term if self.complete_before(u))
 
@@ -422,25 +456,28 @@ class ReconfigurationProof(LogTreeProof):
     def none_first_incomplete(self) -> bool:
         """There is no first term whose leader is not complete.
 
-        Holds because other lemmas imply it (`completeness_continues`).
+        Holds because all leaders before such a term would be complete, which makes its own leader
+        complete too (`completeness_continues`).
         """
         first = min((u for u in Term if not self.is_complete(u)), default=Term.first())
         return self.is_complete(first)
 
     @invariant
     def leaders_complete(self) -> bool:
-        """Every leader has all decisions of earlier terms.
+        """Every leader's log has the entries of all decisions of earlier terms.
 
-        Holds because other lemmas imply it (`none_first_incomplete`).
+        Holds because if any leader were incomplete there would be a first one, and there is none
+        (`none_first_incomplete`).
         """
         return all(self.is_complete(u) for u in Term)
 
     @invariant
     def later_leaders_complete(self) -> bool:
-        """What the leader of a term has committed, the leaders of later terms have (R4).
+        """Every entry that a leader has committed is in the logs of all later leaders (R4).
 
-        Holds because other lemmas imply it: they have its last decision (`decided_by_quorum`,
-        `decided_in_log`, `leaders_complete`), and so all before it (`leader_logs_match`).
+        Holds because they have the entry of its last decision, and by Log Matching all entries
+        before it. This uses `decided_by_quorum`, `decided_in_log`, `leaders_complete` and
+        `leader_logs_match`.
         """
         return super().later_leaders_complete()
 
@@ -454,9 +491,9 @@ class ReconfigurationProof(LogTreeProof):
     def voters_vouch(self) -> bool:
         """A candidate has every earlier decision that one of its voters has stored.
 
-        Holds because other lemmas imply it: no leader misses it (`leaders_complete`,
-        `missed_by_leader`, `choosable_voted`, `decisions_in_logs`, `candidacies_recorded`,
-        `candidacies_logs`).
+        Holds because it could lack such an entry only if some leader in between lacked it, and all
+        leaders are complete. This uses `leaders_complete`, `missed_by_leader`, `choosable_voted`,
+        `decisions_in_logs`, `candidacies_recorded` and `candidacies_logs`.
         """
         return all(
             self.stored[r, e.prefix.term] < e.index
@@ -469,10 +506,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def majority_is_complete(self) -> bool:
-        """A candidate with a quorum has all decisions of earlier terms.
+        """A candidate with the votes of a quorum has all decisions of earlier terms.
 
-        Holds because other lemmas imply it, as for leaders (`leaders_complete`,
-        `lacking_is_adjacent`, `decisions_stored`, `voters_vouch`).
+        Holds because it would otherwise lack a decision of an adjacent configuration. One of its
+        voters would have stored that decision, so the candidate would have it after all. This uses
+        `leaders_complete`, `lacking_is_adjacent`, `decisions_stored` and `voters_vouch`.
         """
         return all(self.lacks_none(k) for k in self.candidacies if self.has_majority(k))
 
@@ -480,9 +518,9 @@ class ReconfigurationProof(LogTreeProof):
     def complete_rivals_adjacent(self) -> bool:
         """Candidates of one term that lack no decision have adjacent configurations.
 
-        Holds because other lemmas imply it: what precedes either log is of an earlier term
-        (`candidacies_recorded`, `leader_log_terms`, `decisions_in_logs`,
-        `covering_prefixes_adjacent`).
+        Holds because every decision that precedes either log has an earlier term. Both candidates
+        have all of those, so their logs cover each other. This uses `candidacies_recorded`,
+        `leader_log_terms`, `decisions_in_logs` and `covering_prefixes_adjacent`.
         """
         return all(
             self.are_adjacent(k.prefix, rival.prefix)
@@ -495,10 +533,10 @@ class ReconfigurationProof(LogTreeProof):
     def one_majority(self) -> bool:
         """If a term has a leader, no other candidate has a quorum in it.
 
-        Holds because other lemmas imply it. Both are complete (`majority_is_complete`,
-        `winners_lack_none`, `leaders_complete`), so they have **quorums of adjacent
-        configurations** (`complete_rivals_adjacent`, `elected_by_quorum`), whose common member has
-        one vote (`electors_voted`).
+        Holds because the leader and such a candidate would both be complete, and so have **adjacent
+        configurations**. Their quorums would share a server, which votes only once in a term. This
+        uses `majority_is_complete`, `winners_lack_none`, `leaders_complete`,
+        `complete_rivals_adjacent`, `elected_by_quorum` and `electors_voted`.
         """
         return all(
             k.server == winner.server
@@ -510,9 +548,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def candidates_with_majority(self) -> bool:
-        """A candidate that has counted a quorum has one.
+        """If a candidate has counted the votes of a quorum, a quorum of its configuration has
+        really voted for it.
 
-        Holds because other lemmas imply it (`votes_counted`, `candidates_configuration`).
+        Holds because it counts only votes that were cast for it, and uses the configuration with
+        which it stood for election. This uses `votes_counted` and `candidates_configuration`.
         """
         return all(
             self.has_majority(k)
@@ -523,11 +563,11 @@ class ReconfigurationProof(LogTreeProof):
 
     @invariant
     def winners_first(self) -> bool:
-        """A candidate with the votes of a quorum is the first in its term.
+        """If a candidate has counted the votes of a quorum, its term has no leader yet.
 
-        Holds because other lemmas imply it: a leader there would be the candidate itself
-        (`candidates_stood`, `leaders_stood`, `candidates_with_majority`, `one_majority`), but that
-        was not elected yet (`candidates_not_elected`).
+        Holds because no server but a term's leader has a quorum in that term. So the leader would
+        be the candidate itself, which has not been elected yet. This uses `candidates_stood`,
+        `leaders_stood`, `candidates_with_majority`, `one_majority` and `candidates_not_elected`.
         """
         return all(
             self.leader_of[self.term[s]] is None

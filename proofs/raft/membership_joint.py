@@ -4,16 +4,20 @@
 :mod:`ballotproof.spec.raft.membership_joint`, for any number of servers, terms, entries and
 configuration changes, with restarts, and with messages that are lost, repeated or reordered. The
 proof does not assume that quorums intersect. Its one fact about counting is that two majorities of
-one set of servers intersect, which is a special case of the axiom on adjacent sets.
+one set of servers intersect.
+
+**Idea** A change from the members C_old to C_new takes two log entries. The first is a *joint*
+configuration, whose quorums need a majority of both sets. The second is the *simple* configuration
+C_new. Any two configurations that can compete need a majority of one common set, so their quorums
+intersect.
 
 **The argument** is that of :mod:`ballotproof.proofs.raft.membership`, which leaves one lemma to
-this file: prefixes that cover each other have adjacent configurations. A *prefix* is the beginning
-of a leader's log. It *covers* another if it contains the commits, called *decisions*, on which the
-other's latest change may rest.
+this page: prefixes that cover each other have adjacent configurations.
 
-1. Every configuration has two *halves*: its own members, and those of the configuration before it.
-   In a simple configuration both are the same (`changes_alternate`). So a quorum is always a
-   majority of each half, and configurations are *adjacent* if they share a half.
+1. Every configuration has two *halves*: the new half is its own members, and the old half is the
+   members of the configuration before it. In a simple configuration both are the same
+   (`changes_alternate`). So a quorum is always a majority of each half, and configurations are
+   *adjacent* if they share a half.
 2. A leader makes a change only if it knows that the previous one is committed. Unlike with changes
    of one server, that may be the decision of an earlier leader (`changes_decided`). So decisions
    are ordered by their terms first, and then by the lengths of their logs.
@@ -22,10 +26,11 @@ other's latest change may rest.
    same change (`covering_changes_consecutive`). The members of the earlier change are a half of
    both.
 
-**Not proved** `committed_at_quorum`, on which nothing here depends.
+**Not proved** The invariant `committed_at_quorum`, which says that each quorum of a later leader
+includes a server with a given committed entry. The theorem does not depend on it.
 
-**Source** Ours. D. Ongaro and J. Ousterhout, "In Search of an Understandable Consensus Algorithm"
-(USENIX ATC 2014), section 6, argue the case of one change.
+**Source** The proof is this project's own. D. Ongaro and J. Ousterhout, "In Search of an
+Understandable Consensus Algorithm" (USENIX ATC 2014), section 6, argue the case of one change.
 """
 
 from __future__ import annotations
@@ -65,11 +70,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def changes_alternate(self) -> bool:
-        """A joint configuration follows a simple one. A simple one follows a joint one, and has its
-        members.
+        """Joint and simple configurations alternate in a log. A simple one has the new members of
+        the joint one before it.
 
-        Holds because that is a condition of a change (`leaders_change`, `leaders_log`,
-        `leaders_log_length`, `changes_in_logs`).
+        Holds because a guard lets the leader append no other configuration. This uses
+        `leaders_change`, `leaders_log`, `leaders_log_length` and `changes_in_logs`.
         """
         return all(
             not self.is_joint_at(g.term, g.previous)
@@ -81,10 +86,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def logs_have_previous(self) -> bool:
-        """In every log with a change, the configuration before it is the recorded one.
+        """If a server's log contains a change, the configuration entry before it is at the index
+        that the change records as previous.
 
-        Holds because other lemmas imply it (`log_backed`, `changes_in_logs`,
-        `changes_consecutive`).
+        Holds because up to the change, the log equals that of the leader which made it. This uses
+        `log_backed`, `changes_in_logs` and `changes_consecutive`.
         """
         return all(
             self.latest_change(self.log[s][:i]) == g.previous
@@ -98,7 +104,8 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
     def logs_have_changes(self) -> bool:
         """Every configuration in a log is a recorded change.
 
-        Holds because other lemmas imply it (`log_backed`, `changes_recorded`).
+        Holds because the entry was copied from the leader that appended it, and was recorded at
+        that time. This uses `log_backed` and `changes_recorded`.
         """
         return all(
             any(g.index == i + 1 and g.term == self.log[s][i].term for g in self.changes)
@@ -114,10 +121,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def servers_previous(self) -> bool:
-        """A server finds the recorded configuration before its latest one.
+        """The second-latest configuration entry in a server's log is at the index that its latest
+        change records as previous.
 
-        Holds because other lemmas imply it (`log_backed`, `changes_in_logs`,
-        `changes_consecutive`).
+        Holds because up to that change, the log equals that of the leader which made it. This uses
+        `log_backed`, `changes_in_logs` and `changes_consecutive`.
         """
         return all(
             self.latest_change(self.log[s][: self.latest_change(self.log[s]) - 1]) == g.previous
@@ -129,10 +137,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def servers_changes(self) -> bool:
-        """A server has the same entries as the leader who made its latest change, there and at the
-        previous one.
+        """A server that has a change agrees with the leader which made it on two entries: the
+        change itself, and the previous configuration.
 
-        Holds because other lemmas imply it (`log_backed`, `changes_in_logs`).
+        Holds because the two logs are equal up to the change. This uses `log_backed` and
+        `changes_in_logs`.
         """
         return all(
             (g.index <= 0 or self.same(self.log[s], self.leader_log[g.term], g.index - 1))
@@ -150,10 +159,12 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def servers_old_half(self) -> bool:
-        """Every server uses the old half of its latest change.
+        """The old half that a server computes from its own log equals the old half of its latest
+        recorded change.
 
-        Holds because other lemmas imply it (`servers_previous`, `servers_changes`,
-        `changes_alternate`, `changes_in_logs`).
+        Holds because in a joint configuration the server reads the previous configuration entry,
+        which is the recorded one. In a simple configuration both halves are equal. This uses
+        `servers_previous`, `servers_changes`, `changes_alternate` and `changes_in_logs`.
         """
         return all(
             self.counts_old_half(s, g) for s in Server for g in self.changes if self.is_latest(s, g)
@@ -161,10 +172,10 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def leaders_latest(self) -> bool:
-        """The latest change of a leader is that of its recorded log.
+        """The latest change in a leader's recorded log is also the latest in its real log.
 
-        Holds because other lemmas imply it (`leaders_change`, `leaders_log`, `leaders_log_length`,
-        `changes_in_logs`).
+        Holds because the two logs are equal. This uses `leaders_change`, `leaders_log`,
+        `leaders_log_length` and `changes_in_logs`.
         """
         return all(
             self.is_latest(s, g)
@@ -176,10 +187,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def candidates_latest(self) -> bool:
-        """The latest change of a candidate is that of its candidacy.
+        """The latest change in a candidacy's prefix is also the latest in the candidate's real log.
 
-        Holds because other lemmas imply it (`candidates_change`, `candidacies_recorded`,
-        `candidacies_logs`, `candidates_log`, `candidates_log_length`, `prefixes_in_logs`).
+        Holds because a candidate's log does not change during its election. This uses
+        `candidates_change`, `candidacies_recorded`, `candidacies_logs`, `candidates_log`,
+        `candidates_log_length` and `prefixes_in_logs`.
         """
         return all(
             self.is_latest(k.server, g)
@@ -191,10 +203,12 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def candidates_with_majority(self) -> bool:
-        """A candidate that has counted a quorum has one.
+        """If a candidate has counted the votes of a quorum, a majority of each half of its
+        configuration has really voted for it.
 
-        Holds because other lemmas imply it (`votes_counted`, `candidates_configuration`,
-        `candidates_latest`, `servers_old_half`).
+        Holds because it counts only votes that were cast for it, and uses the same two halves as
+        its candidacy. This uses `votes_counted`, `candidates_configuration`, `candidates_latest`
+        and `servers_old_half`.
         """
         return super().candidates_with_majority()
 
@@ -224,11 +238,12 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def changes_decided(self) -> bool:
-        """The change before a change was committed by an earlier decision.
+        """Before a leader made a change, a decision had committed the previous configuration entry.
 
-        Holds because the leader knew it as committed (`leaders_change`, `commit_decided`,
-        `commit_agrees`, `decided_by_quorum`, `decisions_in_logs`, `leaders_log_length`,
-        `leaders_log`, `changes_in_logs`).
+        Holds because the leader's commit index had to include that entry, and it includes only
+        entries that this leader or an earlier one has committed. This uses `leaders_change`,
+        `commit_decided`, `commit_agrees`, `decided_by_quorum`, `decisions_in_logs`,
+        `leaders_log_length`, `leaders_log` and `changes_in_logs`.
         """
         return all(
             any(
@@ -245,11 +260,12 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def bases_known(self) -> bool:
-        """A leader still knows to be committed what it knew at each of its changes.
+        """A leader's commit index is at least the basis of each change that it has made in its
+        term.
 
-        Holds because its commit index does not decrease while it leads (`leaders_elected`), and a
-        new leader has made no change (`winners_first`, `only_leaders_append`, `changes_in_logs`,
-        `commit_not_negative`).
+        Holds because the basis was its commit index at the time, which does not decrease while it
+        leads. This uses `leaders_elected`, `winners_first`, `only_leaders_append`,
+        `changes_in_logs` and `commit_not_negative`.
         """
         return all(
             g.basis <= self.commit[s]
@@ -261,10 +277,11 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def own_changes_committed(self) -> bool:
-        """A leader knows that all configurations before a change of its own are committed.
+        """If a leader has appended a change, its commit index includes all earlier configuration
+        entries.
 
-        Holds because other lemmas imply it (`changes_recorded`, `changes_in_logs`,
-        `changes_consecutive`, `bases_known`).
+        Holds because they all lie at or before the basis of the change. This uses
+        `changes_recorded`, `changes_in_logs`, `changes_consecutive` and `bases_known`.
         """
         return all(
             j < self.commit[s]
@@ -305,11 +322,12 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def covering_has_previous(self) -> bool:
-        """A prefix that covers another contains the change before the other's latest one.
+        """If one prefix covers another, it contains the other's second-latest configuration entry.
 
-        Holds because other lemmas imply it: it contains the decision that committed that change
-        (`changes_decided`, `changes_in_logs`, `decisions_in_logs`, `prefixes_in_logs`), and all
-        before it (`leader_logs_match`).
+        Holds because the decision that committed this entry precedes the other prefix. So the first
+        prefix contains that decision's entry, and by Log Matching all entries before it. This uses
+        `changes_decided`, `changes_in_logs`, `decisions_in_logs`, `prefixes_in_logs` and
+        `leader_logs_match`.
         """
         return all(
             self.has_previous(p, h)
@@ -322,12 +340,13 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
 
     @invariant
     def covering_changes_consecutive(self) -> bool:
-        """If each of two prefixes contains the change before the other's latest one, their latest
-        changes share a half.
+        """If each of two prefixes contains the other's second-latest configuration entry, their
+        configurations share a half.
 
-        Holds because other lemmas imply it. A change in a prefix is its latest one
-        (`prefixes_in_logs`, `prefixes_latest`), or is not after the previous one
-        (`changes_in_logs`, `changes_consecutive`, `leader_logs_match`).
+        Holds because there are two cases. If such an entry is the latest in the prefix that
+        contains it, one configuration directly follows the other. Otherwise both prefixes have the
+        same second-latest entry, and so the same old half. This uses `prefixes_in_logs`,
+        `prefixes_latest`, `changes_in_logs`, `changes_consecutive` and `leader_logs_match`.
         """
         return all(
             self.share_half(p, g, other, h)
@@ -344,18 +363,19 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
     def covering_prefixes_adjacent(self) -> bool:
         """Prefixes that cover each other have adjacent configurations.
 
-        Holds because other lemmas imply it (`prefixes_have_changes`, `covering_has_previous`,
-        `covering_changes_consecutive`).
+        Holds because each contains the other's second-latest configuration entry, so their
+        configurations share a half. This uses `prefixes_have_changes`, `covering_has_previous` and
+        `covering_changes_consecutive`.
         """
         return super().covering_prefixes_adjacent()
 
     @invariant
     def adjacent_rivals_same(self) -> bool:
-        """A candidate with a quorum is the leader of its term, if their configurations are
-        adjacent.
+        """If a candidate has a quorum, and its configuration is adjacent to the one that elected
+        the leader of its term, then it is that leader.
 
-        Holds because other lemmas imply it: they have **majorities of the half that they share**
-        (`elected_by_quorum`), whose common member has one vote (`electors_voted`).
+        Holds because both have **majorities of the half that they share**. These have a common
+        server, which votes only once in a term. This uses `elected_by_quorum` and `electors_voted`.
         """
         return all(
             k.server == winner.server
@@ -370,9 +390,10 @@ class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
     def one_majority(self) -> bool:
         """If a term has a leader, no other candidate has a quorum in it.
 
-        Holds because other lemmas imply it. Both are complete (`majority_is_complete`,
-        `winners_lack_none`, `leaders_complete`), so their configurations are adjacent
-        (`complete_rivals_adjacent`, `adjacent_rivals_same`).
+        Holds because the leader and such a candidate would both be complete, and so have **adjacent
+        configurations**. Their quorums would share a server, which votes only once in a term. This
+        uses `majority_is_complete`, `winners_lack_none`, `leaders_complete`,
+        `complete_rivals_adjacent` and `adjacent_rivals_same`.
         """
         return super().one_majority()
 

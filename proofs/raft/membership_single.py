@@ -7,17 +7,16 @@ proof does not assume that quorums intersect. It uses one fact about counting: m
 *adjacent* configurations, which differ in at most one server, intersect.
 
 **The argument** is that of :mod:`ballotproof.proofs.raft.membership`, which leaves one lemma to
-this file: prefixes that cover each other have adjacent configurations. A *prefix* is the beginning
-of a leader's log. It *covers* another if it contains the commits, called *decisions*, on which the
-other's latest change may rest. A leader changes the configuration only after it has committed an
-entry of its own term, its *basis*. Two prefixes that contain each other's basis therefore end with
-the same change, or with consecutive ones (`covering_changes_consecutive`), and a change adds or
-removes one server (`changes_adjacent`).
+this page: prefixes that cover each other have adjacent configurations. A leader changes the
+configuration only after it has committed an entry of its own term, its *basis*. Two prefixes that
+contain each other's basis therefore end with the same change, or with consecutive ones
+(`covering_changes_consecutive`), and a change adds or removes one server (`changes_adjacent`).
 
-**Not proved** `committed_at_quorum`, on which nothing here depends.
+**Not proved** The invariant `committed_at_quorum`, which says that each quorum of a later leader
+includes a server with a given committed entry. The theorem does not depend on it.
 
-**Source** Ours. D. Ongaro, "bug in single-server membership changes" (raft-dev mailing list, 10
-July 2015) sketches why the corrected rule is safe.
+**Source** The proof is this project's own. D. Ongaro, "bug in single-server membership changes"
+(raft-dev mailing list, 10 July 2015) sketches why the corrected rule is safe.
 """
 
 from __future__ import annotations
@@ -44,10 +43,12 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
     # ------------------------------------------------------------------ configuration changes
     @invariant
     def changes_in_logs(self) -> bool:
-        """A change comes after a committed entry of its term, and that after the previous change.
+        """The basis of a change is an entry of the leader's own term. It lies before the change,
+        and at or after the previous configuration entry.
 
-        Holds because those are two of the conditions of a change (`leaders_change`,
-        `leaders_log`, `leaders_log_length`, `commit_in_log`).
+        Holds because a leader may append a change only after it has committed both the previous
+        change and an entry of its own term. This uses `leaders_change`, `leaders_log`,
+        `leaders_log_length` and `commit_in_log`.
         """
         return super().changes_in_logs() and all(
             (g.basis > 0 or g.index == 0) and self.holds(self.leader_log[g.term], g.basis, g.term)
@@ -56,9 +57,10 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
 
     @invariant
     def changes_adjacent(self) -> bool:
-        """A change adds or removes one server.
+        """A change adds or removes at most one server.
 
-        Holds because that is the third condition (`leaders_configuration`, `changes_in_logs`).
+        Holds because a guard lets the leader append no other configuration. This uses
+        `leaders_configuration` and `changes_in_logs`.
         """
         return all(
             self.adjacent(self.members_at(g.term, g.previous), self.members_at(g.term, g.index))
@@ -67,10 +69,11 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
 
     @invariant
     def changes_decided(self) -> bool:
-        """The basis of a change is a decision that its leader made before.
+        """The leader that made a change had committed its basis by an earlier decision.
 
-        Holds because its commit index was at an entry of its term (`leaders_commit`,
-        `decided_by_quorum`, `decisions_in_logs`, `leaders_log_length`, `commit_in_log`).
+        Holds because the basis was the leader's commit index and an entry of its own term, which
+        only a decision of that leader can commit. This uses `leaders_commit`, `decided_by_quorum`,
+        `decisions_in_logs`, `leaders_log_length` and `commit_in_log`.
         """
         return all(
             any(
@@ -83,10 +86,12 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
 
     @invariant
     def own_changes_committed(self) -> bool:
-        """Before a change of a leader, all configurations are committed.
+        """If a leader has appended a change, it has committed all earlier configuration entries in
+        its log.
 
-        Holds because other lemmas imply it (`changes_recorded`, `changes_in_logs`,
-        `changes_consecutive`, `changes_decided`, `decisions_in_logs`).
+        Holds because they all lie at or before the basis of the change, which the leader has
+        committed. This uses `changes_recorded`, `changes_in_logs`, `changes_consecutive`,
+        `changes_decided` and `decisions_in_logs`.
         """
         return all(
             j < self.decided[t]
@@ -100,13 +105,15 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
     # ------------------------------------------------------------------- adjacent configurations
     @invariant
     def covering_changes_consecutive(self) -> bool:
-        """If two prefixes contain each other's basis, they end with the same change, or one with
-        the change that is previous to the other's.
+        """Take two prefixes, each of which contains the basis of the other's latest change. Then
+        their latest changes are the same, or one directly follows the other.
 
-        Holds because other lemmas imply it. Both agree up to the later basis (`leader_logs_match`,
-        `changes_in_logs`). If one change is before that, it is the other's previous one or the same
-        (`changes_consecutive`, `prefixes_in_logs`, `prefixes_latest`). Otherwise both changes are
-        of the term of that basis (`leader_logs_sorted`), and so are the same.
+        Holds because the prefixes are equal up to the later of the two bases, by Log Matching. If
+        one change lies in that common part, it is the last configuration there, so the other change
+        equals it or directly follows it. Otherwise both changes have the term of that basis. One
+        leader then appended both as its next configuration, so they are the same. This uses
+        `leader_logs_match`, `changes_in_logs`, `changes_consecutive`, `prefixes_in_logs`,
+        `prefixes_latest` and `leader_logs_sorted`.
         """
         return all(
             self.is_same_change(g.term, g.index, h.term, h.index)
@@ -125,9 +132,11 @@ class MembershipProof(ReconfigurationProof, AbstractView, SingleServerChangeWith
     def covering_prefixes_adjacent(self) -> bool:
         """Prefixes that cover each other have adjacent configurations.
 
-        Holds because other lemmas imply it (`prefixes_have_changes`, `changes_decided`,
-        `changes_in_logs`, `prefixes_in_logs`, `covering_changes_consecutive`, `prefixes_members`,
-        `changes_adjacent`).
+        Holds because the basis of a change is a decision that precedes it, so each prefix contains
+        the other's basis. Their latest changes are then equal or consecutive, and one change adds
+        or removes only one server. This uses `prefixes_have_changes`, `changes_decided`,
+        `changes_in_logs`, `prefixes_in_logs`, `covering_changes_consecutive`, `prefixes_members`
+        and `changes_adjacent`.
         """
         return super().covering_prefixes_adjacent()
 

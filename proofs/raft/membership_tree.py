@@ -1,18 +1,28 @@
 """The tree of logs: where each election, commit and change of membership took place.
 
-**Theorem** Each election, each commit and each configuration entry has a place in the tree of the
-leaders' logs, and was counted by the configuration at that place.
+**Theorem** When Raft's membership changes, every leader is elected by a quorum of the latest
+configuration in the log with which it stood for election. Every commit is stored by a quorum of the
+latest configuration in the committing leader's log.
 
-**The argument** extends that of :mod:`ballotproof.proofs.raft.history`. What that proof says about
-votes, logs and messages is inherited. The lemmas that speak of quorums are replaced.
+**Idea** Each leader extends an initial segment of an earlier leader's log, so the logs of all
+leaders form a tree. Ghost fields record where in this tree each election, commit and membership
+change took place, and the lemmas say that these records are accurate. They hold for single-server
+changes and for joint consensus. :mod:`ballotproof.proofs.raft.membership` derives safety from them.
 
-The logs of all leaders form a tree, and every log is a `Prefix` of one of them. The ghosts record
-the prefix with which each candidate stood (`Candidacy`), the prefix by whose configuration each
-commit was counted (`Decision`), and the commit that allowed each configuration entry (`Change`).
-The lemmas about these records are local, and are proved by induction over the steps. They hold for
-both kinds of membership change. :mod:`ballotproof.proofs.raft.membership` draws the conclusions.
+The lemmas about votes, logs and messages are inherited from :mod:`ballotproof.proofs.raft.history`.
+Those that assume a fixed set of servers are replaced.
 
-**Source** Ours.
+**Definitions**
+
+- A *configuration* is the set of servers whose votes count. It is stored as a log entry.
+- A *prefix* is an initial segment of a leader's log. Its configuration is the latest one in it.
+- A *candidacy* records that a server stood for election in a term. Its prefix is the server's log
+  at that moment.
+- An *elector* of a leader is a server whose vote it had counted when it was elected.
+- A *decision* is one step in which a leader commits an entry. Its prefix is the leader's log at
+  that moment.
+- A *change* is a configuration entry that a leader has appended. Its *basis* is the last entry that
+  the leader knew to be committed by then.
 """
 
 from __future__ import annotations
@@ -28,7 +38,7 @@ from .history import RaftHistoryProof
 @record
 class Prefix:
     """The first ``length`` entries of the log of the leader of ``term``. The latest configuration
-    among them is at the index ``change``, which is 0 for that of the founders."""
+    among them is at the index ``change``, which is 0 for the initial configuration."""
 
     term: Term
     length: int
@@ -68,9 +78,9 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     commit."""
 
     prefixes: Set[Prefix]  # the logs that candidates and leaders have had
-    candidacies: Set[Candidacy]
-    decisions: Set[Decision]
-    changes: Set[Change]  # the founders count as a change at index 0
+    candidacies: Set[Candidacy]  # every election that was started
+    decisions: Set[Decision]  # every commit by a leader
+    changes: Set[Change]  # every change; the initial configuration counts as one at index 0
     electors: Map[Term, frozenset[Server]]  # whose votes the leader had when it was elected
     leader_change: Map[Term, int]  # the index of the latest configuration in the leader's log
 
@@ -149,9 +159,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     # ---------------------------------------------------------------------- the tree of logs
     @invariant
     def leader_logs_match(self) -> bool:
-        """Logs of leaders with entries of one term at one place are equal up to there.
+        """If the logs of two leaders have entries of the same term at one index, they are equal up
+        to that index (Log Matching).
 
-        Holds because other lemmas imply it: both are the log of that term (`leader_log_backed`).
+        Holds because up to that index, both equal the log of the leader that created the entry
+        (`leader_log_backed`).
         """
         return all(
             self.leader_log[t][j] == self.leader_log[u][j]
@@ -166,7 +178,8 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     def leader_logs_sorted(self) -> bool:
         """Along the log of a leader, terms do not decrease.
 
-        Holds because other lemmas imply it (`leader_log_backed`, `leader_log_terms`).
+        Holds because the entries before an entry of term t are in the log of t's leader, which has
+        no entry of a later term. This uses `leader_log_backed` and `leader_log_terms`.
         """
         return all(
             self.leader_log[t][j].term <= self.leader_log[t][i].term
@@ -177,10 +190,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def prefixes_in_logs(self) -> bool:
-        """A prefix lies within the leader's log, and its change is a configuration.
+        """Every recorded prefix lies within its leader's log, and the index of its latest change
+        points to a configuration entry, or is 0.
 
-        Holds because every log is part of a leader's (`log_backed`, `leaders_prefix`), and the
-        logs of leaders only grow.
+        Holds because this is true when the prefix is recorded, and a leader's log only grows
+        afterwards. This uses `log_backed` and `leaders_prefix`.
         """
         return all(
             0 <= p.change <= p.length <= len(self.leader_log[p.term])
@@ -190,10 +204,12 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def prefixes_latest(self) -> bool:
-        """A prefix has no configuration after its change.
+        """A recorded prefix has no configuration entry after the one that it names as its latest
+        change.
 
-        Holds because that is how it is recorded (`log_backed`, `leaders_prefix`), and what a leader
-        appends comes after it (`prefixes_in_logs`).
+        Holds because the record is made with the latest configuration entry, and entries that the
+        leader appends later lie beyond the prefix. This uses `log_backed`, `leaders_prefix` and
+        `prefixes_in_logs`.
         """
         return all(
             not self.is_change(p.term, i) for p in self.prefixes for i in range(p.change, p.length)
@@ -203,7 +219,8 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     def leaders_prefix(self) -> bool:
         """The whole log of each leader is recorded as a prefix.
 
-        Holds because it is recorded whenever it changes (`leaders_elected`).
+        Holds because a new prefix is recorded when the leader is elected, and whenever it appends
+        an entry (`leaders_elected`).
         """
         return all(
             self.whole_log(t) in self.prefixes for t in Term if self.leader_of[t] is not None
@@ -211,10 +228,12 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def leaders_change(self) -> bool:
-        """A leader uses the latest configuration of its recorded log.
+        """The index that the proof records for a leader's latest change is that of the last
+        configuration entry in the leader's log.
 
-        Holds because other lemmas imply it (`leaders_elected`, `leaders_prefix`,
-        `prefixes_in_logs`, `prefixes_latest`, `leaders_log`, `leaders_log_length`).
+        Holds because the leader's whole log is a recorded prefix, and such a prefix names its last
+        configuration entry correctly. This uses `leaders_elected`, `leaders_prefix`,
+        `prefixes_in_logs`, `prefixes_latest`, `leaders_log` and `leaders_log_length`.
         """
         return all(
             self.latest_change(self.log[s]) == self.leader_change[self.term[s]]
@@ -224,9 +243,10 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def leaders_configuration(self) -> bool:
-        """A leader counts the members of the latest configuration in its recorded log.
+        """The configuration that a leader uses is the latest one in its recorded log.
 
-        Holds because other lemmas imply it (`leaders_change`, `leaders_log`, `leaders_log_length`).
+        Holds because the leader's real log equals the recorded one, and their latest changes have
+        the same index. This uses `leaders_change`, `leaders_log` and `leaders_log_length`.
         """
         return all(
             self.configuration(self.log[s]) == self.members_in(self.whole_log(self.term[s]))
@@ -237,10 +257,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     # --------------------------------------------------------------------------- candidacies
     @invariant
     def candidacies_recorded(self) -> bool:
-        """A candidacy names the last entry of the candidate's log.
+        """A candidacy's prefix has the length and the last term of the log with which the server
+        stood for election. That last term is below the term of the election.
 
-        Holds because both are recorded when it stands, which it does once in a term, and only above
-        the terms of its entries (`terms_along_log`).
+        Holds because one step records both the log and the prefix. A server stands at most once in
+        a term, and only in a term above those of its entries (`terms_along_log`).
         """
         return all(
             k.prefix in self.prefixes
@@ -254,7 +275,8 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     def candidacies_logs(self) -> bool:
         """The prefix of a candidacy is the candidate's log.
 
-        Holds because other lemmas imply it (`candidacies_recorded`, `candidate_log_backed`).
+        Holds because a log that ends with an entry of term t is an initial segment of the log of
+        t's leader. This uses `candidacies_recorded` and `candidate_log_backed`.
         """
         return all(
             self.same(self.candidate_log[k.server, k.term], self.leader_log[k.prefix.term], i)
@@ -264,9 +286,10 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def candidate_log_terms(self) -> bool:
-        """A candidate has no entries of later terms.
+        """The log with which a server stood for election has no entries of terms after that
+        election.
 
-        Holds because no server has (`terms_along_log`).
+        Holds because no server has an entry of a term above its own (`terms_along_log`).
         """
         return all(
             self.candidate_log[s, t][i].term <= t
@@ -277,9 +300,9 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def candidates_stood(self) -> bool:
-        """Every candidate has a candidacy.
+        """Every candidate has a recorded candidacy for its current term.
 
-        Holds because it is recorded when the server stands.
+        Holds because the step that starts an election records one.
         """
         return all(
             any(k.server == s and k.term == self.term[s] for k in self.candidacies)
@@ -289,10 +312,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def candidates_change(self) -> bool:
-        """A candidate uses the latest configuration of its candidacy.
+        """A candidate's latest configuration entry is at the index that its candidacy records.
 
-        Holds because other lemmas imply it (`candidacies_recorded`, `candidacies_logs`,
-        `candidates_log`, `candidates_log_length`, `prefixes_in_logs`, `prefixes_latest`).
+        Holds because the record was accurate when the election began, and a candidate's log does
+        not change. This uses `candidacies_recorded`, `candidacies_logs`, `candidates_log`,
+        `candidates_log_length`, `prefixes_in_logs` and `prefixes_latest`.
         """
         return all(
             self.latest_change(self.log[k.server]) == k.prefix.change
@@ -302,10 +326,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def candidates_configuration(self) -> bool:
-        """A candidate counts the members of the latest configuration of its candidacy.
+        """A candidate counts votes by the configuration of its candidacy's prefix.
 
-        Holds because other lemmas imply it (`candidates_change`, `candidacies_recorded`,
-        `candidacies_logs`, `candidates_log`, `candidates_log_length`, `prefixes_in_logs`).
+        Holds because its log equals that prefix, and their latest changes have the same index. This
+        uses `candidates_change`, `candidacies_recorded`, `candidacies_logs`, `candidates_log`,
+        `candidates_log_length` and `prefixes_in_logs`.
         """
         return all(
             self.configuration(self.log[k.server]) == self.members_in(k.prefix)
@@ -316,7 +341,7 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     # ----------------------------------------------------------------------------- elections
     @invariant
     def leaders_reached(self) -> bool:
-        """A server that was elected in a term has reached it.
+        """A server that was elected in a term is in that term or a later one.
 
         Holds because terms do not decrease.
         """
@@ -324,9 +349,10 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def leaders_stood(self) -> bool:
-        """Every leader has a candidacy.
+        """Every leader has a recorded candidacy for the term in which it was elected.
 
-        Holds because it was a candidate (`candidates_stood`).
+        Holds because only a candidate is elected, and every candidate has such a record
+        (`candidates_stood`).
         """
         return all(
             any(k.term == t and self.is_unrivalled(k) for k in self.candidacies)
@@ -397,10 +423,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     # ----------------------------------------------------------------------------- decisions
     @invariant
     def decisions_in_logs(self) -> bool:
-        """A decision is for an entry of the leader's own term.
+        """The entry that a decision commits lies in the decision's prefix, and has the deciding
+        leader's own term.
 
-        Holds because the leader commits no other by counting (`leaders_log`, `leaders_log_length`,
-        `commit_not_negative`).
+        Holds because Raft's commit rule lets a leader count copies only for an entry of its own
+        term. This uses `leaders_log`, `leaders_log_length` and `commit_not_negative`.
         """
         return all(
             0 < e.index <= self.decided[e.prefix.term]
@@ -411,18 +438,21 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def decisions_recorded(self) -> bool:
-        """The log of a decision is recorded as a prefix.
+        """The prefix of every decision is among the recorded prefixes.
 
-        Holds because it is a leader's whole log (`leaders_prefix`, `leaders_elected`).
+        Holds because it was the leader's whole log at the time, which is always recorded. This uses
+        `leaders_prefix` and `leaders_elected`.
         """
         return all(e.prefix in self.prefixes for e in self.decisions)
 
     @invariant
     def decisions_stored(self) -> bool:
-        """A quorum of the configuration of a decision has stored its entry.
+        """The entry of each decision is stored by a quorum of the configuration that the leader
+        used for that decision.
 
-        Holds because the leader has counted them (`leaders_configuration`, `match_stored`,
-        `leaders_store`), and what is stored does not become less.
+        Holds because the leader counted those copies before it committed, and no server's stored
+        index falls below a committed entry. This uses `leaders_configuration`, `match_stored` and
+        `leaders_store`.
         """
         return all(
             self.is_quorum(
@@ -434,9 +464,10 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def decided_by_quorum(self) -> bool:
-        """What a leader has committed ends with a decision.
+        """If a leader has committed anything, the highest index that it has committed belongs to a
+        recorded decision.
 
-        Holds because it records each one.
+        Holds because every step in which a leader commits records a decision.
         """
         return all(
             self.decided[t] == 0
@@ -446,9 +477,10 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def decided_in_log(self) -> bool:
-        """What a leader has committed is in its log, and ends with an entry of its term.
+        """The last entry that a leader has committed is in its log, and has its own term.
 
-        Holds because other lemmas imply it (`decided_by_quorum`, `decisions_in_logs`).
+        Holds because a decision committed that entry, and this is true of every decision. This uses
+        `decided_by_quorum` and `decisions_in_logs`.
         """
         return all(
             self.decided[t] >= 0 and self.holds(self.leader_log[t], self.decided[t], t)
@@ -457,11 +489,12 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def leaders_commit(self) -> bool:
-        """A leader's commit index is its latest decision, once it is at an entry of its term.
+        """A leader's commit index is at least the index of its latest decision. The two are equal
+        once the commit index points to an entry of the leader's own term.
 
-        Holds because a new leader has no such entry (`log_backed`, `winners_first`,
-        `only_leaders_append`, `commit_in_log`, `commit_not_negative`), and only it decides in its
-        term (`leaders_elected`).
+        Holds because a new leader has no entry of its own term, and from then on only its own
+        decisions advance its commit index. This uses `log_backed`, `winners_first`,
+        `only_leaders_append`, `commit_in_log`, `commit_not_negative` and `leaders_elected`.
         """
         return all(
             self.decided[self.term[s]] <= self.commit[s]
@@ -476,10 +509,12 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
     # ------------------------------------------------------------------ configuration changes
     @invariant
     def changes_in_logs(self) -> bool:
-        """A change is an entry of its leader's term, and the previous change was committed.
+        """A change is an entry of its leader's term. Its basis lies before it, and at or after the
+        previous configuration entry.
 
-        Holds because that is a condition of a change (`leaders_change`, `leaders_log`,
-        `leaders_log_length`, `commit_in_log`).
+        Holds because a leader may append a change only when it knows that the previous one is
+        committed. This uses `leaders_change`, `leaders_log`, `leaders_log_length` and
+        `commit_in_log`.
         """
         return all(
             0 <= g.previous <= g.basis
@@ -491,10 +526,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def changes_consecutive(self) -> bool:
-        """There is no configuration between a change and the previous one.
+        """No configuration entry lies between a change and the entry that it records as the
+        previous configuration.
 
-        Holds because the previous one was the latest (`leaders_elected`, `leaders_prefix`,
-        `prefixes_latest`, `changes_in_logs`).
+        Holds because that entry was the leader's latest configuration when it appended the change.
+        This uses `leaders_elected`, `leaders_prefix`, `prefixes_latest` and `changes_in_logs`.
         """
         return all(
             not self.is_change(g.term, i)
@@ -504,10 +540,11 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def changes_recorded(self) -> bool:
-        """Every configuration that a leader has appended is a change.
+        """Every configuration entry that a leader has appended is recorded as a change.
 
-        Holds because it is recorded then, and a new leader has no entries of its term
-        (`log_backed`, `winners_first`, `only_leaders_append`).
+        Holds because the step that appends the entry also records it, and a newly elected leader
+        has no entries of its own term yet. This uses `log_backed`, `winners_first` and
+        `only_leaders_append`.
         """
         return Change(Term.first(), 0, 0, 0) in self.changes and all(
             any(g.term == t and g.index == i + 1 for g in self.changes)
@@ -526,18 +563,21 @@ class LogTreeProof(RaftHistoryProof, ReconfigurableWithHistory):
 
     @invariant
     def prefixes_have_changes(self) -> bool:
-        """The latest change of a prefix is recorded.
+        """The latest configuration entry of every prefix is a recorded change.
 
-        Holds because other lemmas imply it (`prefixes_in_logs`, `leader_log_backed`,
-        `changes_recorded`).
+        Holds because the entry was copied from the log of the leader that appended it, and was
+        recorded at that time. This uses `prefixes_in_logs`, `leader_log_backed` and
+        `changes_recorded`.
         """
         return all(any(self.ends_with(p, g) for g in self.changes) for p in self.prefixes)
 
     @invariant
     def prefixes_members(self) -> bool:
-        """A prefix has the configuration of its latest change.
+        """The latest configuration entry of a prefix equals the entry that the leader which made
+        that change appended.
 
-        Holds because other lemmas imply it (`leader_logs_match`, `changes_in_logs`).
+        Holds because both entries have the same index and term, so Log Matching makes them equal.
+        This uses `leader_logs_match` and `changes_in_logs`.
         """
         return all(
             self.is_same_change(p.term, p.change, g.term, g.index)

@@ -6,9 +6,13 @@ is refused (`none_shut_out`). The specification takes the committed log as given
 have the same one is State Machine Safety (:mod:`ballotproof.proofs.raft.deployed`); the two proofs
 are not composed mechanically.
 
-**The argument** The number of a command that has taken effect stays in the table until the client
-waits only for higher numbers, or until its session ends. Neither is undone, because a client has
-one session in its life.
+**The argument** A client numbers its commands, and the state machine keeps a *table* of the numbers
+that it has executed. A command is *new*, and takes effect, if its session is open, its client may
+still wait for it, and its number is not in the table.
+
+The number of a command that has taken effect stays in the table until the client waits only for
+higher numbers, or until its session ends. Neither is undone, because a client has one session in
+its life.
 
 **Source** ``ballotproof prove raft.pipelined_sessions::PipelinedSessions --auto`` inferred the
 lemmas. Their names and reasons were written afterwards.

@@ -5,19 +5,20 @@
 that change nothing there. This holds for every size, with restarts and with lost, repeated or
 reordered messages. It says nothing about liveness.
 
-**The argument** The mapping keeps the terms, and takes the rest from the ghosts of
-:mod:`ballotproof.proofs.raft.replication`. The two proofs that inherit it show for each action
-which abstract step it is:
+**The argument** The abstract state consists of each server's term, each leader's log, and how much
+of that log is stored and committed. The ghost fields of :mod:`ballotproof.proofs.raft.replication`
+already record the last three. It remains to name the abstract step that each action takes:
 
-- A time-out, or any message of a higher term, is ``join``.
-- ``become_leader`` is ``elect``. The term has no leader (`winners_first`), the candidate's log is a
-  prefix of a leader's (`candidates_in_tree`), and each voter has compared the logs
-  (`candidates_vouched`).
-- ``client_request`` is ``append``, and ``advance_commit`` is ``advance_commit``.
-- Accepting entries or a snapshot is ``store``. So is a leader's loss of entries in a crash.
+- A time-out, or any message of a higher term, moves a server to a higher term. That is the abstract
+  step ``join``.
+- Becoming the leader is the abstract step ``elect``, whose guards hold: the term has no leader
+  (`winners_first`), the candidate's log is a prefix of a leader's (`candidates_in_tree`), and each
+  voter has compared the logs (`candidates_vouched`).
+- Taking a client's command is the abstract step ``append``, and committing an entry is
+  ``advance_commit``.
+- Accepting entries or a snapshot is the abstract step ``store``, which sets how much of a leader's
+  log a server has. So is a leader's loss of entries in a crash.
 - Everything else changes nothing: sending, restarts, compaction, reads and leases.
-
-**Source** Ours.
 """
 
 from __future__ import annotations
@@ -59,9 +60,10 @@ class AbstractView(RaftProof, Reconfigurable):
     # ------------------------------------------------------------------ the guards of `elect`
     @invariant
     def candidates_in_tree(self) -> bool:
-        """The log of a candidate is a prefix of the log in which its last entry was made.
+        """A candidate's log is a prefix of the log of the leader that created its last entry.
 
-        Holds because other lemmas imply it (`log_backed`, `terms_along_log`).
+        Holds because any log with an entry of term t equals the log of t's leader up to that entry.
+        This uses `log_backed` and `terms_along_log`.
         """
         return all(
             self.log[s] == self.branch_of(self.log[s])
@@ -72,9 +74,10 @@ class AbstractView(RaftProof, Reconfigurable):
 
     @invariant
     def branches_configuration(self) -> bool:
-        """A candidate's log and that prefix of a leader's log have the same configuration.
+        """A candidate's log has the same configuration as the corresponding prefix of a leader's
+        log.
 
-        Holds because other lemmas imply it (`candidates_in_tree`).
+        Holds because the two have the same entries (`candidates_in_tree`).
         """
         return all(
             self.configuration(self.log[s]) == self.configuration(self.branch_of(self.log[s]))
@@ -90,8 +93,9 @@ class AbstractView(RaftProof, Reconfigurable):
         """In a term without a leader, a candidate has what its voters have stored in earlier terms,
         unless a leader in between lacks it.
 
-        Holds because other lemmas imply it (`votes_counted`, `choosable_voted`, `missed_by_leader`,
-        `candidates_log`, `candidates_log_length`).
+        Holds because each counted vote was really cast, after the voter had checked that the
+        candidate's log is up to date. That log has not changed since. This uses `votes_counted`,
+        `choosable_voted`, `missed_by_leader`, `candidates_log` and `candidates_log_length`.
         """
         return all(
             self.holds(self.log[s], n, t) or self.is_abandoned(n, t, self.term[s])

@@ -22,6 +22,19 @@ Raft forgets earlier votes and the logs of earlier leaders. The proof records th
 and states the properties in their terms. :mod:`ballotproof.proofs.raft.history` derives the paper's
 own formulation.
 
+**Definitions**
+
+- The *five safety properties* say that a term has at most one leader, a leader only appends, logs
+  that share an entry are equal up to it (Log Matching), later leaders have all committed entries,
+  and no two servers apply different entries at one index.
+- The *recorded log* of a term is the proof's copy of its leader's log. It remains when the leader
+  steps down.
+- A server has *stored* an entry in a term if it has acknowledged the entry to that term's leader,
+  or is that leader.
+- A leader's *matchIndex* for a follower is the index up to which their logs are known to match. Its
+  *nextIndex* is the index of the entry to send next.
+- In an AppendEntries message, *prevLogIndex* is the index of the entry before the new one.
+
 **Elections** A server votes once in a term, a leader has the votes of a quorum, and quorums
 intersect. :mod:`ballotproof.proofs.raft.election` has the details.
 
@@ -30,9 +43,9 @@ accepts an entry only if the entry before it matches. So a log with an entry of 
 equals the log of t's leader up to n. We call such a log *backed* (`log_backed`). Log Matching
 follows, because two logs with that entry equal the same leader's log.
 
-**Acknowledgements** A server has *stored* index n in term t if it has acknowledged n to the leader
-of t. While it stays in t, it keeps that leader's log up to n (`stored_log`). The leader's
-matchIndex never exceeds what is stored (`replies_truthful`, `match_stored`).
+**Acknowledgements** Suppose that a server has stored index n in term t. While it stays in t, it
+keeps the log of t's leader up to n (`stored_log`). The leader's matchIndex never exceeds what is
+stored (`replies_truthful`, `match_stored`).
 
 **Entries that may be committed** An entry of term t is *choosable* if each member of some quorum
 has stored it in t, or has not left t and may still store it. An entry that its leader has committed
@@ -266,7 +279,7 @@ class RaftProof(Raft):
 
     @invariant
     def only_leaders_append(self) -> bool:
-        """In a term without a leader nothing was appended, and nothing decided.
+        """In a term without a leader, no entry has been appended or committed.
 
         Holds because both are done by leaders alone (`leaders_elected`).
         """
@@ -406,12 +419,12 @@ class RaftProof(Raft):
 
     @invariant
     def appends_consistent(self) -> bool:
-        """AppendEntries is sent by a leader, and names an entry of its log, or the place before
-        the first.
+        """Every AppendEntries message comes from a leader. Its prevLogIndex is 0, or names an entry
+        of that leader's log with the right term.
 
-        Holds because nextIndex is never more than one above the end of the leader's log
-        (`next_in_log`), nor less than one (`next_above_match`, `match_not_negative`); and that log
-        (`leaders_elected`, `leaders_log`, `leaders_log_length`) only grows (`winners_first`).
+        Holds because nextIndex always lies between 1 and one past the end of the leader's log, and
+        that log only grows. This uses `next_in_log`, `next_above_match`, `match_not_negative`,
+        `leaders_elected`, `leaders_log`, `leaders_log_length` and `winners_first`.
         """
         return all(
             self.leader_of[m.term] is not None

@@ -12,8 +12,8 @@ whose epoch is new to it.
    holds the key.
 2. An offer that is new to its receiver is the holder's frozen copy (`new_offers_are_held`). To
    adopt it makes the receiver the holder, and ends the sender's holding in the same step.
-3. A receipt for a group's present epoch shows that it holds no more (`receipts_are_true`). So the
-   holder drops nothing.
+3. A group drops its frozen copy only on a receipt for its current epoch, which shows that the heir
+   has adopted the key (`receipts_are_true`). So the holder never drops the key.
 """
 
 from __future__ import annotations
