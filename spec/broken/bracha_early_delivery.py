@@ -4,8 +4,8 @@
 
 **Tempting** because one of the f + 1 is correct, so no other value can be delivered.
 
-**Source** Ours, by changing a threshold of G. Bracha, "Asynchronous Byzantine Agreement Protocols"
-(1987).
+**Source** Constructed for this project, by changing a threshold of G. Bracha, "Asynchronous
+Byzantine Agreement Protocols" (1987).
 
 **What goes wrong** The faulty replica helps one correct replica to deliver, and is silent to the
 others. They see only one ready replica, which does not convince them.

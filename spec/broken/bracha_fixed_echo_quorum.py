@@ -5,8 +5,8 @@
 **Tempting** because it is right for exactly 3f + 1 replicas, the size that most descriptions and
 tests use.
 
-**Source** Ours, by changing a threshold of G. Bracha, "Asynchronous Byzantine Agreement Protocols"
-(1987).
+**Source** Constructed for this project, by changing a threshold of G. Bracha, "Asynchronous
+Byzantine Agreement Protocols" (1987).
 
 **What goes wrong** Among five replicas, two sets of three may share only the faulty one. The sender
 gives two correct replicas one value, and the other two another. Both values are delivered.

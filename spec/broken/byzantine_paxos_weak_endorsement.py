@@ -4,7 +4,8 @@
 
 **Tempting** because one of the f + 1 is correct, and has checked that the value is safe.
 
-**Source** Ours, by weakening phase 2b of L. Lamport, "Byzantizing Paxos by Refinement" (2011).
+**Source** Constructed for this project, by weakening phase 2b of L. Lamport, "Byzantizing Paxos by
+Refinement" (2011).
 
 **What goes wrong** Several values can be safe in one ballot. A faulty leader suggests two, each is
 endorsed by one correct acceptor, and both are chosen.

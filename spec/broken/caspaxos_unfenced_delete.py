@@ -6,8 +6,8 @@ register.
 **Tempting** because the purpose of a deletion is to free space, and an empty register reads as a
 deleted one. But messages of lower ballots may still be in transit.
 
-**Source** Ours, by leaving out the fence against old ballots in the deletion of D. Rystsov,
-"CASPaxos: Replicated State Machines without logs" (2018).
+**Source** Constructed for this project, by leaving out the fence against old ballots in the
+deletion of D. Rystsov, "CASPaxos: Replicated State Machines without logs" (2018).
 
 **What goes wrong** An old proposal arrives after the erasure, and gets a vote. The next proposer
 reads the value that was deleted.

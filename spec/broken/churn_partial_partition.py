@@ -8,8 +8,8 @@ altogether.
 **Source** H. Howard and I. Abraham, "Raft does not Guarantee Liveness in the face of Network
 Faults" (2020), after an outage of etcd at Cloudflare.
 
-**What goes wrong** Nothing unsafe. A server that cannot win reaches one follower, and raises its
-term again and again. Each time there is a new election.
+**What goes wrong** Safety holds, but progress fails. A server that cannot win reaches one follower,
+and raises its term again and again. Each time there is a new election.
 """
 
 from __future__ import annotations

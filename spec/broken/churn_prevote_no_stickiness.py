@@ -8,8 +8,8 @@ that reaches no quorum disturbs nobody.
 **Source** H. Howard and I. Abraham, "Raft does not Guarantee Liveness in the face of Network
 Faults" (2020).
 
-**What goes wrong** Nothing unsafe. Two of three servers cannot reach each other, but each forms a
-quorum with the third. They depose each other in turn.
+**What goes wrong** Safety holds, but progress fails. Two of three servers cannot reach each other,
+but each forms a quorum with the third. They depose each other in turn.
 """
 
 from __future__ import annotations

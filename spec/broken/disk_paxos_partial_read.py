@@ -4,8 +4,8 @@
 
 **Tempting** because the copies of a block look like one block that is stored safely.
 
-**Source** Ours, by weakening the condition for the end of a phase in E. Gafni, L. Lamport, "Disk
-Paxos" (Distributed Computing 16(1), 2003).
+**Source** Constructed for this project, by weakening the condition for the end of a phase in E.
+Gafni, L. Lamport, "Disk Paxos" (Distributed Computing 16(1), 2003).
 
 **What goes wrong** The two quorums share a disk, but the processors read from other disks. Neither
 sees the other's block, and each commits its own value.

@@ -1,7 +1,7 @@
 """Bug: of the commands of each replica, only the latest is listed as a dependency.
 
-**Mistake** The others are taken to be reached through that one. The paper proposes this to keep the
-lists short.
+**Mistake** A list of dependencies omits a replica's earlier commands, on the assumption that its
+latest command depends on them. The paper proposes this to keep the lists short.
 
 **Tempting** because a replica's command does depend on its earlier ones. But recovery may put a
 no-op in its place, which depends on nothing.

@@ -9,8 +9,9 @@ collision it is not enough: within a classic quorum, two fast quorums must inter
 section 3.1; the base is SimplifiedFastPaxos of the TLA+ examples.
 
 **What goes wrong** Two acceptors have chosen in the fast ballot. The coordinator hears one of them
-and the third, cannot tell which value may be chosen, and asks for the wrong one. The assumption is
-checked before anything else; the second model skips that check.
+and the third, cannot tell which value may be chosen, and asks for the wrong one. The first model
+stops because the protocol's assumption about quorums is false. The second ignores the assumption,
+to show this run.
 """
 
 from __future__ import annotations

@@ -11,7 +11,8 @@ acceptors.
 Intersection Revisited" (OPODIS 2016).
 
 **What goes wrong** Phase 1 of the second ballot reaches none of the acceptors that chose in the
-first. The assumption is checked before anything else; the second model skips that check.
+first. The first model stops because the protocol's assumption about quorums is false. The second
+ignores the assumption, to show this run.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ epochs.
 
 **Tempting** because a group then need remember nothing of the keys that it has given away.
 
-**Source** Ours.
+**Source** Constructed for this project, by removing the comparison of epochs.
 
 **What goes wrong** The key arrives and is handed back. Then the first offer arrives once more, and
 both groups serve the key.

@@ -1,6 +1,7 @@
 """Bug: a follower cuts its log at its own high watermark.
 
-**Mistake** It does not ask the leader where their logs diverge.
+**Mistake** A follower deletes all records beyond the last one that it knows to be committed,
+instead of asking the leader where their logs diverge.
 
 **Tempting** because what is above the watermark is not committed, and can be fetched again. But a
 follower's watermark is one fetch behind.

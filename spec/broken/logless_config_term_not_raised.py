@@ -2,11 +2,11 @@
 
 **Mistake** A configuration keeps the term in which it was made.
 
-**Tempting** because an election does not change who the members are. This is
-:mod:`.raft_single_change_without_commit` again.
+**Tempting** because an election does not change who the members are. Raft's counterpart of this bug
+is :mod:`.raft_single_change_without_commit`.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** Two leaders change the same configuration differently, and no quorum learns that
 the first change is outdated. Disjoint quorums then elect two leaders in one term.

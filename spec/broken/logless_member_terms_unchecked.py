@@ -1,11 +1,13 @@
 """Bug: a leader changes the configuration before a quorum is in its term.
 
-**Mistake** The term quorum check is left out.
+**Mistake** The leader does not check that a quorum of the current configuration has reached its
+term.
 
-**Tempting** because a quorum has elected it. That was a quorum of an earlier configuration.
+**Tempting** because a quorum has elected it. But that may have been a quorum of an earlier
+configuration.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** A leader adds two servers, which get its configuration and not its term. They
 elect one of themselves in that term.

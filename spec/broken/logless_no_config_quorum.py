@@ -1,11 +1,11 @@
 """Bug: a leader changes the configuration before a quorum has the present one.
 
-**Mistake** The config quorum check is left out.
+**Mistake** The leader does not check that a quorum has received the current configuration.
 
 **Tempting** because only the latest configuration counts, and each overlaps the one before.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** The leader makes two changes that nobody hears of. The first configuration and
 the last elect a leader each, in one term.

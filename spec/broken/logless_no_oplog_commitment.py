@@ -4,8 +4,8 @@
 
 **Tempting** because the protocol is designed to reconfigure without waiting for the log.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** A leader commits an entry alone, and adds two servers. They elect one of
 themselves, with an empty log.

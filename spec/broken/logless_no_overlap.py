@@ -4,8 +4,8 @@
 
 **Tempting** because the leader has made sure that a quorum has its term and its configuration.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** A quorum of the old configuration and one of the new have nobody in common, and
 each has a leader of the same term.

@@ -4,8 +4,8 @@
 
 **Tempting** because every change raises the version. But two leaders can each make the next one.
 
-**Source** Ours, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and
-Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+**Source** Constructed for this project, by negating a rule of W. Schultz, S. Zhou, I. Dardik, S.
+Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
 
 **What goes wrong** Two leaders make different changes of one configuration, and neither outdates
 the other. Their quorums do not intersect, and elect a leader each, in one term.

@@ -7,7 +7,7 @@ a change of the group that was chosen in a lower slot but that it has not yet ex
 delay an entry for which a quorum has voted.
 
 **Source** The rule that is broken is in L. Lamport, "Paxos Made Simple" (2001), section 3: the
-servers that decide a slot are those that the state says, *alpha* slots before.
+servers that decide a slot are determined by the state a fixed number of slots, *alpha*, earlier.
 
 **What goes wrong** The old group decides the slot, and so does the new one, which need not have
 anyone in common with it.

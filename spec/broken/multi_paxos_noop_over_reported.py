@@ -9,7 +9,8 @@ filling gaps fast is what lets the rest of the log be executed.
 **Source** The rule that is broken is in L. Lamport, "Paxos Made Simple" (2001), section 3: phase 2
 of the slots in which phase 1 has found a value comes first.
 
-**What goes wrong** The entry reported was chosen, and one replica has executed it.
+**What goes wrong** The reported entry was already chosen. The no-op is then chosen for the same
+slot, so replicas can execute different entries there.
 """
 
 from __future__ import annotations

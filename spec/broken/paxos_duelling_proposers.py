@@ -7,8 +7,8 @@ start a higher ballot.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), section 2.4.
 
-**What goes wrong** Nothing unsafe. Two proposers outbid each other for ever, although every message
-arrives.
+**What goes wrong** Safety holds, but progress fails. Two proposers outbid each other for ever,
+although every message arrives.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """Bug: half of the acceptors are called a quorum.
 
-**Mistake** "At least half" instead of "more than half": two of four.
+**Mistake** A quorum needs "at least half" of the nodes instead of "more than half", so two of four
+are enough.
 
 **Tempting** because with an odd number of acceptors, the usual case, there is no difference, and so
 no test with three or five finds it.

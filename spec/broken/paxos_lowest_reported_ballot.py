@@ -1,6 +1,7 @@
 """Bug: a leader takes the value of the lowest ballot reported.
 
-**Mistake** min instead of max in the choice of phase 2a.
+**Mistake** In phase 2a, the leader adopts the reported vote with the lowest ballot instead of the
+highest.
 
 **Tempting** because the oldest vote has had the most time to be chosen. Two ballots do not expose
 the bug, because all reported votes are then from the same ballot.

@@ -4,8 +4,8 @@
 
 **Tempting** because f + 1 view changes are enough for a replica to send its own.
 
-**Source** Ours, by weakening the view change of M. Castro, B. Liskov, "Practical Byzantine Fault
-Tolerance" (1999).
+**Source** Constructed for this project, by weakening the view change of M. Castro, B. Liskov,
+"Practical Byzantine Fault Tolerance" (1999).
 
 **What goes wrong** A request is executed. The new primary hears only from the faulty replica and
 from the correct one that has no certificate, and proposes another request.

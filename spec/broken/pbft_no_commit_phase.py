@@ -5,8 +5,8 @@
 **Tempting** because a view has a certificate for only one request, and it saves a round of
 messages.
 
-**Source** Ours, by dropping the third phase of M. Castro, B. Liskov, "Practical Byzantine Fault
-Tolerance" (1999).
+**Source** Constructed for this project, by dropping the third phase of M. Castro, B. Liskov,
+"Practical Byzantine Fault Tolerance" (1999).
 
 **What goes wrong** One replica sees a certificate and executes. The others change the view without
 having seen it, so the new primary is free to propose another request.

@@ -1,11 +1,11 @@
 """Bug: a command is executed as often as it stands in the log.
 
-**Mistake** There are no sessions.
+**Mistake** The state machine does not remember which commands of a client it has executed.
 
-**Tempting** because the log holds each command once: the leader appends what it is sent. But
-clients send again what they have had no answer to, and cannot know whether it was lost.
+**Tempting** because the leader appends each request only once. But clients send again what they
+have had no answer to, and cannot know whether it was lost.
 
-**Source** Ours, by leaving out section 6.3 of Ongaro's thesis (2014).
+**Source** Constructed for this project, by leaving out section 6.3 of Ongaro's thesis (2014).
 
 **What goes wrong** The same command is appended twice, and executed twice.
 """

@@ -24,7 +24,7 @@ class HintedRefusals(Guided):
 
     @action
     def refuse_with_hint(self, m: AppendEntries) -> None:
-        """The consistency check fails."""
+        """A follower whose log fails the consistency check refuses, and says where its log ends."""
         self.network.receive(m)
         s = m.dest
         self.adopt(s, m.term)
@@ -36,7 +36,7 @@ class HintedRefusals(Guided):
 
 
 class CommitOnNack(HintedRefusals):
-    """The hint is taken for a match."""
+    """The leader treats the index in a refusal as acknowledged."""
 
     @action
     def handle_append_reply(self, m: AppendReply) -> None:

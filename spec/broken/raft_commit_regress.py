@@ -1,6 +1,7 @@
 """Bug: a follower takes over the leader's commit index although its own is higher.
 
-**Mistake** Receiver's rule 5 without its condition: the commit index becomes what the message says.
+**Mistake** A follower sets its commit index from every AppendEntries message, without checking that
+the new value is higher.
 
 **Tempting** because the leader knows best how far its log is committed. It does, but messages
 arrive in any order, and this one may be older than what the follower has been told already.

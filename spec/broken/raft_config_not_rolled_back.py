@@ -53,7 +53,8 @@ class KeptConfiguration(GuidedSingleServerChange):
             self.refresh(m.dest)
 
     def may_reconfigure(self, entry: Entry | None) -> bool:
-        """Any entry may: it can take the place of a configuration."""
+        """Any new entry may change the configuration, because it may overwrite a configuration
+        entry."""
         return entry is not None
 
     @invariant
@@ -63,7 +64,7 @@ class KeptConfiguration(GuidedSingleServerChange):
 
 
 class NotRolledBack(KeptConfiguration):
-    """Only a configuration changes the configuration."""
+    """The variable is updated only when a configuration entry arrives."""
 
     def may_reconfigure(self, entry: Entry | None) -> bool:
         return entry is not None and self.is_configuration(entry.value)

@@ -5,8 +5,8 @@
 **Tempting** because the log puts everything in order, configurations too. But they are in force
 before they are agreed upon, and not everywhere at once.
 
-**Source** Figure 10 of the Raft paper (USENIX ATC 2014, section 6), which shows two majorities of
-one time.
+**Source** Figure 10 of the Raft paper (USENIX ATC 2014, section 6), which shows two disjoint
+majorities at the same moment.
 
 **What goes wrong** The leader of three servers removes the other two, and commits the change alone
 under the new configuration. The other two have not received it and are a majority of the old

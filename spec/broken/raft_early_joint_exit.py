@@ -6,8 +6,8 @@
 without the first. But once C_new is in the log, the leader no longer needs a majority of the old
 configuration.
 
-**Source** Ours, by negating the rule of section 6 of the Raft paper (USENIX ATC 2014) that C_new
-may be created once C_old,new has been committed.
+**Source** Constructed for this project, by negating the rule of section 6 of the Raft paper (USENIX
+ATC 2014) that C_new may be created once C_old,new has been committed.
 
 **What goes wrong** The leader commits by the new configuration alone, and a majority of the old one
 elects a leader that lacks the entry, as in :mod:`.raft_joint_new_majority`.

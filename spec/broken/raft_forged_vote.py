@@ -4,7 +4,7 @@
 
 **Tempting** because every server follows the rules, and the network is thought to be private.
 
-**Source** Ours. Raft assumes that a message comes from its sender.
+**Source** Constructed for this project. Raft assumes that a message comes from its sender.
 
 **What goes wrong** Two servers stand in one term, and the third votes for one of them. A single
 forged vote elects the other as well.

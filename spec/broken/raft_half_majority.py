@@ -1,12 +1,13 @@
 """Bug: half of the servers are called a majority.
 
-**Mistake** "At least half" instead of "more than half": two of four.
+**Mistake** A quorum needs "at least half" of the nodes instead of "more than half", so two of four
+are enough.
 
 **Tempting** because with an odd number of servers, the usual case, there is no difference, and no
 test with three or five finds it. With two servers it even seems to be a feature: one may fail.
 
-**Source** Ours, by negating the definition of a majority, on which section 5.2 of the Raft paper
-(2014) rests.
+**Source** Constructed for this project, by negating the definition of a majority, on which section
+5.2 of the Raft paper (2014) rests.
 
 **What goes wrong** The two halves elect a leader each, in the same term. Quorum intersection is
 checked before anything else; the other models skip that check, to show what it is there for.

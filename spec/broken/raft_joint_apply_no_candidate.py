@@ -7,10 +7,10 @@ raise.
 
 **Source** The first example of etcd issue 12359 (2020).
 
-**What goes wrong** Nothing unsafe. A new server is to replace an old one. The old server knows that
-the joint configuration is committed; the new one does not, and has the longer log. If the leader
-stops now, the new server refuses its vote to the old one. It starts no election itself, because it
-believes that it is a learner.
+**What goes wrong** Safety holds, but progress fails. A new server is to replace an old one. The old
+server knows that the joint configuration is committed; the new one does not, and has the longer
+log. If the leader stops now, the new server refuses its vote to the old one. It starts no election
+itself, because it believes that it is a learner.
 """
 
 from __future__ import annotations

@@ -7,9 +7,10 @@
 **Source** E. Hoch (raft-dev mailing list, 2014), as listed in dranov/protocol-bugs-list; the rule
 that mends it is in section 4.2.2 of Ongaro's thesis (2014).
 
-**What goes wrong** Nothing unsafe. The leader appends C_new, of which it is no member, and
-restarts. It no longer starts elections. The new server is still in the joint configuration, so it
-needs the old leader's vote, which is refused because its log is shorter. Nobody can be elected.
+**What goes wrong** Safety holds, but progress fails. The leader appends C_new, of which it is no
+member, and restarts. It no longer starts elections. The new server is still in the joint
+configuration, so it needs the old leader's vote, which is refused because its log is shorter.
+Nobody can be elected.
 """
 
 from __future__ import annotations

@@ -5,8 +5,8 @@
 **Tempting** because the new configuration is what everybody is heading for, and the one in force is
 the latest in the log. But those that have not heard of it go by the old one.
 
-**Source** Ours, by negating the rule of section 6 of the Raft paper (USENIX ATC 2014) that
-agreement requires separate majorities from both configurations.
+**Source** Constructed for this project, by negating the rule of section 6 of the Raft paper (USENIX
+ATC 2014) that agreement requires separate majorities from both configurations.
 
 **What goes wrong** The leader of three servers removes the other two, and commits the joint
 configuration alone. The other two are a majority of C_old, and elect a leader without that entry.

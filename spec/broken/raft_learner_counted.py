@@ -6,8 +6,8 @@ counts towards it.
 **Tempting** because a learner's copy of an entry is as durable as a voter's. But quorums that count
 learners need not intersect the quorums of voters.
 
-**Source** Ours, by negating the rule of section 4.2.1 of Ongaro's thesis (2014) that servers
-without a vote are not counted for majorities.
+**Source** Constructed for this project, by negating the rule of section 4.2.1 of Ongaro's thesis
+(2014) that servers without a vote are not counted for majorities.
 
 **What goes wrong** One voter is elected by a learner, and has a learner store its entry; the other
 voter is elected by the other learner.

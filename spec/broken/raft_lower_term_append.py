@@ -4,8 +4,8 @@
 
 **Tempting** because the consistency check seems to protect the log, whoever calls.
 
-**Source** Ours, by negating receiver's rule 1 of AppendEntries in Figure 2 of the Raft paper
-(2014).
+**Source** Constructed for this project, by negating receiver's rule 1 of AppendEntries in Figure 2
+of the Raft paper (2014).
 
 **What goes wrong** A server helps to elect a new leader, and then helps the old one to commit an
 entry that the new one lacks.

@@ -4,7 +4,8 @@
 
 **Tempting** because matchIndex "increases monotonically". It does so within one term.
 
-**Source** Ours, by negating "reinitialized after election" in Figure 2 of the Raft paper (2014).
+**Source** Constructed for this project, by negating "reinitialized after election" in Figure 2 of
+the Raft paper (2014).
 
 **What goes wrong** A follower acknowledges an entry. The next leader overwrites that entry in the
 log of the first leader, which is elected again, and believes that its follower has the new entry.

@@ -5,8 +5,8 @@
 **Tempting** because it prevents holes, which is what the check seems to be for. The previous
 entries differ only after two leaders have each appended an entry without replicating it.
 
-**Source** Ours, by negating half of receiver's rule 2 of AppendEntries in Figure 2 of the Raft
-paper (2014); section 5.3 derives log matching from it by induction.
+**Source** Constructed for this project, by negating half of receiver's rule 2 of AppendEntries in
+Figure 2 of the Raft paper (2014); section 5.3 derives log matching from it by induction.
 
 **What goes wrong** A server holds an entry that its leader never replicated. A later leader has
 another one at that place, and appends the next. The server takes that one, so that two logs agree

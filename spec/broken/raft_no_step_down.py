@@ -6,8 +6,8 @@ the votes that it has collected.
 **Tempting** because many handlers compare and update terms, and it is easy to forget in one of them
 that the server must also become a follower.
 
-**Source** Ours, by negating half of "convert to follower" in Figure 2 of the Raft paper (2014),
-section 5.1.
+**Source** Constructed for this project, by negating half of "convert to follower" in Figure 2 of
+the Raft paper (2014), section 5.1.
 
 **What goes wrong** A candidate keeps the votes of an earlier term and votes for its rival in the
 new term. It becomes leader with the old votes, and the rival is elected too.

@@ -6,8 +6,8 @@ the restriction of section 5.4.1.
 **Tempting** because elections are safe without it, each term has one leader, and logs are made
 equal by the leader afterwards. But the leader's log may lack a committed entry.
 
-**Source** Ours, by negating receiver's rule 2 of RequestVote in Figure 2 of the Raft paper (2014);
-section 5.4.1 says why the rule is there.
+**Source** Constructed for this project, by negating receiver's rule 2 of RequestVote in Figure 2 of
+the Raft paper (2014); section 5.4.1 says why the rule is there.
 
 **What goes wrong** A leader commits an entry with one follower. The third server, whose log is
 empty, is elected in the next term with the former leader's vote. Its log lacks the entry, and will

@@ -4,7 +4,8 @@
 
 **Tempting** because other commands do not wait either, and the log keeps them in order.
 
-**Source** Ours, by negating the rule of section 4.1 of Ongaro's thesis (2014).
+**Source** Constructed for this project, by negating the rule of section 4.1 of Ongaro's thesis
+(2014).
 
 **What goes wrong** A leader of three removes one server and then another, and commits both by
 itself. The two have heard of neither change, and elect a leader.

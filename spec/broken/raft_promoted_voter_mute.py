@@ -8,9 +8,9 @@ one.
 **Source** Reported for raft-rs (issue 57, 2018); the rule is in section 4.1 of Ongaro's thesis
 (2014).
 
-**What goes wrong** Nothing unsafe. Two voters commit the promotion of a learner, and the leader
-stops before the learner hears of it. The remaining voter needs the learner's vote, but only a
-leader could tell the learner that it may vote.
+**What goes wrong** Safety holds, but progress fails. Two voters commit the promotion of a learner,
+and the leader stops before the learner hears of it. The remaining voter needs the learner's vote,
+but only a leader could tell the learner that it may vote.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Succession(SingleServerChange):
         return self.takes_part(r) and self.up_to_date(m, self.log[r])
 
     def takes_part(self, s: Server) -> bool:
-        """Everybody who is asked."""
+        """Every server that is asked may vote, even if it believes that it is a learner."""
         return True
 
     def grants(self, s: Server, m: RequestVote) -> bool:

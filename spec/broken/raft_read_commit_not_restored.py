@@ -1,6 +1,7 @@
 """Bug: the only server of a cluster answers reads before it has its commit index back.
 
-**Mistake** A leader that is a quorum by itself skips the steps of ReadIndex, the first one too.
+**Mistake** A leader that is a quorum by itself skips the round of heartbeats before a read, and
+also does not wait until it has committed an entry of its term.
 
 **Tempting** because nobody else can have committed anything. But it may have committed entries
 itself before a restart, and the commit index is not on disk.

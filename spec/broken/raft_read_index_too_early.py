@@ -1,6 +1,6 @@
 """Bug: a new leader notes its commit index before it has committed an entry of its term.
 
-**Mistake** The first step of ReadIndex is left out.
+**Mistake** A new leader serves reads at once, without first committing an entry of its own term.
 
 **Tempting** because a quorum confirms the leadership, and by Leader Completeness the leader has
 every committed entry. But a new leader does not yet know which of its entries are committed.

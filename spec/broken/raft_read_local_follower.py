@@ -5,7 +5,8 @@
 **Tempting** because all that a follower has applied is committed, and reads are spread over all
 servers. But not all that is committed is applied there.
 
-**Source** Ours, by negating the rule for followers in section 6.4 of Ongaro's thesis (2014).
+**Source** Constructed for this project, by negating the rule for followers in section 6.4 of
+Ongaro's thesis (2014).
 
 **What goes wrong** A client is told that its write is done, asks a follower, and does not find it.
 Nothing has to fail for that.

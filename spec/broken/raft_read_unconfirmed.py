@@ -1,6 +1,6 @@
 """Bug: a leader answers reads from its own state, without asking whether it leads.
 
-**Mistake** No round of heartbeats.
+**Mistake** The leader skips the round of heartbeats by which a quorum confirms that it still leads.
 
 **Tempting** because the leader has every committed entry, and no other server commits any. But it
 may have been deposed, which it cannot rule out without contacting a quorum.

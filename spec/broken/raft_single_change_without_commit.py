@@ -1,7 +1,7 @@
 """Bug: a new leader changes the membership before it has committed anything.
 
-**Mistake** One server at a time, and one change at a time, as the thesis had it; but a leader need
-not have committed an entry of its own term.
+**Mistake** A leader changes one server at a time, and waits until the previous change is committed,
+as Ongaro's thesis requires. But it does not first commit an entry of its own term.
 
 **Tempting** because majorities of sets that differ by one server always intersect, which is the
 whole idea. It took the author and his readers a year to see what is missing.
@@ -24,16 +24,16 @@ from ..raft.replication import Value
 
 
 class WithoutCommit(SingleServerChangeWithHistory):
-    """The condition of 2015 left out."""
+    """A leader may begin a change before it has committed an entry of its term."""
 
     def own_entry_committed(self, s: Server) -> bool:
         return True
 
 
 class WithoutCommitScheduled(WithoutCommit):
-    """The same in a hurry: who may stand in which term, who may talk to whom, and what may be asked
-    of whom is given. That leaves behaviours out, so the search is short; those that remain are
-    behaviours of the class above."""
+    """The same bug with a narrower search. Constants fix the candidates of each term, who talks to
+    whom, and which changes are requested. Every behaviour that remains is also one of the class
+    above."""
 
     stands = Const[frozenset[tuple[Term, Server]]]()
     talks = Const[frozenset[tuple[Server, Server]]]()

@@ -6,8 +6,9 @@
 keeping. But a message may be late, or sent twice, and in the meantime the follower has told the
 leader of entries after the snapshot.
 
-**Source** Ours, by negating rule 6 of InstallSnapshot (Figure 13 of the extended Raft paper, Figure
-5.3 of Ongaro's thesis, 2014): what follows the last entry of the snapshot is retained.
+**Source** Constructed for this project, by negating rule 6 of InstallSnapshot (Figure 13 of the
+extended Raft paper, Figure 5.3 of Ongaro's thesis, 2014): what follows the last entry of the
+snapshot is retained.
 
 **What goes wrong** A snapshot arrives twice. In between, the follower acknowledges another entry,
 which the leader then commits. The second copy of the snapshot deletes that entry.

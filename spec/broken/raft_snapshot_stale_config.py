@@ -37,7 +37,7 @@ class KeptWithSnapshots(KeptConfiguration, SnapshotsWithHistory):
 
 
 class StaleConfiguration(KeptWithSnapshots):
-    """The higher index wins."""
+    """A server keeps its configuration if that has a higher index than the snapshot's."""
 
     def supersedes(self, m: InstallSnapshot) -> bool:
         return self.latest_change(m.data) >= self.since[m.dest]

@@ -5,8 +5,8 @@
 **Tempting** because a snapshot is as good as the log that it replaces. But a log can be shortened
 again, and what has been given to a state machine cannot be taken back.
 
-**Source** Ours, by negating section 5.1 of Ongaro's thesis (2014): servers take snapshots of
-committed entries.
+**Source** Constructed for this project, by negating section 5.1 of Ongaro's thesis (2014): servers
+take snapshots of committed entries.
 
 **What goes wrong** An entry that nobody else has is in the snapshot of a leader. The leader is
 replaced; the entry is applied, since it is in the snapshot; and another is committed in its place.

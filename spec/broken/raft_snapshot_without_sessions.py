@@ -2,10 +2,11 @@
 
 **Mistake** The table of sessions is kept beside the state machine, and only the latter is sent.
 
-**Tempting** because the two are written by different people. But what is executed depends on both.
+**Tempting** because sessions usually belong to the Raft library, and snapshots to the application.
+But what is executed depends on both.
 
-**Source** Ours, from section 6.3 of Ongaro's thesis (2014), which makes sessions part of the
-replicated state, and chapter 5.
+**Source** Constructed for this project, from section 6.3 of Ongaro's thesis (2014), which makes
+sessions part of the replicated state, and chapter 5.
 
 **What goes wrong** A server that was brought up to date by a snapshot executes a command again that
 is in the snapshot.

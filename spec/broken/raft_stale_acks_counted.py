@@ -5,8 +5,8 @@
 **Tempting** because the answer is to this very server, and a leader never changes its log. But
 between two of its terms it was a follower.
 
-**Source** Ours, by negating the rule of section 5.1 of the Raft paper (2014) that what comes with a
-stale term is rejected.
+**Source** Constructed for this project, by negating the rule of section 5.1 of the Raft paper
+(2014) that what comes with a stale term is rejected.
 
 **What goes wrong** The acknowledgement of an entry is delayed. The next leader overwrites the entry
 in the log of the first leader, which is elected again, and takes the old answer to be about the new

@@ -10,8 +10,8 @@ fails. But a leader may be able to send heartbeats while it receives no replies.
 Faults" (2020), after an outage at Cloudflare; reported in another form for openraft (issue 2080,
 2026).
 
-**What goes wrong** Nothing unsafe. The leader can send messages but receives none, so it commits
-nothing. Its heartbeats keep the followers from electing another leader.
+**What goes wrong** Safety holds, but progress fails. The leader can send messages but receives
+none, so it commits nothing. Its heartbeats keep the followers from electing another leader.
 """
 
 from __future__ import annotations

@@ -10,8 +10,9 @@ the other servers ignore those requests.
 leader at a lower term"), with the test TestFreeStuckCandidateWithCheckQuorum; Ongaro's thesis
 (2014), section 4.2.3, says that a leader's messages bring such a server back.
 
-**What goes wrong** Nothing unsafe. A server starts an election and loses while the others have a
-leader. They ignore its vote requests for ever, and it ignores the leader, whose term is lower.
+**What goes wrong** Safety holds, but progress fails. A server starts an election and loses while
+the others have a leader. They ignore its vote requests for ever, and it ignores the leader, whose
+term is lower.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from ..raft.replication import AppendEntries, Value
 
 
 class Rejoining(CheckQuorum):
-    """CheckQuorum, with a claim about servers that have stood in vain."""
+    """CheckQuorum, with the property that a server which has lost an election can rejoin."""
 
     @action
     def client_request(self, s: Server, v: Value) -> None:
@@ -64,7 +65,7 @@ class StuckCandidate(Rejoining):
 
     @action
     def drop_append_entries(self, m: AppendEntries) -> None:
-        """Otherwise say nothing."""
+        """Discard AppendEntries of an earlier term without a reply."""
         self.network.receive(m)
         require(m.term < self.term[m.dest])
 

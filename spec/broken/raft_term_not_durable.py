@@ -5,8 +5,8 @@
 **Tempting** because the term comes back with the next message. But the server then treats that term
 as new, and clears its vote.
 
-**Source** The same class as the vote that is not stored: SOFAJRaft read a missing metadata file as
-term 0; the rule that is broken is "persistent state" in Figure 2 of the Raft paper (2014).
+**Source** SOFAJRaft read a missing metadata file as term 0; the rule that is broken is "persistent
+state" in Figure 2 of the Raft paper (2014).
 
 **What goes wrong** A server votes in term t, restarts, and falls back to the initial term. When it
 sees t again, it clears its vote and votes a second time. Two leaders are elected in t.

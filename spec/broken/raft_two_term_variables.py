@@ -1,4 +1,4 @@
-"""Bug: votes go by one term, and entries by another.
+"""Bug: a server keeps one term for voting, and another for accepting entries.
 
 **Mistake** A voter notes the candidate's term as *proposed*. Its own term moves only when it hears
 from a leader.

@@ -1,11 +1,13 @@
 """Bug: a voter compares the lengths of logs, and not their last terms.
 
-**Mistake** "At least as long" for "at least as up to date".
+**Mistake** A voter accepts any candidate whose log is at least as long as its own, even if that log
+ends in an earlier term.
 
 **Tempting** because with one leader the longer log is the better one, and in most systems that
 replicate a log the length is what decides.
 
-**Source** Ours, by negating half of the definition in section 5.4.1 of the Raft paper (2014).
+**Source** Constructed for this project, by negating half of the definition in section 5.4.1 of the
+Raft paper (2014).
 
 **What goes wrong** A leader appends an entry that nobody else gets. The leader of the next term
 commits another one at its place. The first leader's log is as long, though older, so a voter that

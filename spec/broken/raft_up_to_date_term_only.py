@@ -4,7 +4,8 @@
 
 **Tempting** because both come from the same leader. One may have got further than the other.
 
-**Source** Ours, by negating half of the definition in section 5.4.1 of the Raft paper (2014).
+**Source** Constructed for this project, by negating half of the definition in section 5.4.1 of the
+Raft paper (2014).
 
 **What goes wrong** A leader commits two entries with one follower. The other follower has only the
 first, and is elected.

@@ -5,8 +5,8 @@
 **Tempting** because checking votedFor seems enough to prevent a second vote. Also, an RPC pairs
 each reply with its request, so the reply seems to need no term of its own.
 
-**Source** Ours, by negating the receiver's rule 1 of RequestVote in Figure 2 of the Raft paper
-(2014).
+**Source** Constructed for this project, by negating the receiver's rule 1 of RequestVote in Figure
+2 of the Raft paper (2014).
 
 **What goes wrong** The leader of term t learns of a higher term, steps down, and clears its vote.
 It then grants a delayed request from another candidate of t, although it voted for itself in t. So

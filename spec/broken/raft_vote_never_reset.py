@@ -5,10 +5,11 @@
 **Tempting** because the rules for all servers do not mention the vote. Only its definition says
 that it belongs to the current term.
 
-**Source** Ours, by negating the definition of votedFor in Figure 2 of the Raft paper (2014).
+**Source** Constructed for this project, by negating the definition of votedFor in Figure 2 of the
+Raft paper (2014).
 
-**What goes wrong** Nothing unsafe. A former candidate keeps its vote for itself in all later terms,
-and so refuses to vote for the only remaining candidate.
+**What goes wrong** Safety holds, but progress fails. A former candidate keeps its vote for itself
+in all later terms, and so refuses to vote for the only remaining candidate.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 
 **Tempting** because the key would have no owner while it travels, and writes would have to wait.
 
-**Source** Ours, by changing the example sharded_kv of mypyvy and endive.
+**Source** Constructed for this project, by changing the example sharded_kv of mypyvy and endive.
 
 **What goes wrong** The receiver installs the value, and the sender takes another write.
 """

@@ -6,7 +6,7 @@ it sees one.
 **Tempting** because to install the same value twice looks harmless. The key may have moved on in
 between.
 
-**Source** Ours, by changing the example sharded_kv of mypyvy and endive.
+**Source** Constructed for this project, by changing the example sharded_kv of mypyvy and endive.
 
 **What goes wrong** A key moves there and back. The first transfer arrives again, and both nodes
 serve it.

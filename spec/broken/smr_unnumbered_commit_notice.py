@@ -83,7 +83,8 @@ class NumberedCommitNotice(UnnumberedCommitNotice):
 
     @action
     def handle_commit_notice(self, i: Replica, m: CommitNotice) -> None:
-        """Commit what was voted for in the ballot of the notice, or later: that is the same."""
+        """Commit only a vote of the notice's ballot or a later one, since such a vote is for the
+        chosen command."""
         super().handle_commit_notice(i, m)
         require(
             any(

@@ -1,6 +1,7 @@
 """Bug: in non-blocking commit, a manager obeys the decision before it has passed it on.
 
-**Mistake** Forwarding may come later.
+**Mistake** A resource manager commits or aborts first, and forwards the decision to the others only
+afterwards.
 
 **Tempting** because the decision is final, and to obey at once frees the locks sooner.
 

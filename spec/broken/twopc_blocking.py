@@ -7,7 +7,8 @@
 **Source** J. Gray, "Notes on Data Base Operating Systems" (1978); D. Skeen, "Nonblocking Commit
 Protocols" (SIGMOD 1981).
 
-**What goes wrong** Nothing unsafe. The resource managers say yes, and wait for ever.
+**What goes wrong** Safety holds, but progress fails. The resource managers say yes, and wait for
+ever.
 """
 
 from __future__ import annotations

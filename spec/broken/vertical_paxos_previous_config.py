@@ -5,8 +5,8 @@
 **Tempting** because each configuration takes over from the one before. But that one may have failed
 before it took over anything.
 
-**Source** Ours, by negating the rule of L. Lamport, D. Malkhi, L. Zhou, "Vertical Paxos and
-Primary-Backup Replication" (PODC 2009).
+**Source** Constructed for this project, by negating the rule of L. Lamport, D. Malkhi, L. Zhou,
+"Vertical Paxos and Primary-Backup Replication" (PODC 2009).
 
 **What goes wrong** A value is chosen in the first ballot, and the second has no votes. The leader
 of the third asks only the second's acceptors, and concludes that it may propose any value.

@@ -5,8 +5,8 @@
 **Tempting** because the longest log seems to have everything that the others have. Within one view
 it does.
 
-**Source** Ours, by negating half of the rule in section 4.2 of B. Liskov, J. Cowling, "Viewstamped
-Replication Revisited" (2012).
+**Source** Constructed for this project, by negating half of the rule in section 4.2 of B. Liskov,
+J. Cowling, "Viewstamped Replication Revisited" (2012).
 
 **What goes wrong** The first primary has an operation that nobody else got. The second view commits
 another under that number. The third finds two logs of one length, and takes the older.

@@ -1,8 +1,11 @@
 """Bug: COMMIT-LD commits what the follower's ACK-LD has acknowledged.
 
-**Mistake** It carries the zxid of that answer, and not the last one that is committed.
+**Mistake** A new leader sends its history (NEWLEADER), a follower acknowledges it (ACK-LD), and the
+leader tells it to commit (COMMIT-LD). Here COMMIT-LD repeats the position, or zxid, that the
+follower acknowledged, instead of the last position that is committed.
 
-**Tempting** because it is the commit of NEWLEADER, and for the first quorum the two are equal.
+**Tempting** because COMMIT-LD commits the history in NEWLEADER, and the two positions are equal for
+the first quorum of followers.
 
 **Source** The notes on the protocol in Disalg-ICS-NJU/zookeeper-tla-spec, on F. Junqueira, B. Reed,
 M. Serafini, "Zab" (DSN 2011).

@@ -1,7 +1,7 @@
 """Bug: a leader of Zab proposes only to followers that have acknowledged it.
 
-**Mistake** A follower gets proposals from its ACK-LD on, and not from the NEWLEADER that it was
-sent.
+**Mistake** The leader starts sending proposals to a follower when that follower has acknowledged
+its history (ACK-LD). It should start as soon as it has sent the history (NEWLEADER).
 
 **Tempting** because the paper calls every set of followers Q, and adds a latecomer to it when its
 ACK-LD arrives.
@@ -9,8 +9,8 @@ ACK-LD arrives.
 **Source** The notes on the protocol in Disalg-ICS-NJU/zookeeper-tla-spec, on F. Junqueira, B. Reed,
 M. Serafini, "Zab" (DSN 2011).
 
-**What goes wrong** A transaction is proposed between the two. The follower never gets it, and is
-told to commit it.
+**What goes wrong** A transaction is proposed between those two messages. The follower never gets
+it, and is told to commit it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Bug: a follower acknowledges NEWLEADER before the history is on its disk.
 
-**Mistake** The transactions are handed to the thread that writes the log, and the answer is sent at
-once.
+**Mistake** The message NEWLEADER carries a new leader's history. Its transactions are handed to the
+thread that writes the log, and the answer is sent at once.
 
 **Tempting** because they are old, and the leader has them. But it commits them on the strength of
 this answer.

@@ -1,6 +1,7 @@
 """Bug: a follower stores the new epoch before the history that belongs to it.
 
-**Mistake** NEWLEADER is two writes, the epoch first, and a crash may come between them.
+**Mistake** A follower stores a new leader's epoch and history in two writes, the epoch first, and a
+crash may come between them.
 
 **Tempting** because the two are different files, and nothing is acknowledged before both are
 written. But the epoch is what a history is ranked by.

@@ -14,7 +14,8 @@ since one of those is correct. A replica delivers when 2 *f* + 1 are ready.
 counts as having sent every message. That covers all that it can do, because a further message never
 disables a step.
 
-**Left out** Liveness. `totality` states the safety half of it.
+**Left out** Liveness: that all correct replicas deliver once one does. `totality` says only that
+enough correct replicas are then ready to make this possible.
 """
 
 from __future__ import annotations
@@ -107,7 +108,8 @@ class Bracha(Protocol):
 
     @action
     def ready(self, r: Replica, v: Value) -> None:
-        """Step 2. Announce a value that has no rival."""
+        """Step 2. Announce readiness for a value that a quorum has echoed, or for which f + 1
+        replicas are ready."""
         require(any(Echo(r, w) in self.sent for w in Value))
         require(not any(Ready(r, w) in self.sent for w in Value))
         require(self.is_supported(v))

@@ -10,9 +10,10 @@ vote counts only if *f* + 1 acceptors have endorsed its value, since one of thos
 **Source** L. Lamport, "Byzantizing Paxos by Refinement" (DISC 2011): the algorithm BPCon. An
 endorsement is its message 2av.
 
-**Modelled** Any leader may start any ballot and suggest any value, so phases 1a and 1c are not
-steps. A faulty acceptor counts as having sent every message, as in :mod:`.bracha`. A promise does
-not list its sender's endorsements in lower ballots: they are final, and are read from ``sent``.
+**Modelled** Any leader may start any ballot and suggest any value, so the leader's messages (the
+paper's phases 1a and 1c) are not modelled as steps. A faulty acceptor counts as having sent every
+message, as in :mod:`.bracha`. A promise does not list its sender's endorsements in lower ballots:
+they are final, and are read from ``sent``.
 
 **Left out** Liveness, and how acceptors learn each other's promises.
 """

@@ -13,8 +13,8 @@ TLA+ examples.
 **Modelled** Processes stop for good, and links lose nothing. A time-out is enabled only when the
 transaction manager has stopped, and nobody that is alive was sent the decision.
 
-**Left out** The messages of the vote; recovery. Without bounded delays there is no such time-out,
-and :mod:`.paxos_commit` is needed.
+**Left out** The messages by which the managers say yes or no, and recovery after a crash. Without
+bounded delays there is no such time-out, and :mod:`.paxos_commit` is needed.
 """
 
 from __future__ import annotations
@@ -73,20 +73,20 @@ class NonBlocking(Protocol):
 
     @action
     def tell(self, r: ResourceManager) -> None:
-        """It sends the decision, to one manager at a time."""
+        """The transaction manager sends the decision, to one resource manager at a time."""
         require(self.coordinating and self.decision is not None)
         self.told.add(r)
 
     @action
     def forward(self, r: ResourceManager, other: ResourceManager) -> None:
-        """So does each manager that has it."""
+        """A resource manager that has received the decision passes it on to another."""
         require(r not in self.stopped and r in self.told and other != r)
         self.forwarded[r] = self.forwarded[r] | {other}
         self.told.add(other)
 
     @action
     def obey(self, r: ResourceManager) -> None:
-        """After that, it does what was decided."""
+        """A resource manager commits or aborts as decided, once it has forwarded the decision."""
         require(r not in self.stopped and r in self.told and self.has_forwarded(r))
         self.status[r] = Status.COMMITTED if self.decision == Outcome.COMMIT else Status.ABORTED
 
@@ -95,7 +95,7 @@ class NonBlocking(Protocol):
 
     @action
     def give_up(self, r: ResourceManager) -> None:
-        """The time-out: no decision can come any more."""
+        """A resource manager times out and aborts, because no decision can arrive any more."""
         require(r not in self.stopped and not self.coordinating)
         require(all(other in self.stopped for other in self.told))
         self.status[r] = Status.ABORTED

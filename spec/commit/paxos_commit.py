@@ -164,13 +164,14 @@ class PaxosCommit(Protocol):
 
     @action
     def decide_commit(self) -> None:
-        """Every instance has chosen yes."""
+        """Decide to commit, once every instance has chosen yes."""
         require(all(self.chosen(r, Outcome.COMMIT) for r in ResourceManager))
         self.sent.add(Decision(Outcome.COMMIT))
 
     @action
     def decide_abort(self) -> None:
-        """Some instance has chosen no. Impatience is no reason: there may be other leaders."""
+        """Decide to abort, once some instance has chosen no. A leader may not abort on a time-out,
+        because another leader may decide to commit."""
         require(any(self.chosen(r, Outcome.ABORT) for r in ResourceManager))
         self.sent.add(Decision(Outcome.ABORT))
 
@@ -210,7 +211,7 @@ class PaxosCommit(Protocol):
     # -------------------------------------------------------------------------- refinement
     @refines(TransactionCommit)
     def transaction_commit(self) -> TransactionCommit:
-        """The resource managers are the same; leaders and acceptors are not seen."""
+        """The mapping keeps the resource managers' states, and hides leaders and acceptors."""
         return TransactionCommit(status=self.status)
 
 

@@ -7,12 +7,12 @@ them or at none. Each may refuse, and has to be asked first: one that has said y
 **Source** J. Gray, L. Lamport, "Consensus on Transaction Commit" (ACM TODS 31(1), 2006), section 2;
 the module TCommit of the TLA+ examples.
 
-**Modelled** What the managers may do, seeing each other's state in one instant. A protocol for it
-(:mod:`.two_phase`) refines this.
+**Modelled** Each manager can read the states of all the others in one step. A protocol with
+messages (:mod:`.two_phase`) refines this.
 
 **Left out** Why a manager aborts. It may do so whenever nobody has committed: because it refuses,
-or because it suspects a failure. So the condition that there is a reason to abort (AC3) says
-nothing here.
+or because it suspects a failure. So the usual requirement that a transaction aborts only for a
+reason (AC3) is not stated.
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ class TransactionCommit(Protocol):
 
     @reachable
     def all_aborted(self) -> bool:
-        """It can be given up everywhere."""
+        """All managers can abort the transaction."""
         return all(self.status[r] == Status.ABORTED for r in ResourceManager)
 
 

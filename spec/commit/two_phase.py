@@ -16,7 +16,7 @@ whose transition system this is.
 prepare of their own accord, so there is no message that asks them to.
 
 **Left out** Crashes that lose state, and the reason for which the transaction manager aborts: it
-may always have run out of patience, so the condition that there is a reason (AC3) says nothing.
+may time out at any moment, so the requirement that an abort has a reason (AC3) is not stated.
 """
 
 from __future__ import annotations

@@ -109,10 +109,10 @@ class Model:
     ``fairness`` lists the fairness assumptions (see :func:`~.fairness.weakly_fair`). Only liveness
     properties depend on them.
 
-    ``forging`` names the actions by which faulty nodes send messages. If the protocol is monotone
-    in those messages, the search starts with all of them sent, and its counts are of such states.
-    ``[]`` turns that off. ``None`` selects the actions that call ``all_values``, unless ``expect``
-    has counts or a length.
+    ``forging`` names the actions by which faulty nodes send messages. If a further forged message
+    can never disable a step or hide a violation, the search starts with all of them sent, and its
+    counts are of such states. ``[]`` turns that off. ``None`` selects the actions that call
+    ``all_values``, unless ``expect`` has counts or a length.
     """
 
     name: str

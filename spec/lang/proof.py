@@ -41,16 +41,20 @@ class Proof:
     and volatile.
 
     ``order`` selects the encoding of total orders: by axioms, or embedded in the integers. Both are
-    sound for every total order; which is faster depends on the proof. ``lemmas`` is a hint for the
-    solver: for a proof obligation such as ``"accept/agreement"``, it names the invariants from
-    which it follows. The key ``"agreement"`` means all obligations of that property.
-    ``"votes_final'"`` is an invariant in the state after the step; it must come before the property
-    in the argument, where lemmas in source order precede the protocol's properties. Invariants that
-    a property's docstring names in backquotes are tried without a hint. ``last`` moves lemmas
-    behind all others, so that an inherited lemma can use those of a subclass after the step. The
-    key ``"any state/agreement"`` says that an invariant follows from others without induction; the
-    solver then spends more on that.
+    sound for every total order; which is faster depends on the proof.
 
+    ``lemmas`` is a hint for the solver: for a proof obligation such as ``"accept/agreement"``, it
+    names the invariants from which it follows. The key ``"agreement"`` means all obligations of
+    that property. A name with a prime, such as ``"votes_final'"``, means that invariant in the
+    state after the step; it must come before the property in the argument, where lemmas in source
+    order precede the protocol's properties. Invariants that a property's docstring names in
+    backquotes are tried without a hint.
+
+    ``last`` names lemmas that are moved to the end of that order, so that an inherited lemma can
+    use those of a subclass after the step. In ``lemmas``, the key ``"any state/agreement"`` says
+    that an invariant follows from others without induction; the solver then spends more on that.
+
+    ``triggers`` controls to which values the solver applies a lemma that holds for all values.
     ``triggers="reads"`` suits code that computes with indices: the solver instantiates a lemma only
     where its sequences and maps are read. It then relies on the hints, and ignores ``order``.
 
@@ -72,7 +76,8 @@ class Proof:
     parameter of an abstract action takes the value of the concrete action's parameter of the same
     name and type, if there is one. ``witnesses`` maps an abstract action to a method of
     ``protocol`` that computes its last parameters from earlier ones, those of the concrete action,
-    and the state after the step. The solver needs that for an int.
+    and the state after the step. A parameter of type int needs such a method, because the solver
+    cannot try every number.
 
     ``inherits`` is a proof of a protocol that this one refines; it is proved first. Its invariants
     need no induction here, if ``protocol`` has them too and the mapping copies their fields.

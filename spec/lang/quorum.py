@@ -124,8 +124,8 @@ def rows(count: int, width: int) -> QuorumSystem:
 
 
 def columns(count: int, width: int) -> QuorumSystem:
-    """Return the columns of the same grid: every column intersects every row (Flexible Paxos,
-    section 5.3).
+    """Return the columns of a grid of ``count`` rows with ``width`` nodes each: every column
+    intersects every row (Flexible Paxos, section 5.3).
 
     >>> [sorted(q) for q in columns(2, 2)(4)]
     [[0, 2], [1, 3]]

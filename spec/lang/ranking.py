@@ -30,9 +30,10 @@ class Ranking:
     property's conclusion is awaited, some action must be enabled and helpful, and it must stay so
     until the rank falls.
 
-    ``pending`` holds from the premise until the conclusion; only there must the rank behave. The
-    default is the premise of ``leads_to``, and every state for the other forms.
-    ``eventually_always`` has no ``pending``: its rank must not rise in any state.
+    ``pending`` must be true from the moment that the premise holds until the conclusion does. The
+    conditions on the rank apply only in those states. The default is the premise of ``leads_to``,
+    and every state for the other forms. ``eventually_always`` has no ``pending``: its rank must not
+    rise in any state.
     """
 
     of: Callable[..., Any]

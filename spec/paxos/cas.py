@@ -11,11 +11,12 @@ intersect, it descends from every earlier one that is chosen: no acknowledged ch
 **Source** D. Rystsov, "CASPaxos: Replicated State Machines without logs" (arXiv 1802.07000, 2018);
 tschottdorf/caspaxos-tla.
 
-**Modelled** A change may be any function, so a proposal may be for any value; what it has read is
-kept beside it. Each ballot has at most one proposer. Messages are a set that only grows.
+**Modelled** A change may be any function, so a proposal may be for any value; the model records
+which earlier proposal it was computed from. Each ballot has at most one proposer. Messages are a
+set that only grows.
 
-**Left out** Changes of membership, and saving phase 1 for a proposer that goes on. Deleting a
-register is in :mod:`..broken.caspaxos_unfenced_delete`.
+**Left out** Changes of membership, and the optimisation by which a proposer skips phase 1 for its
+next change. Deleting a register is in :mod:`..broken.caspaxos_unfenced_delete`.
 """
 
 from __future__ import annotations

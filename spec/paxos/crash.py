@@ -15,7 +15,7 @@ journal: it holds every vote, of which the latest counts. A restart loses an ans
 sent yet.
 
 **Left out** Crashes of leaders, which have no state here but what they have sent; disks that fail.
-What goes wrong when less is written is in :mod:`..broken.paxos_forgotten_state` and its like.
+:mod:`..broken.paxos_forgotten_state` shows what goes wrong when an acceptor does not write to disk.
 """
 
 from __future__ import annotations

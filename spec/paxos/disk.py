@@ -16,7 +16,8 @@ any time, and so a read that finds a higher one needs no step. Of the blocks rea
 highest vote. A disk that fails takes no step. :class:`RecoveringDiskPaxos` adds processors that
 lose their memory.
 
-**Left out** Inputs: a processor that is free proposes any value.
+**Left out** The processors' input values. A processor that finds no earlier vote may propose any
+value.
 """
 
 from __future__ import annotations
@@ -124,14 +125,15 @@ class DiskPaxos(Protocol):
 
     @action
     def write(self, p: Processor, d: Disk) -> None:
-        """Write its own block to a disk."""
+        """A processor writes its own block to a disk."""
         require(self.phase[p] != Phase.IDLE and p not in self.done[p, d])
         self.disk[d, p] = self.block[p]
         self.done[p, d] = self.done[p, d] | {p}
 
     @action
     def read(self, p: Processor, d: Disk, other: Processor) -> None:
-        """After that, read another block there, and find no higher ballot in it."""
+        """After writing its own block to a disk, a processor reads another's block there. The step
+        is possible only if that block has no higher ballot."""
         require(p in self.done[p, d] and other not in self.done[p, d])
         found = self.disk[d, other]
         require(found.ballot < self.block[p].ballot)
@@ -190,7 +192,8 @@ class RecoveringDiskPaxos(DiskPaxos):
     @action
     def recover(self, p: Processor, q: DiskQuorum, latest: Disk) -> None:
         """Phase 0. After a failure, read its own block on a quorum of disks, and go on from the
-        highest ballot and the highest vote. Nobody else writes it, so one step will do."""
+        highest ballot and the highest vote. No other processor writes that block, so these reads
+        can be modelled as one step."""
         vote = self.disk[latest, p].vote
         require(latest in q and not any(self.is_above(self.disk[d, p].vote, vote) for d in q))
         self.block[p] = Block(max(self.disk[d, p].ballot for d in q), vote)

@@ -20,7 +20,8 @@ and whether it has joined a higher one and will refuse. A minority of acceptors 
 
 **Left out** Values: whatever the promises report, there is always one to propose, so which it is
 makes no difference to progress. (:mod:`.single_decree` has them, and its ballots are numbers.) A
-call to an acceptor and the answer are one step, which may be late; a loss is a call not made yet.
+request to an acceptor and its reply are one step. A lost message is modelled by not taking that
+step.
 """
 
 from __future__ import annotations
@@ -74,7 +75,8 @@ class Duel(Protocol):
     # ------------------------------------------------------------------------------ actions
     @action
     def start(self, p: Proposer) -> None:
-        """Phase 1a. Start a ballot above all others: the first, or because one was refused."""
+        """Phase 1a. A proposer starts a ballot above all others, either as its first attempt or
+        because an acceptor has refused its last one."""
         require(self.trusted is None or self.trusted == p)
         require(p not in self.started or any(self.refuses[a, p] for a in Acceptor))
         self.started.add(p)

@@ -15,11 +15,12 @@ finishes its instance in a higher ballot.
 from the ballot that it has joined.
 
 **Modelled** The commit protocol and recovery, with fast quorums of all replicas but one. Each
-command has one instance, and all commands interfere. Messages are a set that only grows. A ballot
-may be started at any time, so replicas join it without a message.
+command has one instance, and any two commands conflict, so they must be ordered. Messages are a set
+that only grows. A ballot may be started at any time, so replicas join it without a message.
 
-**Left out** Execution, and the sequence numbers that order a cycle of dependencies there; the
-smaller fast quorums, with TryPreAccept.
+**Left out** The execution of commands, with the sequence numbers that order a cycle of
+dependencies. Also the paper's optimisation with smaller fast quorums, whose recovery needs a
+further message, TryPreAccept.
 
 **Departs from the source** A PreAccept goes to everybody, and not to one fast quorum. So the fast
 path needs answers that equal the leader's own, and a replica remembers whether its answer did. A
@@ -193,7 +194,8 @@ class Egalitarian(Protocol):
 
     @action
     def pre_accept(self, r: Replica, m: PreAccept, deps: Commands) -> None:
-        """Add what this replica has seen, once in a ballot."""
+        """A replica answers a PreAccept, once in a ballot. It adds the commands that it has seen to
+        the dependencies."""
         require(m in self.sent)
         c = m.command
         require(not self.has_answered(r, m))
@@ -211,8 +213,9 @@ class Egalitarian(Protocol):
 
     @action
     def commit_fast(self, r: Replica, m: PreAccept, f: FastQuorum) -> None:
-        """The fast path: nobody in a fast quorum had anything to add. That is the proposal of the
-        first ballot, and the leader votes for it, so that it can tell a recovery."""
+        """The fast path: commit at once if no member of a fast quorum has added a dependency. The
+        leader also records a vote for these dependencies in the first ballot, so that it can report
+        them in a recovery."""
         require(m in self.sent)
         c, b = m.command, m.ballot
         require(b == Ballot.first() and self.leader[c] == r and r in f)
@@ -255,7 +258,7 @@ class Egalitarian(Protocol):
 
     @action
     def commit(self, m: Accept, q: SlowQuorum) -> None:
-        """A quorum has voted."""
+        """Commit a proposal for which a quorum has voted."""
         require(m in self.sent)
         require(all(AcceptOk(r, m.command, m.ballot) in self.sent for r in q))
         self.sent.add(Commit(m.command, m.deps))
@@ -263,7 +266,8 @@ class Egalitarian(Protocol):
     # ---------------------------------------------------------------------------- recovery
     @action
     def prepare(self, r: Replica, c: Command, b: Ballot) -> None:
-        """Explicit Prepare. Join a higher ballot of an instance, and report."""
+        """Recovery, which the paper calls Explicit Prepare. A replica joins a higher ballot of an
+        instance, and reports its vote and whether it agreed with the leader's dependencies."""
         require(self.leader[c] is not None and b > self.promised[r, c])
         self.join(r, c, b)
         self.sent.add(PrepareOk(r, c, b, c in self.seen[r], self.agreed[r, c], self.vote[r, c]))
@@ -293,9 +297,10 @@ class Egalitarian(Protocol):
 
     @action
     def recover(self, first: PreAccept, b: Ballot, q: SlowQuorum) -> None:
-        """No vote is reported. If a quorum has agreed, the leader counted, the fast path may have
-        been taken: propose the same. Else begin again, without a fast path; or, if nobody has seen
-        the command, propose the no-op."""
+        """Recover an instance for which no vote is reported. If a quorum, counting the leader,
+        agreed with the leader's dependencies, the fast path may have been taken, so propose those.
+        Otherwise collect dependencies again, without a fast path. If no replica has seen the
+        command, propose the no-op."""
         require(first in self.sent)
         c = first.command
         require(first.ballot == Ballot.first() and self.may_recover(c, b, q))

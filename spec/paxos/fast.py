@@ -1,8 +1,8 @@
 """Fast Paxos: acceptors may vote for a proposer's value without waiting for the leader.
 
 **Problem** In Paxos a value goes from its proposer to the leader and from there to the acceptors
-before they can vote. When one leader stays, phase 1 is long over, so only that detour can still be
-saved.
+before they can vote. A stable leader runs phase 1 in advance, so the only delay left to remove is
+that detour through the leader.
 
 **Idea** Besides the classic ballots there are fast ones. In a fast ballot the leader, here called
 the coordinator, may send the message *any* instead of a value: vote for whatever a proposer sends
@@ -19,8 +19,8 @@ only grows. A collision is recovered from by starting a higher ballot.
 **Left out** Sections 3.2 and 3.3: the recoveries that save messages by reading votes of one ballot
 as promises for the next (:mod:`.simplified_fast` has one of them), and progress.
 
-**Departure** Phase 1 waits for a classic quorum in both kinds of ballot. The paper waits for a
-quorum of the ballot's own kind, which for fast ballots is more than the argument needs.
+**Departs from the source** Phase 1 waits for a classic quorum in both kinds of ballot. The paper
+waits for a quorum of the ballot's own kind, which for fast ballots is more than the argument needs.
 """
 
 from __future__ import annotations
@@ -124,7 +124,8 @@ class Fast(Protocol):
     def propose(self, b: Ballot, v: Value) -> None:
         """Phase 2a. Propose the value that can have been chosen, or any that was asked for.
 
-        A fast ballot may be used in this way too: it must be, if its coordinator is not free.
+        A fast ballot may be used in this way too: it must be, if a value may have been chosen in a
+        lower ballot.
         """
         require(not self.proposed(b))
         require(
@@ -174,7 +175,7 @@ class Fast(Protocol):
         """After these promises the coordinator may propose v (figure 2 of the paper).
 
         It looks at the votes of the highest ballot reported. If they agree, it takes their value;
-        if they do not, the one that can have been chosen; if there is none, it is free.
+        if they do not, the one that can have been chosen; if there is none, any requested value.
         """
         latest = self.latest(promises)
         if self.is_free(promises):

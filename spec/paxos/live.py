@@ -1,7 +1,7 @@
 """Liveness of single-decree Paxos: a value is chosen if proposers and acceptors keep running.
 
-**Problem** As in :mod:`.duel`, which has unboundedly many ballots and no values. Here is Paxos
-itself, with finitely many ballots.
+**Problem** Paxos is always safe, but does it ever choose a value? :mod:`.duel` answers that for an
+abstraction with unboundedly many ballots and no values. This page does so for Paxos itself.
 
 **Claim** A value is eventually chosen, if every ballot is started, and proposes when it can, and
 every acceptor answers.
@@ -74,7 +74,7 @@ class UnrivalledPaxos(SingleDecree):
 
     @action
     def prepare(self, b: Ballot) -> None:
-        """As before, but not above the leader's ballot."""
+        """Start a ballot, but none above the leader's once there is a leader."""
         require(self.leader is None or b <= self.leader)
         super().prepare(b)
 

@@ -19,8 +19,9 @@ acceptors; replicas that execute what is chosen. Messages are a set that only gr
 **Left out** Clients and the answers to them, so a command may be chosen in two slots; when to start
 a ballot; crashes that lose state; forgetting executed slots; changes of the set of acceptors.
 
-**Departure** The report of phase 1, one message in the papers, is one for each slot, all sent in
-one step. What a leader does in a slot depends on some of them, and it may look at these alone.
+**Departs from the source** In the papers, an acceptor reports its votes for all slots in one
+message. Here it sends one message for each slot, all in one step, and the leader reads only those
+that it needs.
 """
 
 from __future__ import annotations
@@ -175,7 +176,7 @@ class MultiDecree(Protocol):
     def repropose(self, b: Ballot, s: Slot, e: Entry) -> None:
         """Phase 2a in a slot with votes. Propose the entry of the highest vote reported.
 
-        It can have been chosen; nothing else can.
+        That entry may already be chosen, and no other entry can be.
         """
         require(e in {w.entry for q in Quorum for w in self.reported(q, b, s)})
         require(self.is_next(b, s))
@@ -190,8 +191,9 @@ class MultiDecree(Protocol):
     def fill_gap(self, b: Ballot, s: Slot) -> None:
         """Phase 2a in a slot without votes, below one with votes. Propose the no-op.
 
-        Any entry would be safe here. But a client may already know that its command came after
-        those of a higher slot, and another must not come between.
+        Any entry would preserve agreement. But a new command here would be executed before the
+        older commands in higher slots, although its client may have sent it after those were
+        chosen.
         """
         require(self.is_next(b, s))
         require(

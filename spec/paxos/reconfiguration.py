@@ -176,11 +176,11 @@ class Reconfigurable(Protocol):
         return any(self.executed[n, s] == Reconfigure(g) for g in Group)
 
     def knows_group(self, n: Server, s: Slot) -> bool:
-        """Server n has executed all that says who decides slot s."""
+        """Server n has executed every entry that can affect the group of slot s."""
         return all(self.executed[n, t] is not None for t in Slot if self.takes_effect(t, s))
 
     def decides(self, n: Server, s: Slot, who: frozenset[Server]) -> bool:
-        """They are more than half of the group of slot s."""
+        """The given servers are more than half of the group of slot s."""
         group = self.group(n, s)
         return 2 * len(group & who) > len(group)
 
@@ -197,7 +197,8 @@ class Reconfigurable(Protocol):
         """Phase 1b. Join the ballot, and report the latest vote in every slot, except those where
         it is known what is chosen.
 
-        A server that has joined before may answer again, except for what it voted for since.
+        A server that has already joined the ballot may answer again, but not for slots in which it
+        has since voted in that ballot.
         """
         require(m in self.sent)
         joined = self.promised[n]
@@ -225,7 +226,7 @@ class Reconfigurable(Protocol):
 
     @action
     def fill_gap(self, b: Ballot, s: Slot) -> None:
-        """Phase 2a in a slot without votes, below one with votes. Propose nothing."""
+        """Phase 2a in a slot without votes, below one with votes. Propose the no-op."""
         require(self.is_next(b, s))
         require(
             any(

@@ -6,9 +6,9 @@
 **Source** Lim Ngian Xin Terry, Gaurav Gandhi, the module Paxos of SimplifiedFastPaxos in the TLA+
 examples.
 
-**Departure** There ballot 0 stands for "nothing yet", and nobody can use it as a ballot. Here that
-is None, and all ballots are usable: three ballots there are two here, b0 being their ballot 1. The
-states correspond one to one.
+**Departs from the source** In the TLA+ module, ballot 0 stands for "nothing yet", and nobody can
+use it as a ballot. Here that is None, and all ballots are usable: three ballots there are two here,
+b0 being their ballot 1. The states correspond one to one.
 """
 
 from __future__ import annotations

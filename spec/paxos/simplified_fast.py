@@ -11,9 +11,9 @@ have been chosen. If no value has such a majority, it proposes any value that re
 **Source** Lim Ngian Xin Terry, Gaurav Gandhi, the module FastPaxos of SimplifiedFastPaxos in the
 TLA+ examples, after W. Zhao, "Fast Paxos Made Easy: Theory and Implementation" (2015).
 
-**Departure** There ballot 0 is also the value of variables that have none yet; here that is None.
-Ballot b0 is kept so that the numbers are the same, and nothing ever happens in it. The states
-correspond one to one.
+**Departs from the source** In the TLA+ module, ballot 0 is also the value of variables that have
+none yet; here that is None. Ballot b0 is kept so that the numbers are the same, and nothing ever
+happens in it. The states correspond one to one.
 
 **Left out** Crashes, several coordinators; proposers may propose any value at any time.
 """

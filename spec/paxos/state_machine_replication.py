@@ -18,9 +18,10 @@ committed, so a replica may apply what it holds in that slot from an older one. 
 see it unless that replica leads later. :mod:`..broken.smr_unnumbered_commit_notice` shows it, and a
 repair.
 
-**Departure** What the source writes as ballot 0 or slot 0 is None here, and b0 and s0 are its
-ballot 1 and slot 1; the states correspond one to one. With four ballots or more, though, a leader
-of the source can ask for votes for no command at all, which its own types forbid; here it does not.
+**Departs from the source** What the source writes as ballot 0 or slot 0 is None here, and b0 and s0
+are its ballot 1 and slot 1; the states correspond one to one. There is one exception, with four or
+more ballots: a leader in the source can propose an empty command, which violates the source's own
+type invariant. Here it cannot.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Vertical Paxos: every ballot has acceptors of its own, which a master names.
 
-**Problem** A primary with *f* backups tolerates *f* failures, where Paxos needs twice as many. But
-it has to replace a backup that fails in the middle of a decision.
+**Problem** A primary with *f* backups tolerates *f* failures, whereas Paxos needs 2 *f* + 1
+acceptors. But the primary has to replace a backup that fails in the middle of a decision.
 
 **Idea** A master, which is rarely needed, starts each ballot with a new configuration. A leader has
 to ask the configurations of all lower ballots, and those would pile up. So it tells the master when

@@ -1,17 +1,19 @@
 """In-sync replicas: Kafka's log, which waits for every member of a changing set of replicas.
 
-**Problem** A quorum needs three copies to tolerate one failure. For bulk data two should do.
+**Problem** Majority quorums need three copies of the data to tolerate one failure. For large
+amounts of data, two copies would be much cheaper.
 
 **Idea** A controller, itself reliable, knows which replicas are *in sync*, and names one of them
 the leader of an epoch. A record is committed when all of them have it; the *high watermark* says
 how far that is. A replica that lags is dropped from the set, and comes back when it has caught up.
-A follower of a new leader first cuts off what that one does not have, which it finds out by the
-epochs of its records.
+A follower of a new leader first deletes the records that this leader lacks. It finds them by
+comparing the epochs in which the records were written.
 
 **Source** Apache Kafka, KIP-101 (2016), which brought the epochs into the log.
 
-**Modelled** A record is the epoch in which it was written. A fetch with its answer is one step, and
-so is finding where two logs diverge. Everybody learns of a new epoch at once.
+**Modelled** A record is represented only by the epoch in which it was written. A fetch with its
+answer is one step, and so is finding where two logs diverge. Everybody learns of a new epoch at
+once.
 
 **Left out** Leaders that do not know that they are replaced; electing a replica that is not in
 sync; records that a crash loses.
@@ -93,13 +95,13 @@ class InSync(Protocol):
 
     @action
     def drop(self, b: Broker) -> None:
-        """A follower is too slow."""
+        """Remove a slow follower from the set of in-sync replicas."""
         require(b != self.leader and b in self.in_sync)
         self.in_sync.discard(b)
 
     @action
     def readmit(self, b: Broker) -> None:
-        """It has caught up."""
+        """Add a follower that has caught up to the set of in-sync replicas."""
         require(b in self.following and len(self.log[b]) == len(self.log[self.leader]))
         self.in_sync.add(b)
 

@@ -12,8 +12,8 @@ whole, so entries need no view numbers.
 **Source** B. Liskov, J. Cowling, "Viewstamped Replication Revisited" (MIT-CSAIL-TR-2012-021, 2012),
 sections 4.1 (normal operation), 4.2 (view changes) and 4.3 (recovery).
 
-**Modelled** Messages are a set that only grows. A replica may begin a view change at any time. Its
-status is *normal* if its view is the last one in which it was.
+**Modelled** Messages are a set that only grows. A replica may begin a view change at any time. A
+replica is *normal* once it has taken over the log of its current view.
 
 **Left out** Clients and their table; telling backups what is committed; state transfer;
 reconfiguration.
@@ -235,7 +235,7 @@ class Viewstamped(Protocol):
 
     @action
     def enter_view(self, r: Replica, m: StartView) -> None:
-        """A backup takes that log in the place of its own, once."""
+        """A backup replaces its log with that of the new primary, once in each view."""
         require(m in self.sent)
         require(m.view >= self.view[r] and m.view > self.last_normal[r])
         self.view[r] = m.view
@@ -280,8 +280,9 @@ class RecoveringViewstamped(Viewstamped):
 
     @action
     def recover(self, r: Replica, q: Quorum, p: Replica) -> None:
-        """4.3, with the crash in the same step. A quorum of others answers, all normal, and among
-        them the primary of the latest of their views. Take its state."""
+        """4.3. A replica crashes and recovers in one step. It needs answers from a quorum of other
+        replicas that are all normal, including the primary of the latest view among them. It takes
+        over that primary's state."""
         require(r not in q and p in q and self.leads(p))
         require(all(self.is_normal(s) and self.view[s] <= self.view[p] for s in q))
         require(self.view[p] >= self.remembered_view(r))
@@ -290,7 +291,7 @@ class RecoveringViewstamped(Viewstamped):
         self.log[r] = self.log[p]
 
     def remembered_view(self, r: Replica) -> View:
-        """What is on disk."""
+        """The view number that a recovering replica reads from its disk."""
         return self.view[r]
 
 

@@ -134,7 +134,8 @@ class Zab(Protocol):
     # ------------------------------------------------------------------ phase 1, discovery
     @action
     def promise(self, f: Follower, e: Epoch) -> None:
-        """NEWEPOCH. Take nothing of earlier epochs any more, and report the history."""
+        """A follower receives NEWEPOCH. It promises to accept nothing more from earlier epochs, and
+        reports its history."""
         require(e > self.promised[f])
         self.promised[f] = e
         self.sent.add(AckEpoch(e, f, self.current[f], self.history[f]))
@@ -298,7 +299,7 @@ class ConnectedZab(Zab):
 
     @action
     def promise(self, f: Follower, e: Epoch) -> None:
-        """A new leader is a new connection."""
+        """A follower that joins a new epoch also opens a new connection, with an empty queue."""
         super().promise(f, e)
         self.inbox[f] = ()
         self.invited.discard(f)
@@ -339,7 +340,8 @@ class ConnectedZab(Zab):
         self.broadcast(to, Packet(Kind.PROPOSE, len(self.proposed[e])))
 
     def gets_proposals(self, f: Follower) -> bool:
-        """Whoever was sent NEWLEADER, answered or not: what is proposed later is not in it."""
+        """A follower gets proposals from the moment that it is sent NEWLEADER, even before it
+        answers, because that message lacks all later proposals."""
         return f in self.invited
 
     @action

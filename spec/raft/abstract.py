@@ -8,8 +8,8 @@ earlier log, so the logs form a tree. Of a server only two things matter: the te
 joined, and how much of each leader's log it has stored. An election is one step, in which the
 voters vouch that the new log has what they have stored.
 
-**Source** Ours. It is to Raft what :mod:`..voting` is to Paxos, and the rules for changes are those
-of :mod:`.membership_single`.
+**Source** This project's own abstraction. It is to Raft what :mod:`..voting` is to Paxos, and the
+rules for changes are those of :mod:`.membership_single`.
 
 **Modelled** Elections, replication, commits, and changes of one server at a time. That a term has
 at most one leader is a guard here. :mod:`.membership_single` and :mod:`.deployed` are proved to
@@ -17,7 +17,7 @@ refine this protocol, and so to satisfy its guards.
 **Left out** Messages, the logs of followers, snapshots, reads, time, and joint consensus. A crash
 loses nothing that is seen here, except entries that a leader has not committed.
 
-**Notation** as in :mod:`.replication`.
+**Notation** Log indices count from 1, so the entry at index n is ``log[n - 1]``.
 """
 
 from __future__ import annotations

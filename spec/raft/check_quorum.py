@@ -61,7 +61,7 @@ class CheckQuorum(Raft):
         self.active = fill(Server, frozenset[Server]())
 
     def adopt(self, s: Server, t: Term) -> None:
-        """Of the leader of a higher term, if there is one, nothing has been heard yet."""
+        """A server that moves to a higher term has not yet heard from that term's leader."""
         if t > self.term[s]:
             self.hears[s] = False
             self.active[s] = frozenset()
@@ -74,13 +74,14 @@ class CheckQuorum(Raft):
     # ------------------------------------------------------------------------------ actions
     @action
     def lose_touch(self, s: Server) -> None:
-        """4.2.3. For a minimum election time-out nothing has come from the leader."""
+        """4.2.3. A follower has heard nothing from its leader for a minimum election time-out, and
+        so may vote again."""
         require(self.hears[s])
         self.hears[s] = False
 
     @action
     def timeout(self, s: Server, t: Term) -> None:
-        """5.2. Stand for election. An election time-out is no shorter than the minimum one."""
+        """5.2. Start an election, but only after losing touch with the leader."""
         require(not self.hears[s])
         super().timeout(s, t)
 
@@ -112,14 +113,15 @@ class CheckQuorum(Raft):
 
     @action
     def handle_append_entries(self, m: AppendEntries) -> None:
-        """5.3. What comes from the leader of the term says that it is there."""
+        """5.3. A follower that receives entries from the leader of its term notes that this leader
+        is alive."""
         super().handle_append_entries(m)
         if m.term == self.term[m.dest]:
             self.hears[m.dest] = True
 
     @action
     def handle_append_reply(self, m: AppendReply) -> None:
-        """5.3. Any answer within the term says that the follower is there, a refusal too."""
+        """5.3. Any reply in the leader's term, even a refusal, shows that the follower is alive."""
         super().handle_append_reply(m)
         s = m.dest
         if m.term == self.term[s] and self.role[s] == Role.LEADER:
@@ -157,7 +159,7 @@ class CheckQuorum(Raft):
 
     @invariant
     def followers_hear(self) -> bool:
-        """Only a follower hears from a leader: there is but one in a term."""
+        """Only a follower hears from a leader, since a term has at most one leader."""
         return all(self.role[s] == Role.FOLLOWER for s in Server if self.hears[s])
 
     @reachable
@@ -170,12 +172,13 @@ class CheckQuorum(Raft):
 
 
 class CheckQuorumWithHistory(RaftWithHistory, CheckQuorum):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 class PoliteRaft(CheckQuorum, PreVote):
-    """CheckQuorum together with pre-votes, as etcd recommends: a poll is as unwelcome as a request,
-    and a server that comes back has not raised its term in the meantime."""
+    """CheckQuorum together with pre-votes, as etcd recommends. A server that hears from a leader
+    refuses pre-votes as well as votes. A server that was cut off therefore returns without having
+    raised its term."""
 
     @action
     def suspect(self, s: Server) -> None:
@@ -189,7 +192,7 @@ class PoliteRaft(CheckQuorum, PreVote):
 
 
 class PoliteRaftWithHistory(RaftWithHistory, PoliteRaft):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 # Terms are counted without the first, in which nobody leads.

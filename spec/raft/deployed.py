@@ -70,7 +70,8 @@ class Streaming(SingleServerChange, Snapshots):
 
     @action
     def send_snapshot(self, s: Server, r: Server, n: int) -> None:
-        """5.1. A transfer goes on with the snapshot that it began with, though there is a later."""
+        """5.1. A leader sends a snapshot. It need not be the latest, since a transfer in progress
+        continues with the snapshot that it began with."""
         require(n in range(1, self.snapshot[s] + 1))
         require(self.role[s] == Role.LEADER)
         require(r != s)
@@ -87,7 +88,8 @@ class Streaming(SingleServerChange, Snapshots):
 
     @action
     def handle_part(self, m: InstallSnapshot) -> None:
-        """5.1. A part that does not complete the snapshot: the leader is heard, and no more."""
+        """5.1. Receive a part that does not complete the snapshot. Its only effect is that the
+        follower has heard from its leader."""
         self.snapshots.receive(m)
         s = m.dest
         self.adopt(s, m.term)
@@ -96,7 +98,7 @@ class Streaming(SingleServerChange, Snapshots):
 
     @action
     def handle_install_snapshot(self, m: InstallSnapshot) -> None:
-        """5.1, 4.2.3. The last part, too, says that the leader is there."""
+        """5.1, 4.2.3. Install a complete snapshot, and note that the leader is alive."""
         super().handle_install_snapshot(m)
         self.follow(m)
 
@@ -107,7 +109,8 @@ class Streaming(SingleServerChange, Snapshots):
             self.hear_snapshot(m.dest)
 
     def hear_snapshot(self, s: Server) -> None:
-        """What else follows for server s from hearing its leader; the features below add to it."""
+        """A hook that runs when server s receives a part of its leader's snapshot. The subclasses
+        add their effects to it."""
 
     @action
     def lose_tail(self, s: Server, n: int) -> None:
@@ -120,14 +123,15 @@ class Streaming(SingleServerChange, Snapshots):
 
 
 class WithPreVote(PreVote, Streaming):
-    """The same, with pre-votes."""
+    """Adds pre-votes: a server asks whether it could win before it starts an election."""
 
     def hear_snapshot(self, s: Server) -> None:
         self.assent[s] = frozenset()
 
 
 class WithCheckQuorum(PoliteRaft, WithPreVote):
-    """The same, with CheckQuorum."""
+    """Adds CheckQuorum: a leader that hears from no quorum steps down, and a server that hears from
+    a leader ignores candidates."""
 
     def hear_snapshot(self, s: Server) -> None:
         self.hears[s] = True
@@ -135,11 +139,11 @@ class WithCheckQuorum(PoliteRaft, WithPreVote):
 
 
 class WithTransfer(WithoutReads, WithCheckQuorum):
-    """The same, with leadership transfer."""
+    """Adds leadership transfer: a leader may tell another server to start an election."""
 
     @action
     def lose_tail(self, s: Server, n: int) -> None:
-        """10.2.1, 3.10. A server that has crashed has nothing to hand over."""
+        """10.2.1, 3.10. A crash also cancels the leader's transfer of leadership."""
         super().lose_tail(s, n)
         self.transferee[s] = None
 
@@ -156,7 +160,8 @@ class WithTransfer(WithoutReads, WithCheckQuorum):
 
 
 class WithReadIndex(WithTransfer, SharedReads, Transfer):
-    """The same, with reads by ReadIndex."""
+    """Adds reads by ReadIndex: a leader confirms with a quorum that it still leads before a read is
+    answered."""
 
     @action
     def restore(self, s: Server, n: int) -> None:
@@ -176,12 +181,12 @@ class Deployed(WithReadIndex, SharedLeases):
 class DeployedWithHistory(
     SnapshotsWithHistory, ReconfigurableWithHistory, SharedReadsWithHistory, Deployed
 ):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 class Rationed(DeployedWithHistory):
-    """The same within further bounds, without which no search of three servers ends. They only take
-    behaviours away, and nothing is known of those."""
+    """The deployed Raft with further bounds, which a search of three servers needs in order to
+    finish. The bounds only remove behaviours, and a verdict says nothing about the removed ones."""
 
     stands = Const[frozenset[tuple[Term, Server]]]()  # who may stand in which term
     heirs = Const[frozenset[Server]]()  # to whom a leader may hand over

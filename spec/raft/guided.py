@@ -8,7 +8,7 @@ clients ask for. A *guide* says that much, and leaves the order of all steps to 
 adds guards, so a behaviour that is found with a guide is a behaviour without it, though perhaps not
 a shortest one. Where nothing is found, nothing is known of the behaviours that were left out.
 
-**Source** Ours.
+**Source** This project's own device.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from .replication import Value
 
 
 class Guided(RaftWithHistory):
-    """Raft with some of its choices made. A constant that is empty leaves its choice open."""
+    """Raft in which constants restrict who may do what. An empty constant restricts nothing."""
 
     stands = Const[frozenset[tuple[Term, Server]]]()  # who may stand in which term
     talks = Const[frozenset[tuple[Server, Server]]]()  # the first may call the second

@@ -11,12 +11,12 @@ one before it: :mod:`.abstract`, :class:`LogLayer`, :class:`PreVoteLayer`,
 :class:`.deployed.Deployed`, which adds leases and has none of these actions left. The last step is
 proved of :class:`.deployed.DeployedWithHistory`, which adds only history variables.
 
-**Source** Ours.
+**Source** This project's own decomposition.
 
 **Modelled** The rules are those of :mod:`.deployed`. Changes of membership, restarts, snapshots,
-pipelining and sending before syncing come together in the first layer. They do not restrict what
-happens to logs but extend it: a snapshot brings many entries in one step, and a crash takes some
-away. So a layer with messages that lacks one of them cannot match its steps.
+pipelining and sending before syncing come together in the first layer. They cannot be added one at
+a time, because each changes logs in a new way: a snapshot brings many entries in one step, and a
+crash removes some. A layer without such a feature would have no step to match it.
 """
 
 from __future__ import annotations
@@ -33,7 +33,8 @@ from .snapshots import Snapshots
 
 
 class MayRefuse(Raft):
-    """Until CheckQuorum and leases say when, a server may withhold its vote."""
+    """Lets a server refuse its vote at any time. In later layers, CheckQuorum and leases decide
+    when it does."""
 
     @action
     def refuse_vote(self, m: RequestVote) -> None:
@@ -45,7 +46,8 @@ class MayRefuse(Raft):
 
 
 class MayStand(Snapshots):
-    """Until leadership transfer says when, any follower may stand for election at once."""
+    """Lets any follower start an election at once. In later layers, only a leadership transfer
+    causes that."""
 
     @action
     def stand(self, s: Server, t: Term) -> None:
@@ -59,17 +61,18 @@ class MayStand(Snapshots):
 
 
 class MayDesert(Raft):
-    """Until leadership transfer says when, a server may desert a leader that it hears. This class
-    comes last among the bases of a layer, so that ``super()`` passes over CheckQuorum's guard."""
+    """Lets a server vote although it hears from a leader. In later layers, only a leadership
+    transfer allows that. This class comes last among the bases of a layer, so that ``super()``
+    skips CheckQuorum's guard."""
 
     @action
     def desert(self, m: RequestVote) -> None:
-        """Answer a request, even one that could be disregarded."""
+        """Answer a request for a vote, even while hearing from a leader."""
         super().handle_request_vote(m)
 
 
 class MayStepDown(Raft):
-    """Until CheckQuorum says when, a leader may give up."""
+    """Lets a leader step down at any time. In later layers, CheckQuorum decides when."""
 
     @action
     def step_down(self, s: Server) -> None:
@@ -82,7 +85,8 @@ class MayStepDown(Raft):
 
 
 class LogLayer(MayRefuse, MayStand, MayStepDown, Streaming):
-    """Layer 1: all that moves logs. It implements :class:`.abstract.AbstractRaft` by messages."""
+    """Layer 1: every feature that changes logs. It implements :class:`.abstract.AbstractRaft` by
+    messages."""
 
     @action
     def withdraw(self, s: Server) -> None:
@@ -113,7 +117,8 @@ class CheckQuorumLayer(MayRefuse, MayStand, WithCheckQuorum, MayDesert):
 
 
 class TransferLayer(MayRefuse, WithTransfer):
-    """Layer 4: a server stands at once, and others desert their leader, only by its order."""
+    """Layer 4: only a leadership transfer lets a server skip the pre-vote, and lets others vote for
+    it while they hear from a leader."""
 
 
 class ReadIndexLayer(MayRefuse, WithReadIndex):
@@ -122,8 +127,8 @@ class ReadIndexLayer(MayRefuse, WithReadIndex):
 
     @action
     def take_at_once(self, s: Server, r: Server, n: int) -> None:
-        """Skip the round, if no log has an entry of a later term. No server can see that; a lease
-        is how a leader knows it."""
+        """Accept a read without a round of heartbeats, if no log has an entry of a later term. No
+        real server can test that condition. In the next layer, a lease guarantees it."""
         require(n in range(1, self.questions[r] + 1))
         require(self.role[s] == Role.LEADER and self.read_index(s) > 0)
         require(all(self.term_at(self.log[x], len(self.log[x])) <= self.term[s] for x in Server))

@@ -5,7 +5,8 @@
 **Idea** A server that hears from a leader does not vote for another within the minimum election
 time-out. So a leader that a quorum has answered knows how long nobody else can be elected: from the
 moment at which it *sent* that round of heartbeats, for a little less than the time-out. Until then,
-its *lease*, it answers reads without asking. "A little less" is what clocks may be wrong by.
+its *lease*, it answers reads without asking. The margin allows for the difference between the
+clocks.
 
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014),
 section 6.4.1, and 4.2.3 for the promise of a follower.
@@ -13,14 +14,15 @@ section 6.4.1, and 4.2.3 for the promise of a follower.
 **The clock bound** Each server has a clock, which counts ticks. At any moment any two clocks differ
 by at most ``skew``; so two servers measure the same stretch of time with a difference of at most
 twice that. What is safe is a lease shorter than the time-out by as much: ``lease + 2 * skew <=
-min_timeout``, the assumption ``clocks_suffice``. With a skew of 1 clocks are as close as they can
-be, for they do not tick together.
+min_timeout``, the assumption ``clocks_suffice``. Clocks tick one at a time in the model, so the
+smallest useful skew is 1.
 
 **Claim** While a leader has a lease nobody leads a later term (RD3), so reads are fresh (RD1).
 
-**Modelled** A promise is durable. In practice a server that restarts has forgotten it, and waits
-for as long before it votes. Time ends at ``horizon``, which bounds the search. Leases are given by
-heartbeats of their own; any message that a leader's time-out depends on will do.
+**Modelled** A follower's promise not to vote survives a restart. In practice a server that restarts
+has forgotten it, and waits for as long before it votes. Time ends at ``horizon``, which bounds the
+search. The model has separate heartbeat messages for leases; an implementation can use any message
+that resets a follower's election timer.
 
 **Interplay** A leader that hands over its leadership (:mod:`.transfer`) asks for an election at
 once, which promises must not prevent; so it gives up its lease first, for good.
@@ -148,18 +150,18 @@ class LeaseReads(Reads):
         return super().grants(s, m) and not self.keeps_vote(s, m)
 
     def keeps_vote(self, s: Server, m: RequestVote) -> bool:
-        """A promise is one for the present term, too."""
+        """A promise not to vote also applies to the server's current term."""
         return self.has_promised(s)
 
     @action
     def become_leader(self, s: Server, q: Quorum) -> None:
-        """5.2. Those who have voted have promised nothing."""
+        """5.2. A new leader starts without a lease, because a vote is not a promise."""
         super().become_leader(s, q)
         self.round_answers[s] = frozenset()
 
     @action
     def begin_round(self, s: Server) -> None:
-        """6.4.1. Begin a new round of heartbeats; the lease is that of the round before no more."""
+        """6.4.1. Begin a new round of heartbeats, and give up the lease of the previous round."""
         require(self.role[s] == Role.LEADER)
         require(self.may_extend(s))
         self.round_sent[s] = self.clock[s]
@@ -227,10 +229,10 @@ class LeaseReads(Reads):
 
 
 class SteadyLeaseReads(LeaseReads):
-    """The same, with a lease that does not end when the next round begins: an answer binds its
-    server from when the question left, whatever was asked since, and whichever round it is of.
+    """Lease reads in which a lease does not end when the next round begins. Each reply extends its
+    sender's promise, counted from when the heartbeat was sent, whichever round it belongs to.
 
-    This is how programs do it, which begin a round with every heartbeat.
+    Real implementations work in this way, since they begin a round with every heartbeat.
     """
 
     # (s, r): when the latest question of leader s left that server r has answered
@@ -242,14 +244,15 @@ class SteadyLeaseReads(LeaseReads):
 
     @action
     def become_leader(self, s: Server, q: Quorum) -> None:
-        """5.2. What was answered in an earlier term binds nobody in this one."""
+        """5.2. A new leader discards the promises that it received in earlier terms."""
         super().become_leader(s, q)
         for r in Server:
             self.bound_since[s, r] = None
 
     @action
     def handle_lease_heartbeat_reply(self, m: LeaseHeartbeatReply) -> None:
-        """6.4.1. Answers may overtake each other, and only extend what they bind."""
+        """6.4.1. Extend the sender's promise. Replies may be reordered, so an old one never
+        shortens it."""
         super().handle_lease_heartbeat_reply(m)
         s = m.dest
         since = self.bound_since[s, m.source]
@@ -258,7 +261,7 @@ class SteadyLeaseReads(LeaseReads):
                 self.bound_since[s, m.source] = m.sent
 
     def has_lease(self, s: Server) -> bool:
-        """Server s leads, and a quorum is bound."""
+        """Server s leads, and the promises of a quorum have not yet ended."""
         return self.role[s] == Role.LEADER and self.quorum_among(
             s, frozenset(r for r in Server if r == s or self.binds(s, r))
         )
@@ -270,13 +273,14 @@ class SteadyLeaseReads(LeaseReads):
 
 
 class EarlyLeaseReads(SteadyLeaseReads, EarlyReads):
-    """The same, with leaders that take a read before they have committed an entry of their term,
-    and keep it waiting until they have: no lease makes up for that."""
+    """Lease reads in which a leader accepts a read before it has committed an entry of its term.
+    The read waits for that commit, even if the leader has a lease."""
 
 
 class LoyalLeaseReads(EarlyLeaseReads, CheckQuorum):
-    """The same together with CheckQuorum (:mod:`.check_quorum`): a leader that steps down because
-    no quorum answers has no lease, although others are still bound; for its own vote is free."""
+    """Lease reads together with CheckQuorum (:mod:`.check_quorum`). A leader that steps down loses
+    its lease even if its followers' promises still hold, because it may now vote for another server
+    itself."""
 
 
 # Terms are counted without the first, in which nobody leads.

@@ -67,7 +67,7 @@ class LiveElection(Election):
 
     @action
     def timeout(self, s: Server, t: Term) -> None:
-        """As before; the last term is left to the quickest."""
+        """Start an election. The last term is reserved for the quickest server."""
         require(self.quickest is None or self.quickest == s)
         require(self.quickest == s or any(t < u for u in Term))
         super().timeout(s, t)
@@ -102,7 +102,7 @@ class SettledElection(Election):
 
     @action
     def timeout(self, s: Server, t: Term) -> None:
-        """As before, until time-outs have settled."""
+        """Start an election. Once time-outs have settled, only the quickest server does so."""
         require(self.quickest is None or self.quickest == s)
         require(self.quickest is None or t <= self.final_term)
         super().timeout(s, t)
@@ -174,7 +174,7 @@ class SettledRaft(Raft):
 
     @action
     def timeout(self, s: Server, t: Term) -> None:
-        """As before, until time-outs have settled."""
+        """Start an election, unless time-outs have settled."""
         require(self.leader is None)
         super().timeout(s, t)
 

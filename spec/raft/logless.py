@@ -5,20 +5,23 @@ needed when the log is stuck.
 
 **Idea** Only the latest configuration matters, so each server keeps just that one, with a term and
 a version, and servers pass newer ones on. That is Raft with a log of one entry. A voter refuses a
-candidate whose configuration is older; a new leader stamps its own with its term. It may move to
-one whose quorums intersect those of the present one, when a quorum has the present one and a quorum
-is in its term. Then all older configurations can elect nobody. And what is committed in the log has
-to be on a quorum of the present configuration, so that the next one inherits it.
+candidate whose configuration is older; a new leader stamps its own with its term.
+
+A leader may move to a new configuration whose quorums intersect those of the current one. First a
+quorum must have the current configuration, and a quorum must be in the leader's term, so that no
+older configuration can elect a leader. All committed log entries must also be on a quorum of the
+current configuration, so that the next one inherits them.
 
 **Source** W. Schultz, S. Zhou, I. Dardik, S. Tripakis, "Design and Analysis of a Logless Dynamic
 Reconfiguration Protocol" (OPODIS 2021); the modules MongoLoglessDynamicRaft and MongoRaftReconfig
 of will62794/logless-reconfig.
 
-**Modelled** As there, without messages: an election is one step, and a server reads the state of
-another. An entry is its term. Any configuration may be the first.
+**Modelled** As in the source, there are no messages: an election is one step, and a server reads
+the state of another. A log entry is represented only by its term. Any configuration may be the
+first.
 
 **Departs from the source** A candidate may move to any higher term. The quorums of each
-configuration are a constant, so that the proof covers others than majorities.
+configuration are a constant, so that the proof is not limited to majorities.
 """
 
 from __future__ import annotations
@@ -182,7 +185,7 @@ class Committed:
 
 
 class LoglessWithLog(Logless):
-    """The same beside the log of operations, which followers fetch from anybody."""
+    """Adds the log of operations, which followers fetch from any server."""
 
     max_log = Const[int]()  # no longer logs are explored
 
@@ -224,7 +227,8 @@ class LoglessWithLog(Logless):
 
     @action
     def roll_back(self, r: Server, s: Server) -> None:
-        """It drops its last entry, which a log that ends in a later term does not have."""
+        """A follower drops its last entry, if another log ends in a later term and lacks that
+        entry."""
         n = len(self.log[r])
         require(not self.leads[r] and self.last_term(r) < self.last_term(s))
         require(n > 0 and not self.has(s, n, self.last_term(r)))
@@ -253,7 +257,8 @@ class LoglessWithLog(Logless):
         super().reconfigure(s, new)
 
     def log_spread(self, s: Server) -> bool:
-        """Oplog commitment: all that is committed is so in this term and this configuration."""
+        """The paper's *oplog commitment*: a quorum of the current configuration, in the leader's
+        term, has every committed entry."""
         own = frozenset(c for c in self.committed if c.term == self.term[s])
         return not self.committed or (
             len(own) > 0 and all(self.entry_spread(s, c.index) for c in own)

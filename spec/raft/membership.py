@@ -77,14 +77,15 @@ class Reconfigurable(Raft):
         return self.decides(servers, self.log[s])
 
     def may_change(self, s: Server, v: Value) -> bool:
-        """Whether leader s may append configuration v: always, here, and that is wrong."""
+        """Whether leader s may append configuration v. This class allows every change, which is
+        unsafe, and its subclasses add the conditions."""
         return True
 
     # ------------------------------------------------------------------------------ actions
     @action
     def timeout(self, s: Server, t: Term) -> None:
-        """4.2.2. Stand for election, as a voter, or as one who was removed by an entry that is not
-        committed yet: until it is, nobody else may be eligible."""
+        """4.2.2. A voter may start an election. So may a server whose removal is not yet committed,
+        because it may be the only one whose log can win."""
         require(s in self.voters(self.log[s]) or s in self.voters(self.log[s][: self.commit[s]]))
         super().timeout(s, t)
 
@@ -115,7 +116,7 @@ class Reconfigurable(Raft):
 
     @action
     def retire(self, s: Server) -> None:
-        """4.2.2. A leader that is no member steps down when that is committed."""
+        """4.2.2. A leader that has been removed steps down once its removal is committed."""
         require(self.role[s] == Role.LEADER)
         require(self.latest_change(self.log[s]) <= self.commit[s])
         require(s not in self.voters(self.log[s]))
@@ -148,7 +149,7 @@ class Reconfigurable(Raft):
 
 
 class ReconfigurableWithHistory(RaftWithHistory, Reconfigurable):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
     @invariant
     def committed_at_quorum(self) -> bool:

@@ -1,6 +1,7 @@
 """Raft with changes of membership by joint consensus: from any configuration to any other.
 
-**Problem** As in :mod:`.membership_single`, but several servers are to be replaced at once.
+**Problem** Several servers are to be replaced at once. A majority of the old configuration and one
+of the new may then be disjoint, and each could elect a leader.
 
 **Idea** In between stands a *joint* configuration, of the old one and the new one together: a
 leader needs a majority of each, to be elected and to commit. Once that is committed, no server can
@@ -11,11 +12,12 @@ entry; so the new configuration may be appended, and takes over.
 ATC 2014), section 6; D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford,
 2014), section 4.3. ``C_old,new`` and ``C_new`` there are called joint and simple here.
 
-**Modelled** See :mod:`.membership`. The constant ``joint`` says which configurations are joint
-ones: together with the simple configuration before it in the log, such an entry is C_old,new.
+**Modelled** As in :mod:`.membership`, a configuration is a log entry, and each server uses the
+latest one in its log. The constant ``joint`` says which configurations are joint ones: together
+with the simple configuration before it in the log, such an entry is C_old,new.
 
-**Left out** That a leader appends C_new by itself, as soon as it may: here it does so when it is
-asked to.
+**Left out** A real leader appends C_new by itself as soon as it may. Here that is a request like
+any other, which may come at any later time.
 """
 
 from __future__ import annotations
@@ -65,7 +67,7 @@ class JointConsensus(Reconfigurable):
         return self.latest_change(self.log[s]) <= self.commit[s]
 
     def completes(self, s: Server, v: Value) -> bool:
-        """C_new after C_old,new."""
+        """The proposed configuration is the C_new that belongs to the current C_old,new."""
         return (
             self.is_joint(self.log[s])
             and v not in self.joint
@@ -77,7 +79,8 @@ class JointConsensus(Reconfigurable):
     def one_pending(self) -> bool:
         """A leader that has made a change has at most one that is not committed (CF2).
 
-        Before that it may have several, because a restart has reset its commit index.
+        A leader that has not made a change yet may see several as uncommitted, because a restart
+        has reset its commit index.
         """
         return all(
             sum(
@@ -129,7 +132,7 @@ class JointConsensus(Reconfigurable):
 
 
 class JointConsensusWithHistory(ReconfigurableWithHistory, JointConsensus):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 # Terms are counted without the first, in which nobody leads. Commands v1 and v2 are the joint and

@@ -17,7 +17,9 @@ server with the abandoned change (:mod:`..broken.raft_single_change_without_comm
 section 4.1; and D. Ongaro, "bug in single-server membership changes" (raft-dev mailing list, 10
 July 2015), after a report by H. Amos and H. Zhang.
 
-**Modelled** See :mod:`.membership`. Any entry of the leader's term can serve as its no-op.
+**Modelled** As in :mod:`.membership`, a configuration is a log entry, and each server uses the
+latest one in its log. Real leaders commit a no-op before their first change; here any entry of the
+leader's term will do.
 """
 
 from __future__ import annotations
@@ -32,7 +34,8 @@ class SingleServerChange(Reconfigurable):
     """Raft whose configurations change by one server at a time."""
 
     def may_change(self, s: Server, v: Value) -> bool:
-        """4.1, and the correction: when all three conditions hold."""
+        """4.1. A change must add or remove one server. The previous change must be committed, and
+        so must an entry of the leader's own term."""
         return self.one_server(s, v) and self.none_pending(s) and self.own_entry_committed(s)
 
     def one_server(self, s: Server, v: Value) -> bool:
@@ -46,7 +49,7 @@ class SingleServerChange(Reconfigurable):
         return self.latest_change(self.log[s]) <= self.commit[s]
 
     def own_entry_committed(self, s: Server) -> bool:
-        """2015. An entry of the leader's own term is committed (CF3)."""
+        """The correction of 2015: an entry of the leader's own term is committed (CF3)."""
         return self.commit[s] > 0 and self.term_at(self.log[s], self.commit[s]) == self.term[s]
 
     # --------------------------------------------------------------------------- properties
@@ -54,7 +57,8 @@ class SingleServerChange(Reconfigurable):
     def one_pending(self) -> bool:
         """A leader that has made a change has at most one that is not committed (CF2).
 
-        Before that it may have several, because a restart has reset its commit index.
+        A leader that has not made a change yet may see several as uncommitted, because a restart
+        has reset its commit index.
         """
         return all(
             sum(
@@ -85,7 +89,7 @@ class SingleServerChange(Reconfigurable):
 
 
 class SingleServerChangeWithHistory(ReconfigurableWithHistory, SingleServerChange):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 # Terms are counted without the first, in which nobody leads. Command v1 is one for the state

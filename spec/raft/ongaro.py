@@ -7,7 +7,7 @@ with bounds, since without them the states are infinitely many. TLC, the model c
 counted the states of this system; the models below must give the same numbers, level by level.
 
 **How it differs from** :mod:`.replication`. That file is a Raft to read, prove and vary; this one
-is a transcription, kept to the letter, also where the letter is odd:
+is a transcription, which keeps even the oddities of the original:
 
 - A candidate does not vote for itself but sends itself a request, as to anybody else.
 - Adopting a higher term is a step of its own, and leaves the message where it is. So do the steps
@@ -194,7 +194,7 @@ class Ongaro(Protocol):
 
     @action
     def become_leader(self, i: Server) -> None:
-        """BecomeLeader: with the votes of a majority."""
+        """BecomeLeader: a candidate with the votes of a majority becomes the leader."""
         require(self.role[i] == Role.CANDIDATE)
         require(self.quorum(self.granted[i]))
         self.role[i] = Role.LEADER
@@ -232,7 +232,8 @@ class Ongaro(Protocol):
 
     @action
     def advance_commit(self, i: Server) -> None:
-        """AdvanceCommitIndex: up to the last entry of a majority, if that one is of this term."""
+        """AdvanceCommitIndex: commit up to the last entry that a majority stores, if that entry is
+        of the leader's term."""
         require(self.role[i] == Role.LEADER)
         log = self.log[i]
         agreed = max((n for n in range(1, len(log) + 1) if self.stored(i, n)), default=0)
@@ -245,7 +246,7 @@ class Ongaro(Protocol):
     # ----------------------------------------------------------------------- receiving a message
     @action
     def update_term(self, m: Message) -> None:
-        """UpdateTerm: any message of a higher term. It stays in the network."""
+        """UpdateTerm: adopt the higher term of any message, which stays in the network."""
         require(m in self.messages)
         i = m.dest
         require(m.term > self.term[i])
@@ -255,7 +256,7 @@ class Ongaro(Protocol):
 
     @action
     def handle_request_vote_request(self, m: RequestVoteRequest) -> None:
-        """HandleRequestVoteRequest."""
+        """HandleRequestVoteRequest: grant or refuse a vote, and reply."""
         require(m in self.messages)
         i, j = m.dest, m.source
         require(m.term <= self.term[i])
@@ -271,7 +272,8 @@ class Ongaro(Protocol):
 
     @action
     def handle_request_vote_response(self, m: RequestVoteResponse) -> None:
-        """HandleRequestVoteResponse, in whatever role; or DropStaleResponse."""
+        """HandleRequestVoteResponse: note a reply of the current term, even if no longer a
+        candidate. DropStaleResponse: discard one of an earlier term."""
         require(m in self.messages)
         i, j = m.dest, m.source
         require(m.term <= self.term[i])
@@ -289,7 +291,8 @@ class Ongaro(Protocol):
 
     @action
     def reject_append_entries_request(self, m: AppendEntriesRequest) -> None:
-        """RejectAppendEntriesRequest: of an old term, or a follower lacks the entry before."""
+        """RejectAppendEntriesRequest: refuse a request of an old term, or one whose previous entry
+        the follower lacks."""
         require(m in self.messages)
         i = m.dest
         require(m.term <= self.term[i])
@@ -301,7 +304,8 @@ class Ongaro(Protocol):
 
     @action
     def return_to_follower_state(self, m: AppendEntriesRequest) -> None:
-        """ReturnToFollowerState: the term has a leader. The message stays."""
+        """ReturnToFollowerState: a candidate that hears from the leader of its term becomes a
+        follower. The message stays in the network."""
         require(m in self.messages)
         i = m.dest
         require(m.term == self.term[i])
@@ -310,7 +314,9 @@ class Ongaro(Protocol):
 
     @action
     def accept_append_entries_request(self, m: AppendEntriesRequest) -> None:
-        """AcceptAppendEntriesRequest: one of three things, of which only the first one answers."""
+        """AcceptAppendEntriesRequest: reply with success if there is nothing to add. Otherwise
+        remove the last entry on a conflict, or append the new one, and leave the request in the
+        network."""
         require(m in self.messages)
         i = m.dest
         log = self.log[i]
@@ -332,7 +338,8 @@ class Ongaro(Protocol):
 
     @action
     def handle_append_entries_response(self, m: AppendEntriesResponse) -> None:
-        """HandleAppendEntriesResponse, in whatever role; or DropStaleResponse."""
+        """HandleAppendEntriesResponse: update the follower's indices, even if no longer the leader.
+        DropStaleResponse: discard a reply of an earlier term."""
         require(m in self.messages)
         i, j = m.dest, m.source
         require(m.term <= self.term[i])
@@ -347,14 +354,14 @@ class Ongaro(Protocol):
     # ------------------------------------------------------------------------------- the network
     @action
     def duplicate_message(self, m: Message) -> None:
-        """DuplicateMessage."""
+        """DuplicateMessage: the network makes another copy of a message."""
         require(m in self.messages)
         require(self.duplicates)
         self.messages.add(m)
 
     @action
     def drop_message(self, m: Message) -> None:
-        """DropMessage."""
+        """DropMessage: the network loses one copy of a message."""
         require(m in self.messages)
         require(self.drops)
         self.messages.remove(m)

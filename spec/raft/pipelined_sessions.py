@@ -12,9 +12,10 @@ forgotten, and never executed again.
 section 6.3.
 
 **Modelled** One committed log, which Raft provides, with any commands in any order and any number
-of times. The table of sessions is computed from the log alone, so it stands here once, and decides
-for each command whether it takes effect. Every server must follow that decision, whether it has
-come there through the log or through a snapshot. **Left out** What commands do, and their answers.
+of times. The table of sessions is computed from the log alone, so the model keeps one copy for all
+servers, which decides for each command whether it takes effect. Every server must follow that
+decision, whether it has come there through the log or through a snapshot. **Left out** What
+commands do, and their answers.
 """
 
 from __future__ import annotations
@@ -89,7 +90,8 @@ class PipelinedSessions(Protocol):
 
     @action
     def end(self, c: Client) -> None:
-        """6.3. An entry ends a session, and what it has done is forgotten."""
+        """6.3. A log entry ends a session, and the numbers of its executed commands are
+        forgotten."""
         require(self.session[c] == Session.OPEN)
         self.session[c] = Session.ENDED
         self.done[c] = frozenset()
@@ -114,14 +116,14 @@ class PipelinedSessions(Protocol):
     # ------------------------------------------------------------------------------ servers
     @action
     def execute(self, s: Server, x: Command) -> None:
-        """The next command changes the server's state."""
+        """A server executes the next command of the log, if the table has let it take effect."""
         require(x in self.effective)
         require(x.place == self.passed[s] + 1)
         self.passed[s] = x.place
 
     @action
     def skip(self, s: Server, x: Command) -> None:
-        """The next command changes nothing."""
+        """A server passes over the next command of the log, if the table has rejected it."""
         require(x in self.void)
         require(x.place == self.passed[s] + 1)
         self.passed[s] = x.place

@@ -13,9 +13,9 @@ when a refusal says where the logs diverge; back to what is known to match when 
 ATC 2014), section 5.3, where conflicts are found term by term; D. Ongaro, "Consensus: Bridging
 Theory and Practice" (PhD thesis, Stanford, 2014), section 10.2.1, on pipelining.
 
-**Modelled** Any revision at any moment, as long as what is next stays above what matches (R14).
-This is more than any program does, so that all ways to guess are covered. And a message may be
-empty although there is an entry to send.
+**Modelled** The leader may change its guess, nextIndex, at any moment, as long as it stays above
+the last index that is known to match (R14). This is more than any program does, so that all ways to
+guess are covered. And a message may be empty although there is an entry to send.
 
 **Left out** Several entries in one message: it is as good as several messages in a row.
 """

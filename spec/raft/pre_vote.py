@@ -13,11 +13,11 @@ first does not prevent an election.
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014),
 section 9.6.
 
-**Modelled** twice. :class:`PreVoteElection` has elections only, and the claim is about it. A poll
-and its answer are one step there: a pre-vote binds nobody, so delaying it makes no difference. An
-answer carries its sender's term, and the polling server moves on to it if it is higher than its
-own. :class:`PreVote` is all of Raft, to be combined with its other features. A poll and its answer
-are two messages there, and a server whose log is the better one says no.
+**Modelled** There are two protocols. :class:`PreVoteElection` has elections only, and the claim is
+about it. A poll and its answer are one step there: a pre-vote binds nobody, so delaying it makes no
+difference. An answer carries its sender's term, and the polling server moves on to it if it is
+higher than its own. :class:`PreVote` is all of Raft, to be combined with its other features. A poll
+and its answer are two messages there, and a server whose log is the better one says no.
 
 **Left out** That a server which hears from a leader says no: :mod:`.check_quorum` adds it.
 """
@@ -58,7 +58,7 @@ class PreVoteElection(LiveElection):
         self.assent = fill(Server, frozenset[Server]())
 
     def adopt(self, s: Server, t: Term) -> None:
-        """Moving on to a higher term ends a poll, which was about another one."""
+        """A server that moves to a higher term abandons its poll, which concerned the old term."""
         if t > self.term[s]:
             self.polling[s] = False
             self.assent[s] = frozenset()
@@ -77,7 +77,8 @@ class PreVoteElection(LiveElection):
         self.votes[s] = frozenset()
 
     def may_stand(self, s: Server, t: Term) -> bool:
-        """There is a term to stand in: the last one is for the quickest."""
+        """A higher term is available to this server. The last term is reserved for the server with
+        the quickest timer."""
         return (
             t > self.term[s]
             and (self.quickest is None or self.quickest == s)
@@ -86,7 +87,8 @@ class PreVoteElection(LiveElection):
 
     @action
     def poll(self, s: Server, r: Server) -> None:
-        """9.6. Would you vote for me? Yes, in a term that is higher than the voter's own."""
+        """9.6. Ask a server for its pre-vote. It says yes if the election would be in a term above
+        its own."""
         require(self.polling[s])
         require(r not in self.assent[s])
         if self.term[s] >= self.term[r]:
@@ -96,7 +98,7 @@ class PreVoteElection(LiveElection):
             self.adopt(s, self.term[r])
 
     def counts(self, s: Server, r: Server) -> bool:
-        """A yes counts, whatever its sender's term: it is about a term to come."""
+        """A yes counts whatever its sender's term is, because it concerns a future term."""
         return True
 
     @action
@@ -166,7 +168,7 @@ class PreVote(Raft):
         self.polls = Network()
 
     def adopt(self, s: Server, t: Term) -> None:
-        """Moving on to a higher term ends a poll, which was about another one."""
+        """A server that moves to a higher term abandons its poll, which concerned the old term."""
         if t > self.term[s]:
             self.assent[s] = frozenset()
         super().adopt(s, t)
@@ -223,7 +225,8 @@ class PreVote(Raft):
 
     @action
     def handle_pre_vote_reply(self, m: PreVoteReply) -> None:
-        """9.6. Count a yes that is about the present term; a no may come from a later one."""
+        """9.6. Count a yes to the current poll. If a no carries a higher term, move to that
+        term."""
         self.polls.receive(m)
         s = m.dest
         self.adopt(s, m.term)
@@ -245,7 +248,7 @@ class PreVote(Raft):
 
     @action
     def handle_append_entries(self, m: AppendEntries) -> None:
-        """There is a leader: nobody need ask any more."""
+        """A server that hears from the leader of its term abandons its poll."""
         super().handle_append_entries(m)
         if m.term == self.term[m.dest]:
             self.assent[m.dest] = frozenset()
@@ -267,7 +270,7 @@ class PreVote(Raft):
 
 
 class PreVoteWithHistory(RaftWithHistory, PreVote):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 POLLS_GO_ON = [

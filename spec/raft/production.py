@@ -51,7 +51,7 @@ class WithoutReads(PoliteTransfer, SingleServerChange, Snapshots):
 
     @action
     def retire(self, s: Server) -> None:
-        """4.2.2, 3.10. A leader that steps down has nothing to hand over."""
+        """4.2.2, 3.10. A removed leader that steps down also cancels its transfer of leadership."""
         super().retire(s)
         self.transferee[s] = None
 
@@ -77,7 +77,7 @@ class Production(WithoutReads, Reads):
 
     @action
     def handle_heartbeat(self, m: Heartbeat) -> None:
-        """6.4, 4.2.3. A heartbeat says that the leader is there."""
+        """6.4, 4.2.3. A heartbeat for a read also shows the follower that its leader is alive."""
         super().handle_heartbeat(m)
         if m.term == self.term[m.dest]:
             self.hears[m.dest] = True
@@ -85,7 +85,7 @@ class Production(WithoutReads, Reads):
 
     @action
     def handle_heartbeat_reply(self, m: HeartbeatReply) -> None:
-        """6.4, 6.2. Its answer says that the follower is there."""
+        """6.4, 6.2. The reply to a heartbeat also shows the leader that the follower is alive."""
         super().handle_heartbeat_reply(m)
         s = m.dest
         if m.term == self.term[s] and self.role[s] == Role.LEADER:
@@ -93,7 +93,7 @@ class Production(WithoutReads, Reads):
 
 
 class ProductionWithHistory(SnapshotsWithHistory, ReconfigurableWithHistory, Production):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 # What is claimed of every instance; the features' own claims of what can happen need larger ones.

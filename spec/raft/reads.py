@@ -17,9 +17,9 @@ the request that they confirm, as here.
 **Claim** A read reflects every write that was acknowledged before it began (RD1).
 
 **Modelled** Writes are acknowledged when the leader commits them. Each read is one element of
-``Read``, and is asked of a leader; a follower that is asked passes it on, which is left out, as is
-that one round serves all reads that wait for it. A server applies an entry as soon as it knows that
-it is committed.
+``Read``, and is asked of a leader. Reads at followers, and rounds of heartbeats that serve several
+reads, are in :mod:`.shared_reads`. A server applies an entry as soon as it knows that it is
+committed.
 """
 
 from __future__ import annotations
@@ -104,7 +104,8 @@ class Reads(Raft):
 
     @action
     def read(self, s: Server, x: Read) -> None:
-        """6.4, steps 1 and 2. Note the commit index, once it is known not to be behind."""
+        """6.4, steps 1 and 2. A leader accepts a read, and notes its commit index. It must first
+        have committed an entry of its own term."""
         require(self.reader[x] is None)
         require(self.role[s] == Role.LEADER)
         require(self.may_ask(s))
@@ -158,7 +159,8 @@ class Reads(Raft):
 
     @action
     def handle_heartbeat_reply(self, m: HeartbeatReply) -> None:
-        """6.4, step 3. Count who confirms, within the term; an answer from a later term ends it."""
+        """6.4, step 3. Count a reply of the leader's term as a confirmation. A reply of a later
+        term makes the leader step down."""
         self.heartbeats.receive(m)
         s, x = m.dest, m.read
         self.adopt(s, m.term)
@@ -167,8 +169,8 @@ class Reads(Raft):
 
     @action
     def answer(self, x: Read) -> None:
-        """6.4, steps 3 to 5. Confirmed by a quorum, and with the state machine at least as far as
-        noted, answer. The answer reflects all that has been applied by then."""
+        """6.4, steps 3 to 5. Answer a read once a quorum has confirmed the leader, and the state
+        machine has reached the noted index. The answer reflects all entries applied by then."""
         s = self.reader[x]
         require(s is not None)
         if s is not None:
@@ -213,9 +215,9 @@ class Reads(Raft):
 
 
 class EarlyReads(Reads):
-    """The same, with leaders that take a read as soon as they have an entry of their term, which
-    need not be committed. What is committed then is above what any predecessor has told clients, so
-    that is the index to note."""
+    """Reads that a leader accepts as soon as it has an entry of its own term, even an uncommitted
+    one. That entry follows every write that earlier leaders have acknowledged, so the read waits at
+    least until it is committed."""
 
     def first_own(self, s: Server) -> int:
         """The index of the leader's first entry of its term; 0 if there is none."""
@@ -232,11 +234,11 @@ class EarlyReads(Reads):
 
 
 class EarlyReadsWithHistory(RaftWithHistory, EarlyReads):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 class ReadsWithHistory(RaftWithHistory, Reads):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 # Terms are counted without the first, in which nobody leads.

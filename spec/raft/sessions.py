@@ -13,14 +13,16 @@ more whether it was executed.
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014),
 section 6.3.
 
-**Modelled** Constants say what entries mean: ``sent_by`` and ``numbered`` whose command a value is
-and which number it has, ``ends`` whose session it ends. Sessions are open from the beginning. The
-state of the state machine is the sequence of commands that it has executed, and its answer to a
-command is the place there: any real state machine is a function of that sequence. It is in memory,
-and a server that restarts executes its log from the beginning, or its snapshot.
+**Modelled** Three constants give log entries their meaning. ``sent_by`` names the client of a
+command, ``numbered`` gives its number, and ``ends`` marks the entries that end a client's session.
+Sessions are open from the beginning. The state of the state machine is the sequence of commands
+that it has executed, and its answer to a command is its position in that sequence: any real state
+machine is a function of that sequence. It is in memory, and a server that restarts executes its log
+from the beginning, or its snapshot.
 
-**Left out** Registering a client, which is one more entry; that a client has one command under way
-at a time, without which it might find that an earlier number is skipped.
+**Left out** Registering a client, which would be one more kind of entry. The model also does not
+force a client to wait for each answer. If it does not wait, a command that is overtaken by a later
+one is skipped.
 """
 
 from __future__ import annotations
@@ -90,8 +92,9 @@ class Sessions(Raft):
     # ------------------------------------------------------------------------------ actions
     @action
     def execute(self, s: Server, c: Client) -> None:
-        """5.3, 6.3. Execute the next committed entry, which is of client c or about it; a leader
-        answers. What to answer to an old command is only known if no later one was executed."""
+        """5.3, 6.3. Execute the next committed entry, which is a command of client c or ends its
+        session. A leader also answers the client. Only the latest answer is kept, so a duplicate of
+        an older command gets none."""
         require(self.executed_to[s] < self.commit[s])
         v = self.log[s][self.executed_to[s]].value
         require((v, c) in self.sent_by or (v, c) in self.ends)

@@ -15,8 +15,8 @@ sections 6.4 and 6.4.1.
 
 **Modelled** The reads that come between two questions of a server count as one, which begins with
 the later question; that only makes the property stricter. In a program the number of a round
-travels in AppendEntries and its answer. Here it travels alone, and may be lost, repeated or late,
-as may questions and grants.
+travels in AppendEntries and its answer. Here it is a separate message, and may be lost, repeated or
+late, as may questions and grants.
 """
 
 from __future__ import annotations
@@ -140,28 +140,30 @@ class SharedReads(Raft):
 
     @action
     def begin_round(self, s: Server) -> None:
-        """6.4, step 3. Ask everybody."""
+        """6.4, step 3. The leader starts a new round of heartbeats to all servers."""
         require(self.role[s] == Role.LEADER)
         self.round[s] += 1
         self.rounds.add(Round(self.term[s], self.round[s], self.time(s)))
 
     @action
     def echo(self, s: Server, m: Round) -> None:
-        """A follower that is still in the leader's term has voted for no later leader."""
+        """A follower that is still in the leader's term echoes the round, which shows that it has
+        voted for no later leader."""
         require(m in self.rounds)
         require(m.term == self.term[s] and self.role[s] == Role.FOLLOWER)
         self.echoes.add(Echo(s, m.term, m.number))
 
     @action
     def handle_echo(self, s: Server, m: Echo) -> None:
-        """The echo of a round stands for those of all earlier ones."""
+        """The leader notes an echo, which also counts for all earlier rounds."""
         require(m in self.echoes)
         require(self.leads(s, m.term) and m.number > self.echoed[s, m.source])
         self.echoed[s, m.source] = m.number
 
     @action
     def confirm(self, s: Server, m: Round) -> None:
-        """6.4, step 3. No later leader was elected before this round began."""
+        """6.4, step 3. A quorum has echoed this round, so no later leader was elected before it
+        began."""
         require(m in self.rounds)
         require(self.leads(s, m.term) and m.number > self.confirmed[s])
         heard = frozenset(r for r in Server if r == s or self.echoed[s, r] >= m.number)
@@ -171,7 +173,7 @@ class SharedReads(Raft):
     # -------------------------------------------------------------------------------- reads
     @action
     def ask(self, s: Server) -> None:
-        """6.4. Reads have come; ask whoever leads."""
+        """6.4. A server with waiting reads asks the leader how far it must apply the log."""
         self.questions[s] += 1
 
     @action
@@ -194,7 +196,8 @@ class SharedReads(Raft):
 
     @action
     def grant(self, s: Server, p: Pending) -> None:
-        """6.4. Tell the index."""
+        """6.4. The leader tells the asking server how far it must apply the log, once the round is
+        confirmed."""
         require(p in self.pending)
         require(self.leads(s, p.term))
         require(self.confirmed[s] >= p.round)
@@ -267,12 +270,13 @@ class SharedLeases(SharedReads, Transfer):
 
     # ----------------------------------------------------------------------------- promises
     def promise(self, s: Server) -> None:
-        """4.2.3. The leader was heard."""
+        """4.2.3. A server that hears from its leader promises not to vote for a minimum election
+        time-out."""
         self.promised[s] = self.clock[s] + self.min_timeout
 
     @action
     def echo(self, s: Server, m: Round) -> None:
-        """6.4.1. An echo is a promise."""
+        """6.4.1. A follower that echoes a round also promises not to vote for a while."""
         super().echo(s, m)
         self.promise(s)
 
@@ -314,7 +318,7 @@ class SharedLeases(SharedReads, Transfer):
     # ------------------------------------------------------------------------------- leases
     @action
     def become_leader(self, s: Server, q: Quorum) -> None:
-        """5.2. Those who have voted have promised nothing."""
+        """5.2. A new leader starts without a lease, because a vote is not a promise."""
         super().become_leader(s, q)
         self.lease_ends[s] = 0
         self.gave_up[s] = False
@@ -327,7 +331,8 @@ class SharedLeases(SharedReads, Transfer):
 
     @action
     def timeout_now(self, s: Server, r: Server) -> None:
-        """3.10, 6.4.1. A leader that gives the order has no lease any more in this term."""
+        """3.10, 6.4.1. A leader that tells another server to start an election gives up its lease
+        for the rest of the term."""
         super().timeout_now(s, r)
         self.gave_up[s] = self.lease > 0
 
@@ -375,13 +380,13 @@ class SharedReadsWithHistory(SharedReads):
 
     @action
     def advance_commit(self, s: Server, q: Quorum, n: int) -> None:
-        """5.3. From now on a client may have been told."""
+        """5.3. Record that the committed entries may now have been acknowledged to clients."""
         super().advance_commit(s, q, n)
         self.acknowledged = max(self.acknowledged, n)
 
     @action
     def ask(self, s: Server) -> None:
-        """6.4. The read begins."""
+        """6.4. Record the highest acknowledged index, which this read must reflect."""
         super().ask(s)
         self.owed.add(Mark(Question(s, self.questions[s]), self.acknowledged))
 
@@ -400,7 +405,7 @@ class SharedReadsWithHistory(SharedReads):
 
 
 class GuidedReads(Guided, SharedReadsWithHistory):
-    """The same, with a guide."""
+    """Shared reads with a guide (:mod:`.guided`), which narrows the search to one scenario."""
 
     reader = Const[Server]()  # the only server that has reads, and begins rounds
 

@@ -18,10 +18,11 @@ one, as a real server could. So indices and properties mean the same as in :mod:
 latest configuration (5.1) and the sessions (6.3) are computed from those entries, and so are part
 of the snapshot.
 
-The answer to InstallSnapshot is that to AppendEntries: it says up to where the logs match now.
+A follower answers InstallSnapshot with the same message as AppendEntries, which says up to which
+index the logs match now.
 
-Sent in chunks (:class:`SnapshotsInParts`), all but the last only tell who leads.
-**Left out** When it is worth while to take a snapshot.
+:class:`SnapshotsInParts` sends a snapshot in chunks. Every chunk but the last acts only as a
+heartbeat. **Left out** When it is worth while to take a snapshot.
 """
 
 from __future__ import annotations
@@ -111,7 +112,8 @@ class Snapshots(Raft):
 
     @action
     def install_snapshot(self, s: Server, r: Server) -> None:
-        """5.3 of the thesis. If it has forgotten the next entry, it sends its snapshot."""
+        """A leader sends its snapshot if it has discarded the entry that a follower needs next
+        (Figure 5.3)."""
         require(self.role[s] == Role.LEADER)
         require(r != s)
         require(self.next_index[s, r] <= self.snapshot[s])
@@ -150,7 +152,7 @@ class Snapshots(Raft):
         )
 
     def is_news(self, s: Server, m: InstallSnapshot) -> bool:
-        """A snapshot that says no more than what is known as committed is an old one."""
+        """The snapshot reaches beyond the entries that the receiver knows to be committed."""
         return m.last_index > self.known(s)
 
     def kept(self, log: Log, m: InstallSnapshot) -> Log:
@@ -163,7 +165,8 @@ class Snapshots(Raft):
         return m.prev_index < self.snapshot[m.dest] or super().consistent(m, log)
 
     def appended(self, m: AppendEntries, log: Log) -> Log:
-        """Rules 3 and 4. What is in the snapshot is there already."""
+        """Rules 3 and 4 of AppendEntries. An entry that the snapshot already covers leaves the log
+        unchanged."""
         inside = m.prev_index < self.snapshot[m.dest]
         return log if inside else super().appended(m, log)
 
@@ -220,10 +223,10 @@ class PartReply:
 
 
 class SnapshotsInParts(Snapshots):
-    """The same, sent in several chunks. They may be lost, repeated and reordered, and a chunk of
-    another snapshot may come in between; the one with which all of a snapshot has arrived is the
-    message :class:`InstallSnapshot`. What a server has of an unfinished one is in its memory, and
-    no concern of others."""
+    """Snapshots that are sent in several chunks, which may be lost, repeated, reordered and mixed
+    with those of another snapshot. The chunk that completes a snapshot is modelled as the message
+    :class:`InstallSnapshot`. A partly received snapshot affects nothing, so it is not part of the
+    state."""
 
     parts: Network[Part | PartReply]
 
@@ -233,7 +236,7 @@ class SnapshotsInParts(Snapshots):
 
     @action
     def send_part(self, s: Server, r: Server) -> None:
-        """5.3 of the thesis. A leader sends some of its snapshot."""
+        """A leader sends one chunk of its snapshot (Figure 5.3)."""
         require(self.role[s] == Role.LEADER)
         require(r != s)
         require(self.next_index[s, r] <= self.snapshot[s])
@@ -257,7 +260,7 @@ class SnapshotsInParts(Snapshots):
 
 
 class SnapshotsWithHistory(RaftWithHistory, Snapshots):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
     @action
     def handle_install_snapshot(self, m: InstallSnapshot) -> None:

@@ -17,8 +17,8 @@ order of the leader. And a leader that counts on such promises (:mod:`.lease_rea
 lease up before it gives the order, and take none again in that term, even if nothing seems to come
 of it: the order may be carried out at any time (:mod:`..broken.raft_transfer_keeps_lease`).
 
-**Modelled** A candidate asks everybody within one candidacy with the same flag, so the flag is kept
-beside the messages: ``ordered`` holds which candidacies are by order.
+**Modelled** All vote requests of one election carry the same flag. So the model leaves it out of
+the messages, and the set ``ordered`` records which elections a leader has ordered.
 """
 
 from __future__ import annotations
@@ -102,7 +102,8 @@ class Transfer(Raft):
 
     @action
     def timeout_now(self, s: Server, r: Server) -> None:
-        """3.10, steps 2 and 3. When the logs match to the end, give the order."""
+        """3.10, steps 2 and 3. Once the chosen server has the leader's whole log, order it to start
+        an election."""
         require(self.role[s] == Role.LEADER)
         require(self.transferee[s] == r)
         require(self.match_index[s, r] == len(self.log[s]))
@@ -142,7 +143,8 @@ class Transfer(Raft):
 
     @invariant
     def ordered_in_own_term(self) -> bool:
-        """An order is carried out in a term that the server has come to."""
+        """A server that has started an ordered election is in that election's term or a later
+        one."""
         return all(o.term <= self.term[o.server] for o in self.ordered)
 
     @invariant
@@ -159,7 +161,7 @@ class Transfer(Raft):
 
 
 class TransferWithHistory(RaftWithHistory, Transfer):
-    """The same, with history variables."""
+    """Adds history variables, which record past elections and commits for the properties."""
 
 
 class TransferWithCheckQuorum(Transfer, CheckQuorum):
@@ -222,13 +224,14 @@ class TransferWithLease(Transfer, LeaseReads):
 
     @action
     def become_leader(self, s: Server, q: Quorum) -> None:
-        """5.2. In a new term no order has been given."""
+        """5.2. A new leader may take leases again, since it has ordered no election in this
+        term."""
         super().become_leader(s, q)
         self.gave_up[s] = False
 
     @action
     def timeout_now(self, s: Server, r: Server) -> None:
-        """3.10, 6.4.1. Give the lease up, and then the order."""
+        """3.10, 6.4.1. Give up the lease before ordering the chosen server to start an election."""
         super().timeout_now(s, r)
         self.gave_up[s] = True
 

@@ -9,11 +9,12 @@ the frozen value until the heir has it. A group remembers the highest epoch of e
 that it has given away, and adopts only what is newer: an offer that comes late or twice does
 nothing. The old owner drops its copy on a receipt for that very epoch.
 
-**Source** Ours.
+**Source** This project's own protocol, by which ``ballotproof serve`` moves ranges of keys.
 
-**Modelled** A group is one machine that forgets nothing: a step is an entry of its log, applied.
-Messages are lost, repeated and reordered. A step for a range is that step for each of its keys, so
-to split or merge ranges within a group is no step at all.
+**Modelled** Each replicated group is modelled as one machine that never loses its state, and each
+step stands for applying one entry of its log. Messages are lost, repeated and reordered. Moving a
+range means moving each of its keys, so splitting or merging ranges within a group changes nothing
+here.
 
 **Left out** Who decides what moves, and how clients find the owner: a group refuses keys that it
 does not serve, so a wrong route costs time only. A hand-over cannot be called off; the heir can

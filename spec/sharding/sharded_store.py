@@ -11,7 +11,8 @@ IronFleet.
 
 **Modelled** A transfer arrives exactly once, at any time.
 
-**Left out** The sequence numbers and acknowledgements that make it so; how clients find the owner.
+**Left out** The sequence numbers and acknowledgements that make a transfer arrive exactly once, and
+how clients find the owner.
 """
 
 from __future__ import annotations
@@ -51,7 +52,7 @@ class Transfer:
 
 
 class ShardedStore(Protocol):
-    """A table in parts."""
+    """A key-value table whose keys are divided among the nodes."""
 
     owns: Map[tuple[Node, Key], bool]
     table: Map[tuple[Node, Key], Value | None]
@@ -65,7 +66,7 @@ class ShardedStore(Protocol):
     # ----------------------------------------------------------------------------- actions
     @action
     def put(self, n: Node, k: Key, v: Value) -> None:
-        """The owner writes."""
+        """The owner of a key writes a value to it."""
         require(self.owns[n, k])
         self.table[n, k] = v
 
@@ -79,7 +80,7 @@ class ShardedStore(Protocol):
 
     @action
     def install(self, m: Transfer) -> None:
-        """The receiver takes it over."""
+        """The receiver of a transfer becomes the key's owner, and stores its value."""
         require(m in self.transfers)
         self.transfers.discard(m)
         self.owns[m.dest, m.key] = True
