@@ -23,15 +23,21 @@ WIDTH = 84
 API = re.compile(r"(?m)^```\{api\} (\S+)\n```$")
 ROLE = re.compile(r":\w+:`~?\.*([^`]+)`")
 INTERNAL = {
+    "Behaviour": {"notation", "unaliased_states", "for_ever"},
+    "ClusterClient": {"call"},
     "Const": {"annotation"},
     "Model": {"at", "span", "universe"},
     "Proof": {"at", "span", "check", "check_arguments", "evaluate_assumptions"},
     "Ranking": {"at", "span"},
+    "SharedObject": {"for_operations", "is_pending_read", "is_built_in"},
+    "SimulatedCall": {"finish"},
     "Sort": {"prefix", "origin", "index", "tell_from", "element", "is_named"},
+    "Step": {"notation"},
     "SubsetOf": {"base", "subset"},
     "TotalOrder": {"origin"},
+    "Tuning": {"raft_config"},
 }
-"""Members that serve the checker, and that a specification does not use."""
+"""Members that serve ballotproof itself, and that a user does not need."""
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 

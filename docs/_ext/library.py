@@ -172,6 +172,7 @@ class Library:
 
         text = ROLE.sub(role, text.replace("``", "`")).replace("$", r"\$")
         text = re.sub(r"\A(?=\d+\.\d)", "§", text)  # a section of the source, as in "5.2. Stand"
+        text = re.sub(r"(?<=\.)\s(?=\*\*(Left out|Departs from the source)\*\*)", "\n\n", text)
         parts = re.split(r"(`+[^`]+`+)", text)
         return "".join(p if p.startswith("`") else PROPERTY_ID.sub(link_id, p) for p in parts)
 

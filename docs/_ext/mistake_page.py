@@ -24,10 +24,13 @@ class MistakePage(Page):
     def parts(self) -> Iterator[str]:
         yield from super().parts()
         module = self.module
+        yield from self.background()
         yield "## The change"
         for protocol in module.protocols:
             yield f"({target(protocol.cls)})="
-            yield self.prose(protocol.doc)
+            if len(module.protocols) > 1:  # a single class would only repeat the page's lead
+                yield f"### {protocol.name}"
+                yield self.prose(protocol.doc)
             if protocol.fields:
                 yield self.changed_fields(protocol)
             for method in protocol.methods:
@@ -37,13 +40,13 @@ class MistakePage(Page):
                     yield self.prose(method.doc) or f"`{method.signature}`"
                     yield code(method.source)
                     continue
-                yield f"`{method.name}`, against {self.library.link(found[0].cls)}:"
+                yield self.introduce_difference(method, found[0])
                 yield self.difference(protocol, method)
         if not module.protocols:
             changed = self.library.changed_by(module)
             yield (
-                f"The text of {self.library.link(changed)} stays as it is. The instance is the "
-                "bug: see the models below."
+                f"The text of {self.library.link(changed)} is unchanged. The bug is in how the "
+                "models below configure it."
             )
         yield "## What the checker says"
         if any(issubclass(model.protocol, Guided) for model in module.models):
@@ -54,7 +57,7 @@ class MistakePage(Page):
             )
         for model in module.models:
             yield f"### {sentence(model.name)}"
-            yield f"{'; '.join(instance(model))}. Expected: {self.expected(model)}."
+            yield f"Instance: {'; '.join(instance(model))}. Expected: {self.expected(model)}."
             file = RECORDED / f"{module.name}.{slug_of(model.name)}.txt"
             if file.exists():
                 text = file.read_text(encoding="utf-8")
@@ -65,7 +68,14 @@ class MistakePage(Page):
                     yield code(text, "text")
             elif not isinstance(model.expect, Holds):
                 name = f"{module.name}/{slug_of(model.name)}"
-                yield f"It takes a while to find: `ballotproof check {name}` prints it."
+                yield f"The run takes a while to find: `ballotproof check {name}` prints it."
+
+    def background(self) -> Iterator[str]:
+        """The idea of the protocol that is changed, which introduces the terms of the page."""
+        home = self.library.home[self.library.changed_by(self.module)]
+        if idea := home.part("Idea"):
+            body = f":::{{div}} no-search\n{self.library.prose(idea, home)}\n:::"
+            yield fold(f"Background: {home.title}", body)
 
     def changed_fields(self, protocol: ProtocolText) -> str:
         """Fields that are new, or kept otherwise than in the protocol that is changed."""

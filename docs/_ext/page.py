@@ -65,6 +65,9 @@ class Page:
         """The method that this one takes the place of, and the class that has it."""
         return next(iter(self.library.owners(protocol, method.name)), None)
 
+    def introduce_difference(self, method: Method, base: ProtocolText) -> str:
+        return f"`{method.name}` differs from its version in {self.library.link(base.cls)}:"
+
     def difference(self, protocol: ProtocolText, method: Method) -> str:
         """What a method changes in what it overrides, line by line, in one piece."""
         above, old = self.library.owners(protocol, method.name)[0]

@@ -85,6 +85,11 @@ class ProofPage:
         self.library = library
         self.titles = {m.name: (m.text.title, m.page) for m in modules}
         self.module = module
+        homes = {p.cls: (m, p) for m in modules for p in m.text.protocols}
+        classes = dict.fromkeys(c for p in module.text.protocols[::-1] for c in p.cls.__mro__)
+        self.bases = [homes[c] for c in classes if c in homes and homes[c][0] is not module]
+        self.methods = [m for p in module.text.protocols for m in p.methods]
+        self.docstrings = " ".join([module.text.doc, *(m.doc for m in self.methods)])
 
     def prose(self, text: str) -> str:
         """A docstring as Markdown; what refers to another proof leads there."""
@@ -108,15 +113,42 @@ class ProofPage:
         of = " and ".join(self.library.link(f.proof.of) for f in self.module.users)
         names = " ".join(dict.fromkeys(f.module for f in self.module.users))
         file = f"{{download}}`{text.file} </../{text.file}>`"
-        yield f"{{.facts}}\n{file} · of {of} · `ballotproof prove {names}`"
+        yield f"{{.facts}}\n{file} · a proof of {of} · `ballotproof prove {names}`"
         yield self.prose(text.abstract)
+        yield from self.inherited_definitions()
         for protocol in text.protocols:
             yield from self.ghosts(protocol)
             yield from self.claims(protocol)
             yield from self.rankings(protocol)
+        yield from self.inherited_lemmas()
         yield from self.support()
         yield from self.from_the_specification()
         yield from self.instances()
+
+    def inherited_definitions(self) -> Iterator[str]:
+        """Repeat the definitions of the proofs that this one extends, if it uses their terms."""
+        text, found = " ".join(self.docstrings.split()), list[str]()
+        for base in {m.name: m for m, _ in self.bases}.values():
+            for item in re.split(r"\n(?=- )", base.text.part("Definitions"))[::-1]:
+                terms = re.findall(r"\*([\w ]+)\*", one_line(item))
+                if any(re.search(rf"\b{term.rstrip('sy')}", text) for term in terms):
+                    found.insert(0, item)
+                    text += item
+        if found:
+            yield "**Definitions from the proofs that this one extends**"
+            yield self.prose("\n".join(found))
+
+    def inherited_lemmas(self) -> Iterator[str]:
+        """State the lemmas that this page cites and another page proves."""
+        cited = set(re.findall(r"`(\w+)`", self.docstrings)) - {m.name for m in self.methods}
+        rows: dict[str, list[str]] = {}
+        for base, protocol in self.bases:
+            for m in protocol.of_kind("invariant", "step_invariant"):
+                if m.name in cited and m.name not in rows:
+                    rows[m.name] = [f"[`{m.name}`]({base.page})", self.prose(one_line(m.doc))]
+        if rows:
+            yield "## Lemmas cited from other proofs"
+            yield table(["lemma", "statement"], sorted(rows.values()))
 
     def ghosts(self, protocol: ProtocolText) -> Iterator[str]:
         is_proved = any(issubclass(f.proof.of, protocol.cls) for f in self.module.users)
@@ -124,13 +156,21 @@ class ProofPage:
             return
         yield "## Ghosts"
         yield (
-            "[Fields that the proof adds](/how_to/prove.md#ghosts): actions write them, and no "
-            "action reads them."
+            "The proof adds these [ghost fields](/how_to/prove.md#ghosts) to record the past. "
+            "They have no effect on what the protocol does."
         )
         yield table(
             ["field", "type", "what it remembers"],
             ([literal(f.name), literal(f.type), self.prose(f.comment)] for f in protocol.fields),
         )
+        types = re.findall(r"\w+", " ".join(f.type for f in protocol.fields))
+        records = [
+            [literal(d.name), self.prose(one_line(d.doc))]
+            for d in self.module.text.definitions
+            if d.what == "record" and d.name in types
+        ]
+        if records:
+            yield table(["record", "meaning"], records)
         writers = [m for m in protocol.methods if m.kind == "action" or m.name == "init"]
         yield fold(
             "Written by " + ", ".join(f"`{m.name}`" for m in writers),
@@ -142,7 +182,8 @@ class ProofPage:
         claims = protocol.of_kind("invariant", "step_invariant")
         if not claims:
             return
-        yield "## Lemmas"
+        several = sum(bool(p.of_kind("invariant")) for p in self.module.text.protocols) > 1
+        yield f"## Lemmas of {protocol.name}" if several else "## Lemmas"
         helpers = {m.name: m for m in protocol.methods if m.kind is None and m.name != "init"}
         formulas = Formulas(model for f in self.module.users for model in f.proof.instances)
         section = ""
@@ -163,6 +204,10 @@ class ProofPage:
             yield f"## Ranking of {ranking.of.__name__}"
             roles = {"The rank": ranking.rank}
             roles |= {f"When `{a.__name__}` is helpful": x for a, x in ranking.helpful.items()}
+            yield (
+                "No step raises the *rank*. An action is *helpful* when taking it lowers the "
+                "rank, and until the goal is reached, some fair action is always helpful."
+            )
             for role, function in roles.items():
                 method = methods[function.__name__]
                 yield f"**{role}** &ensp; {self.prose(method.doc)}"

@@ -28,12 +28,26 @@ class ProtocolPage(Page):
     def parts(self) -> Iterator[str]:
         yield from super().parts()
         module = self.module
+        yield self.legend()
         yield from self.definitions()
         several = len(module.protocols) > 1
         for protocol in module.protocols:
             yield from self.protocol(protocol, several=several)
         yield from self.models()
         yield from self.related()
+
+    def legend(self) -> str:
+        """Explain the section numbers and property labels, if the page has any."""
+        docs = [self.prose(m.doc) for p in self.module.protocols for m in p.methods]
+        notes = []
+        if any(doc.startswith("§") for doc in docs):
+            notes.append("Numbers after § are sections of the publication that gives the rule.")
+        if label := re.search(r"\[(\w+)\]\(#property-", " ".join(docs)):
+            notes.append(
+                f"Labels such as {label[1]} refer to the "
+                "[catalogue of properties](/protocols/properties.md)."
+            )
+        return "{.facts}\n" + " ".join(notes) if notes else ""
 
     # -------------------------------------------------------------------------- definitions
     def definitions(self) -> Iterator[str]:
@@ -67,7 +81,7 @@ class ProtocolPage(Page):
             if d.what == "record"
         ]
         if taken:
-            yield f"{{.facts}}\nRecords taken from elsewhere: {', '.join(taken)}."
+            yield f"{{.facts}}\nRecords that other pages define: {', '.join(taken)}."
 
     def borrowed(self) -> list[tuple[Definition, SpecModule]]:
         """Sorts and records that the module takes from another one, with where they are at home."""
@@ -147,7 +161,7 @@ class ProtocolPage(Page):
             found = self.overridden(protocol, method)
             assert found is not None
             label = target(protocol.cls, method.name)
-            yield f"({label})=\n`{method.signature}`, against {self.library.link(found[0].cls)}"
+            yield f"({label})=\n{self.introduce_difference(method, found[0])}"
             yield self.prose(method.doc)
             yield self.difference(protocol, method)
 
@@ -211,7 +225,7 @@ class ProtocolPage(Page):
         self, protocol: ProtocolText, inherited: list[tuple[ProtocolText, Method]]
     ) -> str:
         links = ", ".join(f"[`{m.name}`](#{target(t.cls, m.name)})" for t, m in inherited)
-        return f"Inherited: {links}."
+        return f"Inherited unchanged: {links}."
 
     # --------------------------------------------------------------------------- properties
     def properties(self, protocol: ProtocolText, level: str) -> Iterator[str]:
@@ -228,7 +242,7 @@ class ProtocolPage(Page):
                 continue
             yield f"{{.section}}\n{heading}"
             for method in methods:
-                claim = self.prose(method.doc) or "*(its name says it)*"
+                claim = self.prose(method.doc)
                 yield (f"({target(protocol.cls, method.name)})=\n**{method.name}** &ensp; {claim}")
                 yield claim_sides(
                     self.library.formulas.of(protocol.cls, method.name), method.source
@@ -254,8 +268,8 @@ class ProtocolPage(Page):
             yield f"({label})=\n{level} Refinement of {abstract.__name__}"
             yield (
                 f"Every step of `{protocol.name}`, seen through this mapping, is a step of "
-                f"{self.library.link(abstract)} or changes nothing there. So what holds of "
-                f"`{abstract.__name__}` holds here."
+                f"{self.library.link(abstract)} or changes nothing there. So the safety "
+                f"properties of `{abstract.__name__}` hold here."
             )
             yield self.prose(method.doc)
             yield code(method.source)
@@ -326,7 +340,7 @@ def kind_of(d: Definition) -> str:
         case "subsets":
             return f"sets of `{d.base}`"
         case _:
-            return "elements that are equal or not"
+            return "elements that support only equality"
 
 
 def called(method: Method, helpers: dict[str, Method]) -> list[str]:

@@ -58,7 +58,7 @@ def overview(library: Library) -> str:
         "counterexample that the checker finds.",
         "## Properties by name",
         "Papers state the same properties under many names. Each has an id here, and "
-        "[one page](properties.md) lists who states it.",
+        "[one page](properties.md) lists the protocols that state it.",
         "[Formulas](/themes/formulas.md) explains the notation beside the Python.",
         "## Family tree",
         "{.facts}\nSolid: *extends*, a variant that says only what differs. "

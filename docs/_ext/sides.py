@@ -91,13 +91,13 @@ def obligations(library: Library, protocol: ProtocolText, action: str) -> str:
     """Which lemmas the solver used to show that an action keeps each claim."""
     for link, support in proofs_of(library, protocol):
         lines = [
-            f"- **{claim}** by {', '.join(lemmas)}"
+            f"- **{claim}** is preserved using {', '.join(lemmas)}"
             for condition, lemmas in support.conditions.items()
             for step, _, claim in [condition.partition("/")]
             if step == action and claim != DEFINED
         ]
         said = f"This step preserves every invariant of {link}."
-        return "\n".join([f"{said} These rest on lemmas:\n", *lines]) if lines else said
+        return "\n".join([f"{said} These need lemmas:\n", *lines]) if lines else said
     return ""
 
 

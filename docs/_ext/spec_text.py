@@ -203,6 +203,10 @@ class SpecModule:
         """The docstring after its first line."""
         return self.doc.partition("\n\n")[2]
 
+    def part(self, label: str) -> str:
+        """The text after a bold label of the docstring, such as Idea, up to the next label."""
+        return self.doc.partition(f"**{label}**")[2].partition("\n\n**")[0].strip()
+
 
 # ----------------------------------------------------------------------------------- reading
 def spec_modules() -> list[SpecModule]:

@@ -265,7 +265,7 @@ PAGE = (Path(__file__).parents[4] / "docs/how_to/conform.md").read_text(encoding
 
 
 def test_the_log_of_the_page_is_one(tmp_path: Path) -> None:
-    text = next(x for x in PAGE.split("```json\n") if x.startswith('{"spec"')).partition("```")[0]
+    text = next(x for x in PAGE.split("```json\n") if '"raft.replication"' in x).partition("```")[0]
     code, output = told(tmp_path, *map(msgspec.json.decode, text.splitlines()))
     assert code == 0, output
     assert "explained: 2 steps, 0 of them unseen" in output
