@@ -131,12 +131,11 @@ class Diagnostics(SphinxDirective):
         return self.parse_text_to_nodes("\n\n".join(parts), allow_section_headings=True)
 
     def entry(self, diagnostic: Diagnostic) -> list[str]:
-        case = CASES / f"{diagnostic.code}.py"
+        case = CASES / f"{diagnostic.code}.txt"
         self.env.note_dependency(str(case))
         title = f"({diagnostic.code})=\n**{diagnostic.code}** &ensp; {plain(diagnostic.message)}"
-        why = case.read_text(encoding="utf-8").split('"""')[1]  # not every case is Python
-        report = case.with_suffix(".txt").read_text(encoding="utf-8")
-        return [title, why, f"```text\n{report.rstrip()}\n```"]
+        report = case.read_text(encoding="utf-8")
+        return [title, f"```text\n{report.rstrip()}\n```"]
 
 
 def plain(template: str) -> str:

@@ -32,6 +32,9 @@ FAMILIES = {
 MISTAKE_HEAD = ["bug", "what is wrong", "refuted by"]
 
 PROPERTY_ID = re.compile(r"\b(?:AC|CF|SN|RD|SE|VR|ZB|P|M|E|C|R|L)\d+\b(?!\.)")
+RUN_IN_HEADING = re.compile(r"((?:\A|\n\n)\*\*[\w ]+)\*\*(?= [A-Z\[`*])")
+"""A bold label before a new sentence, as in "**Idea** Each ballot has a leader"."""
+
 ROLE = re.compile(r":(?:mod|class|func|meth|ref|data|doc):`~?([^`]+)`")
 
 
@@ -173,6 +176,7 @@ class Library:
         text = ROLE.sub(role, text.replace("``", "`")).replace("$", r"\$")
         text = re.sub(r"\A(?=\d+\.\d)", "§", text)  # a section of the source, as in "5.2. Stand"
         text = re.sub(r"(?<=\.)\s(?=\*\*(Left out|Departs from the source)\*\*)", "\n\n", text)
+        text = RUN_IN_HEADING.sub(r"\1.**", text)
         parts = re.split(r"(`+[^`]+`+)", text)
         return "".join(p if p.startswith("`") else PROPERTY_ID.sub(link_id, p) for p in parts)
 
@@ -241,7 +245,7 @@ def expectation(model: Model) -> str:
                 case None:
                     return f"`{name}` violated{after}"
                 case 0:
-                    return f"`{name}` violated{after} and a stop"
+                    return f"`{name}` violated{after}, and then nothing more happens"
                 case _:
                     return f"`{name}` violated{after} and a cycle of {cycle}"
         case Deadlocks(steps):

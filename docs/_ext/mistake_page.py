@@ -8,7 +8,7 @@ from library import (
     instance,
     target,
 )
-from markup import code, fold, sentence
+from markup import code, fold, sentence, table
 from page import Page
 from recorded import RECORDED, has_steps
 from spec_text import (
@@ -57,7 +57,9 @@ class MistakePage(Page):
             )
         for model in module.models:
             yield f"### {sentence(model.name)}"
-            yield f"Instance: {'; '.join(instance(model))}. Expected: {self.expected(model)}."
+            yield table(
+                ["instance", "verdict"], [["; ".join(instance(model)), self.expected(model)]]
+            )
             file = RECORDED / f"{module.name}.{slug_of(model.name)}.txt"
             if file.exists():
                 text = file.read_text(encoding="utf-8")

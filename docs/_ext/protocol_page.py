@@ -118,10 +118,9 @@ class ProtocolPage(Page):
         else:
             yield f"({target(protocol.cls)})="
         if protocol.parent is not None:
-            yield (
-                f"`{protocol.name}` extends {self.library.link(protocol.parent)}: this page shows "
-                "only what differs."
-            )
+            bases = [c for c in protocol.cls.__bases__ if c in self.library.text]
+            links = " and ".join(map(self.library.link, bases or [protocol.parent]))
+            yield f"`{protocol.name}` extends {links}, and inherits all that is not shown here."
         if protocol.fields:
             only_constants = all(f.constant for f in protocol.fields)
             yield f"{level} {'Constants' if only_constants else 'State'}"
@@ -176,7 +175,7 @@ class ProtocolPage(Page):
     def actions(self, protocol: ProtocolText, level: str) -> Iterator[str]:
         actions = protocol.of_kind("action")
         inherited = self.inherited(protocol, "action")
-        if not actions and not inherited:
+        if not actions:
             return
         yield f"{level} Actions"
         if inherited:
@@ -231,7 +230,7 @@ class ProtocolPage(Page):
     def properties(self, protocol: ProtocolText, level: str) -> Iterator[str]:
         own = protocol.of_kind(*PROPERTY_KINDS)
         inherited = [x for kind in PROPERTY_KINDS for x in self.inherited(protocol, kind)]
-        if not own and not inherited:
+        if not own:
             return
         yield f"{level} Properties"
         if inherited:
@@ -288,10 +287,10 @@ class ProtocolPage(Page):
             rows.append([*row, "; ".join(instance(model)), self.expected(model)])
         yield table(head, rows)
         yield (
-            "The counts are exact. `ballotproof check "
-            f"{self.module.name}` finds them again"
+            "`ballotproof check "
+            f"{self.module.name}` confirms these verdicts and counts"
             + (
-                "; the models marked *slow* are left out unless asked for."
+                ". Add `--all` to include the models marked *slow*."
                 if any(m.slow for m in self.module.models)
                 else "."
             )

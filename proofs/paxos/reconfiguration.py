@@ -1,4 +1,4 @@
-"""Why Multi-Paxos stays safe when its group changes and its log is compacted.
+"""Why reconfigurable Multi-Paxos is safe: all servers agree on the group that decides a slot.
 
 **Theorem** No two servers execute different entries in one slot, and all who know the group of a
 slot know the same (:mod:`ballotproof.spec.paxos.reconfiguration`). A slot's *group* is the set of

@@ -1,4 +1,4 @@
-"""Why the Raft that ``ballotproof serve`` runs is safe, and why its reads are fresh.
+"""Why the deployed Raft is safe: its logs agree, and its reads are fresh, even under a lease.
 
 **Theorem** :mod:`ballotproof.spec.raft.deployed` has the five safety properties in Figure 3 of the
 Raft paper. Every read reflects all writes that were committed before it began (`fresh_read`). While

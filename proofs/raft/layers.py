@@ -1,4 +1,4 @@
-"""Why each layer of Raft refines the one before it.
+"""Why each layer of Raft refines the one before it: a feature only decides when a step happens.
 
 **Theorem** In :mod:`ballotproof.spec.raft.layers`, the first layer refines
 :mod:`ballotproof.spec.raft.abstract`, and each later one refines its predecessor, for every size

@@ -2,7 +2,7 @@
 
 **Mistake** The protocol is right, and the claim is wrong: that a change which fails has no effect.
 
-**Tempting** because its client got no answer, and no quorum has voted for it.
+**Tempting** because the client of a failed change got no answer, and no quorum has voted for it.
 
 **Source** The comments of tschottdorf/caspaxos-tla (2017), where the claim is MutationsLineUp.
 

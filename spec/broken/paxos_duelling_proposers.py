@@ -1,6 +1,7 @@
 """Bug: every proposer tries again when it is refused, and no leader is elected.
 
-**Mistake** Paxos is run without anything that makes one proposer the only one in the end.
+**Mistake** Paxos is run without a leader election or a back-off, so several proposers can compete
+for ever.
 
 **Tempting** because Paxos is safe with any number of proposers, and a refusal says what to do:
 start a higher ballot.

@@ -1,6 +1,7 @@
 """Bug: a leader commits an entry of an earlier term by counting the servers that store it.
 
-**Mistake** The commit rule asks for a quorum and not for the entry's term.
+**Mistake** The commit rule checks that a quorum stores the entry, but not that the entry is of the
+leader's own term.
 
 **Tempting** because "stored by a majority" is what *committed* means everywhere else. The paper's
 Figure 8 shows why that is not enough.

@@ -2,8 +2,8 @@
 
 **Mistake** The leader counts on its followers for as long as they have promised, by its own clock.
 
-**Tempting** because it is what they have promised. But they measure it with their clocks, and the
-leader with its own.
+**Tempting** because the followers have promised not to vote for exactly that long. But they measure
+the time with their clocks, and the leader with its own.
 
 **Source** Ongaro's thesis (2014), section 6.4.1, on bounded clock drift; tikv issue 964 (2016).
 

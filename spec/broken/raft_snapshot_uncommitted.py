@@ -1,6 +1,7 @@
 """Bug: a snapshot is taken of the whole log.
 
-**Mistake** A server that runs short of space forgets all that it has stored, committed or not.
+**Mistake** A server that runs short of space replaces its whole log by a snapshot, including
+entries that are not committed.
 
 **Tempting** because a snapshot is as good as the log that it replaces. But a log can be shortened
 again, and what has been given to a state machine cannot be taken back.

@@ -3,10 +3,11 @@
 **Problem** :mod:`.single_decree` chooses once. A state machine made of it needs a log, a leader and
 compaction, even if its state is one small value.
 
-**Idea** Change one line. A proposer learns the value of the highest vote in phase 1, as in Paxos.
-But in phase 2 it proposes *f* of that value, where *f* is the change that its client asks for.
-Acceptors are those of Paxos. Each proposal thus descends from an earlier one, and since quorums
-intersect, it descends from every earlier one that is chosen: no acknowledged change is lost.
+**Idea** CASPaxos changes one rule of Paxos. A proposer learns the value of the highest vote in
+phase 1, as in Paxos. But in phase 2 it proposes *f* of that value, where *f* is the change that its
+client asks for. Acceptors are those of Paxos. Each proposal thus descends from an earlier one, and
+since quorums intersect, it descends from every earlier one that is chosen: no acknowledged change
+is lost.
 
 **Source** D. Rystsov, "CASPaxos: Replicated State Machines without logs" (arXiv 1802.07000, 2018);
 tschottdorf/caspaxos-tla.

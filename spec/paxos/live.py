@@ -66,7 +66,8 @@ class UnrivalledPaxos(SingleDecree):
 
     @action
     def settle(self, b: Ballot, q: Quorum) -> None:
-        """No ballot above b has been started, and none will be; the acceptors of q will answer."""
+        """The proposer of ballot b becomes the leader, and the quorum q becomes *responsive*: its
+        acceptors will answer. No ballot above b has been started, and none will be."""
         require(self.leader is None)
         require(all(m.ballot <= b for m in self.sent.of(Prepare)))
         self.leader = b

@@ -5,8 +5,8 @@ acceptors. But the primary has to replace a backup that fails in the middle of a
 
 **Idea** A master, which is rarely needed, starts each ballot with a new configuration. A leader has
 to ask the configurations of all lower ballots, and those would pile up. So it tells the master when
-its ballot is *complete*: what it has found below is chosen in its own ballot, or there was nothing
-to find. Later leaders need not look below a complete ballot.
+its ballot is *complete*: either it has got the value that it found in lower ballots chosen in its
+own, or it found no value. Later leaders need not look below a complete ballot.
 
 **Source** L. Lamport, D. Malkhi, L. Zhou, "Vertical Paxos and Primary-Backup Replication" (PODC
 2009): Vertical Paxos I.

@@ -1,8 +1,9 @@
 """Raft as libraries implement it: the specification for validating other people's traces.
 
-**Problem** Real libraries depart from Figure 2 in ways that are safe. A candidate gives up when a
-majority refuses it, a leader steps down when it hears from nobody, and a voter refuses while it
-knows a leader. Validated against :mod:`.replication`, their correct runs look like bugs.
+**Problem** Real libraries depart from the basic algorithm, Figure 2 of the Raft paper, in ways that
+are safe. A candidate gives up when a majority refuses it, a leader steps down when it hears from
+nobody, and a voter refuses while it knows a leader. Validated against :mod:`.replication`, their
+correct runs look like bugs.
 
 **Idea** Keep the rules on which safety rests, and leave everything else open. A server may step
 down, move to a later term or refuse a request at any time. A leader may send any part of its log.

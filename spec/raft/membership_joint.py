@@ -3,10 +3,11 @@
 **Problem** Several servers are to be replaced at once. A majority of the old configuration and one
 of the new may then be disjoint, and each could elect a leader.
 
-**Idea** In between stands a *joint* configuration, of the old one and the new one together: a
-leader needs a majority of each, to be elected and to commit. Once that is committed, no server can
-decide anything by the old configuration alone, since a majority of it would have to lack the joint
-entry; so the new configuration may be appended, and takes over.
+**Idea** To get from the old configuration C_old to the new one C_new, the leader first appends a
+*joint* configuration, C_old,new. Under it, a leader needs a majority of each, to be elected and to
+commit. Once that is committed, no server can decide anything by the old configuration alone, since
+a majority of it would have to lack the joint entry; so the new configuration may be appended, and
+takes over.
 
 **Source** D. Ongaro and J. Ousterhout, "In Search of an Understandable Consensus Algorithm" (USENIX
 ATC 2014), section 6; D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford,

@@ -17,7 +17,8 @@ Theory and Practice" (PhD thesis, Stanford, 2014), section 10.2.1, on pipelining
 the last index that is known to match (R14). This is more than any program does, so that all ways to
 guess are covered. And a message may be empty although there is an entry to send.
 
-**Left out** Several entries in one message: it is as good as several messages in a row.
+**Left out** Several entries in one message, which have the same effect as several messages in a
+row.
 """
 
 from __future__ import annotations

@@ -154,8 +154,8 @@ class Raft(Protocol):
 
     # ---------------------------------------------------------------------------------- logs
     def term_at(self, log: Log, n: int) -> Term:
-        """The term of the entry at index n; before the first entry, the first term, which no entry
-        has since nobody leads in it."""
+        """The term of the entry at index n. For index 0 it is the initial term, which no real entry
+        has, since that term has no leader."""
         return log[n - 1].term if n > 0 else Term.first()
 
     def holds(self, log: Log, n: int, t: Term) -> bool:

@@ -3,10 +3,10 @@
 **Problem** In :mod:`.reads` each read has heartbeats of its own, and the leader answers it. A busy
 cluster wants one round for all reads that wait, and followers that answer too.
 
-**Idea** A server asks the leader for an index on behalf of all reads that have come so far, and
-answers them when it has applied its log up to there. The leader numbers its rounds. It tells the
-index when a quorum has echoed a round that began *after* the question came; or at once, under the
-lease that an earlier round has given it (:mod:`.lease_reads`).
+**Idea** A server with waiting reads sends the leader one *question*: how far must it apply the log
+before it answers them? The leader sends numbered *rounds* of heartbeats, which followers *echo*. It
+*grants* an index when a quorum has echoed a round that began *after* the question arrived. It may
+also do so at once, under a lease from an earlier round (:mod:`.lease_reads`).
 
 **Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (PhD thesis, Stanford, 2014),
 sections 6.4 and 6.4.1.

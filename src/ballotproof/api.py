@@ -70,8 +70,8 @@ def check(
     """Model-check a protocol or a TLA+ module: explore every state, and check every property.
 
     ``sizes`` says how many elements each sort has: ``check(Lease, {Client: 2})``. The other
-    arguments are those of :class:`~ballotproof.spec.lang.model.Model`; of a model that is given,
-    they replace what it says. The search ends after ``timeout`` seconds or ``max_states`` states.
+    arguments are those of :class:`~ballotproof.spec.lang.model.Model`. If you pass a model, they
+    override its settings. The search ends after ``timeout`` seconds or ``max_states`` states.
     ``threads``, ``memory`` (bytes, or ``"4GiB"``), ``strict`` and search options such as
     ``forget_outside`` are as on the command line. Ctrl-C raises KeyboardInterrupt.
 
@@ -427,7 +427,7 @@ def check_history(
     is the object: a name that ``ballotproof linearize --of`` takes, or a ``SharedObject`` of your
     own; by default, the operations decide. ``consistency`` is what ``--model`` takes.
 
-    **Errors** UsageError for what is no history of such an object.
+    **Errors** UsageError if the input is not a history of such an object.
     """
     from .histories import HistoryResult  # noqa: PLC0415  # keeps the import light
     from .model_check.observed.history.linearize import Budget  # noqa: PLC0415  # too

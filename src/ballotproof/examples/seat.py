@@ -1,4 +1,4 @@
-"""One seat that several offices sell: a protocol from an empty file, wrong twice."""
+"""Several offices sell one seat. Both protocols here can sell it twice."""
 
 from ballotproof import (
     Map,
