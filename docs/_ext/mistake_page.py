@@ -73,11 +73,14 @@ class MistakePage(Page):
                 yield f"The run takes a while to find: `ballotproof check {name}` prints it."
 
     def background(self) -> Iterator[str]:
-        """The idea of the protocol that is changed, which introduces the terms of the page."""
-        home = self.library.home[self.library.changed_by(self.module)]
-        if idea := home.part("Idea"):
-            body = f":::{{div}} no-search\n{self.library.prose(idea, home)}\n:::"
-            yield fold(f"Background: {home.title}", body)
+        """The ideas of the protocols that the bug extends, which introduce the page's terms."""
+        homes = self.library.home
+        classes = [c for model in self.module.models for c in model.protocol.__mro__[::-1]]
+        bases = {homes[c].name: homes[c] for c in classes if c in homes}
+        for home in bases.values():
+            if home is not homes[Guided] and (idea := home.part("Idea")):
+                body = f":::{{div}} no-search\n{self.library.prose(idea, home)}\n:::"
+                yield fold(f"Background: {home.title}", body)
 
     def changed_fields(self, protocol: ProtocolText) -> str:
         """Fields that are new, or kept otherwise than in the protocol that is changed."""
