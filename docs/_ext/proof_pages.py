@@ -113,7 +113,8 @@ class ProofPage:
         of = " and ".join(self.library.link(f.proof.of) for f in self.module.users)
         names = " ".join(dict.fromkeys(f.module for f in self.module.users))
         file = f"{{download}}`{text.file} </../{text.file}>`"
-        yield f"{{.facts}}\n{file} · a proof of {of} · `ballotproof prove {names}`"
+        proved = f" · a proof of {of} · `ballotproof prove {names}`" if names else ""
+        yield f"{{.facts}}\n{file}{proved}"
         yield self.prose(text.abstract)
         yield from self.inherited_definitions()
         for protocol in text.protocols:

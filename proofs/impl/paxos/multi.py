@@ -3,7 +3,18 @@
 **Theorem** No two servers execute different entries in one slot, with restarts, snapshots and
 changes of the group, for every window. ``multi_servers.py`` runs the core and has the properties.
 
-**Proof**
+**Definitions**
+
+- The *group* of a slot is the set of servers that vote on it. A change of the group is a log entry,
+  and takes effect a fixed number of slots later.
+- A server's *window* is that many slots after the last one that it has executed. A slot is *open*
+  until the server has executed it.
+- A leader *announces* in its messages how far it has executed, so that the others can execute their
+  votes of its ballot.
+- A leader is *overtaken* if it learns that a slot has chosen another entry than its own proposal.
+- A server *abstains* from a proposal if it joins a higher ballot without having voted for it.
+
+**The argument**
 
 1. *There is one log.* The ghost field ``log`` grows when a leader is the first to count a quorum.
    Servers, snapshots and messages hold only parts of it (`logs_agree`).
@@ -127,8 +138,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def overtaken_stops(self) -> bool:
-        """An overtaken leader steps down when it finishes its step. Holds because of
-        `configured`."""
+        """An overtaken leader steps down when it finishes its step.
+
+        Holds because the code that ends every step tests for this (`configured`).
+        """
         return all(
             self.before is not None and self.before.me == s.me
             for s, leading in self.leaders()
@@ -147,8 +160,12 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def counted_chosen(self) -> bool:
-        """The entries for which a leader has counted a quorum are the log's. Holds because of
-        `quorums_agree`, `votes_counted`, `votes_sent` and `logs_agree`."""
+        """Each entry for which a leader has counted a quorum is in the log, in the same slot.
+
+        Holds because the entry either extends the log, or has the votes of a quorum in a slot that
+        is already chosen, and then equals the chosen entry. This uses `quorums_agree`,
+        `votes_counted`, `votes_sent` and `logs_agree`.
+        """
         return self.is_in_log(self.counted_after, self.counted)
 
     @invariant
@@ -163,7 +180,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def entries_sent(self) -> bool:
-        """The chosen entries in a message are the log's. Holds because of `logs_agree`."""
+        """The entries that a message reports as chosen are in the log.
+
+        Holds because the sender has executed them (`logs_agree`).
+        """
         return all(
             self.is_in_log(m.start - 1, m.entries)
             for _, m in self.sent
@@ -176,7 +196,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def executed_chosen(self) -> bool:
-        """Applications are given the log's entries. Holds because of `logs_agree`."""
+        """Every entry that is delivered to an application is in the log.
+
+        Holds because a server delivers only entries that it has executed (`logs_agree`).
+        """
         return all(self.is_chosen(slot, e) for slot, e in self.executed)
 
     def extends(self, s: core.Server, old: core.Server) -> bool:
@@ -193,7 +216,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
     @invariant
     def handlers_extend(self) -> bool:
         """A handler makes only changes that a record can express: it forgets no entry and no open
-        vote. Holds because of `configured` and `logs_agree`."""
+        vote.
+
+        Holds because a server only executes further entries, and drops votes only in slots that it
+        has executed. This uses `configured` and `logs_agree`.
+        """
         return self.before is None or self.extends(self.servers[self.before.me], self.before)
 
     # --------------------------------------------------------------------------------- groups
@@ -240,13 +267,19 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def snapshots_kept(self) -> bool:
-        """A stored snapshot has the groups at its slot. Holds because of `configured`, `logs_agree`
-        and `snapshots_sent`."""
+        """A stored snapshot has the right groups for the window after its last slot.
+
+        Holds because a server either takes it from its own state, or installs one that another
+        server has sent. This uses `configured`, `logs_agree` and `snapshots_sent`.
+        """
         return all(self.is_snapshot(s.durable.snapshot) for s in self.servers.values())
 
     @invariant
     def snapshots_sent(self) -> bool:
-        """So has a snapshot in a message. Holds because of `snapshots_kept`."""
+        """A snapshot in a message has the right groups for the window after its last slot.
+
+        Holds because a server sends only its stored snapshot (`snapshots_kept`).
+        """
         return all(
             self.is_snapshot(m.snapshot) for _, m in self.sent if isinstance(m, wire.Install)
         )
@@ -269,24 +302,33 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def groups_complete(self) -> bool:
-        """A server misses no change of the group. Holds because of `snapshots_kept`, `configured`
-        and `logs_agree`."""
+        """A server misses no change of the group.
+
+        Holds because it starts from a snapshot with the right groups, and executes every later
+        entry in order. This uses `snapshots_kept`, `configured` and `logs_agree`.
+        """
         return all(
             self.skips_no_group(s.last_executed_slot, s.groups) for s in self.servers.values()
         )
 
     @invariant
     def groups_known(self) -> bool:
-        """A server knows the groups of its window. Holds because of `logs_agree`,
-        `next_group_kept`, `groups_real` and `groups_complete`."""
+        """A server knows the groups of its window.
+
+        Holds because it has a group for its next slot, has only groups from the log, and misses no
+        change. This uses `logs_agree`, `next_group_kept`, `groups_real` and `groups_complete`.
+        """
         return all(
             self.are_groups_after(s.last_executed_slot, s.groups) for s in self.servers.values()
         )
 
     @invariant
     def epochs_settled(self) -> bool:
-        """The log has settled the group of each slot with a proposal. Holds because of
-        `configured` and `groups_known`."""
+        """The log has settled the group of each slot with a proposal.
+
+        Holds because a leader proposes only within its window, whose groups depend only on entries
+        that it has executed. This uses `configured` and `groups_known`.
+        """
         return all(slot in self.epochs for slot, _ in self.proposed) and all(
             x.start <= slot <= len(self.log) + self.window
             and self.starts_at(x.start, x.members)
@@ -296,8 +338,12 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def epochs_known(self) -> bool:
-        """Each server with such a slot in its window knows that group. Holds because of
-        `groups_known` and `epochs_settled`."""
+        """If a slot with a proposal is in a server's window, the server knows the group that the
+        proposer used.
+
+        Holds because both have computed it from the same log. This uses `groups_known` and
+        `epochs_settled`.
+        """
         return all(
             self.epoch(s, slot) == x
             for s in self.servers.values()
@@ -314,8 +360,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def own_ballots(self) -> bool:
-        """A server leads only its own ballots, whose rounds it has stored. Holds because of
-        `configured`."""
+        """A server leads only its own ballots, whose rounds it has stored.
+
+        Holds because a ballot consists of a round and the server's number, and the server stores
+        the round before it uses it (`configured`).
+        """
         return all(self.is_used(b) for _, b in self.proposed) and all(
             leading.ballot.leader == s.me and leading.ballot.round <= s.durable.round
             for s, leading in self.leaders()
@@ -323,7 +372,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def within_window(self) -> bool:
-        """A leader proposes only within its window. Holds because of `configured`."""
+        """A leader proposes only within its window.
+
+        Holds because further commands wait until it has executed more slots (`configured`).
+        """
         return all(len(leading.proposals) <= self.window for _, leading in self.leaders())
 
     def remembers(
@@ -345,8 +397,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def proposals_unique(self) -> bool:
-        """A leader's proposal is the only one of its slot and ballot. Holds because of
-        `proposals_remembered`."""
+        """A leader's proposal is the only one of its slot and ballot.
+
+        Holds because the leader remembers its proposals, and makes a new one only in its next free
+        slot (`proposals_remembered`).
+        """
         return all(
             self.is_proposed(
                 s.last_executed_slot + 1 + i, leading.ballot, leading.proposals[i].entry
@@ -357,8 +412,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def accepts_proposed(self) -> bool:
-        """A leader asks for votes only for its proposals. Holds because of `proposals_unique` and
-        `proposals_remembered`."""
+        """A leader asks for votes only for its proposals.
+
+        Holds because it builds each Accept message from a proposal that it remembers. This uses
+        `proposals_unique` and `proposals_remembered`.
+        """
         return all(
             self.is_proposed(m.slot, m.ballot, m.entry)
             for _, m in self.sent
@@ -375,8 +433,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def overtaking_noticed(self) -> bool:
-        """A leader notices if it executes an entry in place of its own. Holds because of
-        `proposals_remembered`, `logs_agree`, `configured` and `own_ballots`."""
+        """A leader notices if it executes an entry in place of its own.
+
+        Holds because it remembers its proposals, and compares them with the chosen entries that it
+        learns. This uses `proposals_remembered`, `logs_agree`, `configured` and `own_ballots`.
+        """
         return all(
             leading.overtaken or self.has_won(leading.ballot, s.last_executed_slot)
             for s, leading in self.leaders()
@@ -389,8 +450,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def announcements_past(self) -> bool:
-        """A leader announces only slots that it has executed. Holds because of `configured` and
-        `own_ballots`."""
+        """A leader announces only slots that it has executed.
+
+        Holds because it announces its last executed slot, which never decreases. This uses
+        `configured` and `own_ballots`.
+        """
         return all(
             at <= self.servers[b.leader].last_executed_slot for b, at in self.announcements()
         )
@@ -428,7 +492,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def votes_proposed(self) -> bool:
-        """A stored vote is for a proposal in an open slot. Holds because of `accepts_proposed`."""
+        """A stored vote is for a proposal in an open slot.
+
+        Holds because a server votes only on an Accept message, and drops the vote when it executes
+        the slot (`accepts_proposed`).
+        """
         return all(
             self.are_proposed(s.durable.votes)
             and all(slot > s.last_executed_slot for slot in dict(s.durable.votes))
@@ -437,16 +505,22 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def voters_joined(self) -> bool:
-        """A server votes for a proposal, and joins its ballot. Holds because of
-        `accepts_proposed`."""
+        """A server votes for a proposal, and joins its ballot.
+
+        Holds because it votes only on an Accept message, and raises its promise in the same step
+        (`accepts_proposed`).
+        """
         return all(
             (slot, b) in self.proposed and self.has_joined(a, b) for a, slot, b in self.voted
         )
 
     @invariant
     def votes_covered(self) -> bool:
-        """Until a server executes a slot, it keeps its highest vote there. Holds because of
-        `promises_copied` and `voters_joined`."""
+        """Until a server executes a slot, it keeps its highest vote there.
+
+        Holds because it never votes below a ballot that it has joined, so each new vote is its
+        highest. This uses `promises_copied` and `voters_joined`.
+        """
         return all(
             slot <= self.servers[a].last_executed_slot
             or self.covers(self.servers[a].durable.votes, slot, b)
@@ -455,7 +529,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def votes_sent(self) -> bool:
-        """A server reports only votes that it has cast. Holds because of `promises_copied`."""
+        """A server reports only votes that it has cast.
+
+        Holds because it sends Accepted in the step in which it votes (`promises_copied`).
+        """
         return all(
             (a, m.slot, m.ballot) in self.voted
             for a, m in self.sent
@@ -464,7 +541,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def votes_counted(self) -> bool:
-        """A leader counts only votes that were cast. Holds because of `votes_sent`."""
+        """A leader counts only votes that were cast.
+
+        Holds because it takes them from Accepted messages (`votes_sent`).
+        """
         return all(
             (a, s.last_executed_slot + 1 + i, leading.ballot) in self.voted
             for s, leading in self.leaders()
@@ -474,8 +554,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def promises_true(self) -> bool:
-        """A promise reports its sender's last votes, and stays true. Holds because of
-        `promises_copied`, `votes_proposed` and `votes_covered`."""
+        """A promise reports its sender's last votes, and stays true.
+
+        Holds because the sender reports its highest votes, and afterwards never votes in a lower
+        ballot. This uses `promises_copied`, `votes_proposed` and `votes_covered`.
+        """
         return all(
             self.are_proposed(m.votes) and self.reports(a, m.ballot, m.through, m.votes)
             for a, m in self.sent
@@ -484,13 +567,18 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def reports_proposed(self) -> bool:
-        """The votes that a leader keeps are for proposals. Holds because of `promises_true`."""
+        """The votes that a leader keeps are for proposals.
+
+        Holds because it takes them from promises, which report only such votes (`promises_true`).
+        """
         return all(self.are_proposed(leading.reported) for _, leading in self.leaders())
 
     @invariant
     def leaders_informed(self) -> bool:
-        """A leader keeps the highest reported vote in each free slot. Holds because of
-        `promises_true`."""
+        """A leader keeps the highest reported vote for each slot in which it has not yet proposed.
+
+        Holds because it replaces a reported vote only by a higher one (`promises_true`).
+        """
         return all(
             self.reports(
                 a, leading.ballot, s.last_executed_slot + len(leading.proposals), leading.reported
@@ -514,8 +602,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def quorum_joined(self) -> bool:
-        """A quorum has joined the ballot of each proposal. Holds because of `leaders_informed`,
-        `epochs_known` and `configured`."""
+        """A quorum has joined the ballot of each proposal.
+
+        Holds because a leader proposes in a slot only with promises from a majority of that slot's
+        group. This uses `leaders_informed`, `epochs_known` and `configured`.
+        """
         return all(
             self.is_quorum(slot, frozenset(a for a in Id if self.has_joined(a, b)))
             for slot, b in self.proposed
@@ -523,9 +614,13 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def lower_blocked(self) -> bool:
-        """A quorum has abstained from a proposal if a higher one has another entry. Holds because
-        of `leaders_informed`, `reports_proposed`, `quorum_joined`, `voters_joined`, `epochs_known`
-        and `configured`."""
+        """A quorum has abstained from a proposal if a higher one has another entry.
+
+        Holds because the higher leader adopts the highest vote that a quorum reports. That quorum
+        has abstained from all ballots in between, and the induction hypothesis covers the lower
+        ones. This uses `leaders_informed`, `reports_proposed`, `quorum_joined`, `voters_joined`,
+        `epochs_known` and `configured`.
+        """
         return all(
             self.is_quorum(slot, self.abstainers(slot, b))
             for (slot, b), e in self.proposed.items()
@@ -535,9 +630,12 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def log_chosen(self) -> bool:
-        """A quorum has voted for each entry of the log. Holds because of `votes_counted`,
-        `votes_sent`, `proposals_unique`, `within_window`, `epochs_settled`, `epochs_known` and
-        `logs_agree`."""
+        """A quorum has voted for each entry of the log.
+
+        Holds because the log grows only when a leader has counted the votes of a majority of the
+        slot's group. This uses `votes_counted`, `votes_sent`, `proposals_unique`, `within_window`,
+        `epochs_settled`, `epochs_known` and `logs_agree`.
+        """
         return all(
             i + 1 in self.chosen_in
             and self.is_proposed(i + 1, self.chosen_in[i + 1], self.log[i])
@@ -564,8 +662,13 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def quorums_agree(self) -> bool:
-        """The same holds for the quorums that a leader counts. Holds because of `choices_bind`,
-        `proposals_unique`, `within_window`, `epochs_settled`, `epochs_known` and `logs_agree`."""
+        """If a quorum, as a leader counts it, has voted for its proposal in a slot of the log, that
+        proposal is the log's entry.
+
+        Holds because the leader uses the slot's true group, so the previous lemma applies. This
+        uses `choices_bind`, `proposals_unique`, `within_window`, `epochs_settled`, `epochs_known`
+        and `logs_agree`.
+        """
         return all(
             self.may_win(
                 s, leading.ballot, s.last_executed_slot + 1 + i, leading.proposals[i].entry
@@ -576,8 +679,11 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
     @invariant
     def proposals_requested(self) -> bool:
-        """A proposal is a no-op, a waiting entry or an earlier proposal. Holds because of
-        `reports_proposed`."""
+        """A proposal is a no-op, a waiting entry or an earlier proposal.
+
+        Holds because a leader repeats a reported vote, fills a gap, or takes the next waiting entry
+        (`reports_proposed`).
+        """
         return all(self.is_valid(e) for e in self.proposed.values()) and all(
             self.is_valid(e) for _, leading in self.leaders() for e in leading.waiting
         )

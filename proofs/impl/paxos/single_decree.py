@@ -1,5 +1,8 @@
 """The single-decree Paxos core: the code that runs is safe for any number of servers and ballots.
 
+**Theorem** No two servers deliver different values, even across restarts, and a client has proposed
+each delivered value.
+
 The prover reads ``impl/paxos/single_decree.py`` itself. ``CoreNode`` calls its ``step`` and
 ``recover`` as a host does, and the cluster model supplies the network, the timers and the crashes.
 
@@ -8,10 +11,11 @@ set of the servers; the others run the core too. Any server may receive any mess
 address, so one copy stands for all that ``impl.core.send_to_all`` makes. Inputs have no clock, so
 the proof fails if the core reads it.
 
-**The argument** A round is stored before it is used, so a ballot has one value. A proposer that has
-heard from a majority knows of every vote that those servers cast in lower ballots. So each lower
-ballot with another value is blocked: a majority has left it without voting. A value is delivered
-only after a majority has voted for it in one ballot, and any two majorities share a server.
+**The argument** A ballot consists of a round and its proposer's number. The proposer stores the
+round before it uses it, so a ballot has one value. A proposer that has heard from a majority knows
+of every vote that those servers cast in lower ballots. So each lower ballot with another value is
+blocked: a majority has left it without voting. A value is delivered only after a majority has voted
+for it in one ballot, and any two majorities share a server.
 """
 
 from __future__ import annotations
@@ -253,8 +257,11 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def own_ballots(self) -> bool:
-        """A server proposes only in its own ballots, whose rounds it has stored. Holds because of
-        `stored` and `ballot_unused`."""
+        """A server proposes only in its own ballots, whose rounds it has stored.
+
+        Holds because it puts its own number into each new ballot, and persists the round first.
+        This uses `stored` and `ballot_unused`.
+        """
         return all(
             m.ballot.leader == a and to == a and m.ballot.round <= self.nodes[a].disk.round
             for a, to, m in self.sent
@@ -263,13 +270,19 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def ballot_unused(self) -> bool:
-        """A ballot in phase 1 has no proposal, since its round is new. Holds because of `stored`
-        and `own_ballots`."""
+        """A ballot that is still in phase 1 has no proposal.
+
+        Holds because its round is higher than any that its proposer has used before. This uses
+        `stored` and `own_ballots`.
+        """
         return all(self.has_unused_ballot(self.nodes[n].server) for n in Id)
 
     @invariant
     def one_value(self) -> bool:
-        """A ballot has at most one value. Holds because of `ballot_unused`."""
+        """A ballot has at most one value.
+
+        Holds because its proposer picks a value only once, at the end of phase 1 (`ballot_unused`).
+        """
         return all(
             m.value == k.value
             for m in self.proposals()
@@ -279,14 +292,20 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def last_vote(self) -> bool:
-        """A stored vote is for a proposal, and not above the promise. Holds because of `stored` and
-        `own_ballots`."""
+        """A stored vote is for a proposal, and not above the promise.
+
+        Holds because a server votes only on receiving a proposal, and raises its promise to that
+        ballot. This uses `stored` and `own_ballots`.
+        """
         return all(self.has_valid_vote(a) for a in Id)
 
     @invariant
     def votes_covered(self) -> bool:
-        """Each vote is for a proposal, and the stored vote is the latest. Holds because of
-        `stored`, `own_ballots` and `last_vote`."""
+        """Each vote is for a proposal, and the stored vote is the latest.
+
+        Holds because a server never votes below its promise, so each new vote is its highest. This
+        uses `stored`, `own_ballots` and `last_vote`.
+        """
         return all(
             self.proposed(core.Vote(m.ballot, m.value))
             and self.covers(self.nodes[a].disk.vote, m.ballot)
@@ -296,8 +315,11 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def promises_true(self) -> bool:
-        """A promise reports its sender's last vote below the ballot, and stays true. Holds because
-        of `stored`, `last_vote` and `votes_covered`."""
+        """A promise reports its sender's last vote below the ballot, and stays true.
+
+        Holds because the sender reports its highest vote, and afterwards never votes in a lower
+        ballot. This uses `stored`, `last_vote` and `votes_covered`.
+        """
         return all(
             self.proposed(m.vote) and self.reports(a, m.ballot, m.vote)
             for a, _, m in self.sent
@@ -306,14 +328,20 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def proposer_informed(self) -> bool:
-        """A proposer keeps the highest of the reported votes. Holds because of `stored` and
-        `promises_true`."""
+        """A proposer keeps the highest of the reported votes.
+
+        Holds because it replaces a reported vote only by a higher one. This uses `stored` and
+        `promises_true`.
+        """
         return all(self.is_informed(self.nodes[n].server) for n in Id)
 
     @invariant
     def quorum_joined(self) -> bool:
-        """A majority has joined the ballot of each proposal. Holds because of `stored`,
-        `promises_true` and `proposer_informed`."""
+        """A majority has joined the ballot of each proposal.
+
+        Holds because a proposer waits for the promises of a majority. This uses `stored`,
+        `promises_true` and `proposer_informed`.
+        """
         return all(
             self.is_quorum(frozenset(a for a in Id if self.joined(a, m.ballot)))
             for m in self.proposals()
@@ -321,9 +349,14 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def lower_blocked(self) -> bool:
-        """A majority has abstained from a proposal if a higher one has another value. Holds because
-        of `stored`, `promises_true`, `proposer_informed`, `quorum_joined`, `one_value`,
-        `ballot_unused` and `votes_covered`."""
+        """If two proposals have different values, a majority has left the lower ballot without
+        voting.
+
+        Holds because the higher proposer adopts the highest vote that a majority reports. That
+        majority has not voted in the ballots in between, and the induction hypothesis covers the
+        lower ones. This uses `stored`, `promises_true`, `proposer_informed`, `quorum_joined`,
+        `one_value`, `ballot_unused` and `votes_covered`.
+        """
         return all(
             self.is_quorum(frozenset(a for a in Id if self.abstained(a, m)))
             for m in self.proposals()
@@ -347,14 +380,21 @@ class PaxosCoreProof(PaxosCore):
 
     @invariant
     def outputs_chosen(self) -> bool:
-        """A majority has voted for each delivered value in one ballot. Holds because of
-        `stored`, `learned_delivered`, `counted_votes` and `votes_covered`."""
+        """A majority has voted for each delivered value in one ballot.
+
+        Holds because a server learns a value either by counting such a majority, or from a server
+        that has delivered it. This uses `stored`, `learned_delivered`, `counted_votes` and
+        `votes_covered`.
+        """
         return all(self.chosen(v) for _, v in self.outputs)
 
     @invariant
     def proposals_requested(self) -> bool:
-        """A proposal has a client's value or that of an earlier proposal. Holds because of
-        `promises_true`, `ballot_unused` and `proposer_informed`."""
+        """A proposal has a client's value or that of an earlier proposal.
+
+        Holds because a proposer takes the highest reported vote, or its client's value if there is
+        none. This uses `promises_true`, `ballot_unused` and `proposer_informed`.
+        """
         return all(self.wants_requested(self.nodes[n].server) for n in Id) and all(
             m.value in self.requested for m in self.proposals()
         )
