@@ -1,6 +1,6 @@
 """Sample the constants and quorum sizes that a protocol's assumptions allow.
 
-Candidates are drawn at random and tested in plain Python (rejection sampling). Threshold bugs lie
+Candidates come from the sampler of ``prove``, and are tested in plain Python. Threshold bugs lie
 where an assumption only just holds, as with the largest ``f`` or the smallest quorums. So those
 candidates come first from which most changes by one break an assumption (boundary-value testing).
 """
@@ -33,7 +33,7 @@ from .large_instances import EnlargedInstance
 
 __all__ = ["generate_admissible_instances", "open_parameters"]
 
-DRAWS = 300
+SAMPLES = 48
 MOST_PER_SIZE = 12
 MORE_NODES = (0, -1, 1, 3, 2, -2)
 """What is added to the written number of nodes, in turn. With three more, ``f`` can grow too."""
@@ -57,7 +57,7 @@ def open_parameters(grid: InstanceGrid) -> dict[str, Any]:
         name: x
         for name, x in types.items()
         if name in mentioned
-        if name not in axes and _draw(x, grid.model, 1, random.Random(0)) is not None
+        if name not in axes and _can_vary(x)
     }
     numbered = repr(list(types.values()))  # a constant names a quorum by its number
     quorums = {x.__name__: x for x in sorts_of(protocol) if issubclass(x, SubsetOf)}
@@ -96,6 +96,8 @@ def _sample(
     parameters: dict[str, Any],
     chance: random.Random,
 ) -> Iterator[EnlargedInstance]:
+    from .unknown_constants import UnknownConstants  # noqa: PLC0415  # loads the solver
+
     sized, fixed = grid.build_model_at_point(point), grid.model_overrides_at(point)
     quorums = [
         name
@@ -122,24 +124,32 @@ def _sample(
                 known[key] = None if explain_invalid_instance(model) else model
         return known[key]
 
-    def draw(name: str, annotation: Any) -> Any:
-        if name in quorums:
-            return chance.randint(1, sized.sizes[annotation.base()])
-        written = sized.constants.get(name)
-        most = max([3, *sized.sizes.values(), 2 * written if type(written) is int else 0])
-        return _draw(annotation, sized, most, chance)
+    def generate_candidates() -> Iterator[Choice]:
+        spec = read(grid.model.protocol, grid.model)
+        unknown = UnknownConstants(spec, sized, parameters.keys() - quorums)
+        every = list(product(*(range(1, sized.sizes[parameters[x].base()] + 1) for x in quorums)))
+        for sizes in chance.sample(every, len(every)):
+            choice = dict(zip(quorums, sizes, strict=True))
+            with suppress(SpecError, UsageError):  # another constant does not fit these sizes
+                model = apply_overrides(sized, overrides_of(choice | unknown.well_typed_values()))
+                samples = unknown.sample(model, max(SAMPLES // len(every), SAMPLES // 6), chance)
+                yield from (choice | x for x in samples)
+
+    def generate_valid() -> Iterator[Choice]:
+        seen: set[str] = set()
+        for choice in generate_candidates():
+            outline = json.dumps([_outline(parameters[k], x) for k, x in choice.items()])
+            if outline not in seen and model_of(choice):
+                seen.add(outline)
+                yield choice
 
     def rank(choice: Choice) -> tuple[int, int]:
         sets = [x for k, x in choice.items() if get_origin(parameters[k]) is frozenset]
-        broken = sum(model_of(x) is None for x in _neighbours(choice))
+        broken = sum(model_of(x) is None for x in _neighbours(choice, quorums))
         return -broken, -sum(map(len, sets))
 
     with caching_reflection():
-        drawn = [{name: draw(name, x) for name, x in parameters.items()} for _ in range(DRAWS)]
-        valid = islice(
-            filter(model_of, {json.dumps(x): x for x in drawn}.values()), 3 * MOST_PER_SIZE
-        )
-        best = sorted(valid, key=rank)[:MOST_PER_SIZE]
+        best = sorted(islice(generate_valid(), 3 * MOST_PER_SIZE), key=rank)[:MOST_PER_SIZE]
     for choice in best:
         if (model := model_of(choice)) is not None:
             yield EnlargedInstance(origin, overrides_of(choice), model)
@@ -149,44 +159,35 @@ def _format(value: Any) -> str:
     return format_constant(value).replace(" ", "")
 
 
-def _neighbours(choice: Choice) -> Iterator[Choice]:
-    """Yield the choices in which one positive number is larger or smaller by one."""
+def _neighbours(choice: Choice, quorums: Sequence[str]) -> Iterator[Choice]:
+    """Yield the choices in which one positive number differs by one. Quorums only shrink, since
+    unanimity is a boundary that shows few bugs."""
     for name, x in choice.items():
         if type(x) is int and x > 0:
-            yield from ({**choice, name: x + by} for by in (-1, 1))
+            yield from ({**choice, name: x + by} for by in (-1, 1) if by < 0 or name not in quorums)
 
 
-def _draw(annotation: Any, model: Model, most: int, chance: random.Random) -> Any:
-    """Draw a JSON value of a type, with numbers up to ``most``; None if that is not possible."""
+def _outline(annotation: Any, value: Any) -> Any:
+    """Return what tells values apart. Sets of equally many nodes are mostly alike, except that the
+    first node often has a role."""
+    member = get_args(annotation)[0] if get_origin(annotation) is frozenset else object
+    if is_class(member, Sort) and not is_class(member, TotalOrder):
+        return len(value), member.origin in value
+    return value
+
+
+def _can_vary(annotation: Any) -> bool:
     origin, arguments = get_origin(annotation), get_args(annotation)
-    if annotation is int:
-        return chance.randint(0, most)
-    if origin is frozenset and (values := _all_values(arguments[0], model)):
-        size = chance.randint(0, chance.randint(1, len(values)))
-        is_symmetric = is_class(arguments[0], Sort) and not is_class(arguments[0], TotalOrder)
-        # Sets of equally many nodes are mostly alike, so only the first and the last are taken.
-        if is_symmetric:
-            return sorted(values[:: chance.choice((1, -1))][:size])
-        return sorted(chance.sample(values, size))
-    if origin is Map and (keys := _all_values(arguments[0], model)):
-        if arguments[1] is int:  # equal weights, small ones, and those with zeros
-            low, high = chance.choice(((1, 1), (1, 2), (1, most), (0, most)))
-            return [[key, chance.randint(low, high)] for key in keys]
-        pairs = [[key, _draw(arguments[1], model, most, chance)] for key in keys]
-        return None if pairs[0][1] is None else pairs
-    return chance.choice(_all_values(annotation, model) or [None])
+    if origin in (frozenset, Map):
+        return _is_finite(arguments[0]) and all(map(_can_vary, arguments[1:]))
+    return annotation is int or _is_finite(annotation)
 
 
-def _all_values(annotation: Any, model: Model) -> Sequence[Any]:
-    if annotation is bool:
-        return [False, True]
-    if is_class(annotation, Enum):
-        return [x.name for x in annotation]
-    if is_class(annotation, Sort):
-        return range(annotation.origin, annotation.origin + model.sizes.get(annotation, 0))
+def _is_finite(annotation: Any) -> bool:
     if get_origin(annotation) is tuple:
-        return list(product(*(_all_values(x, model) for x in get_args(annotation))))
-    return []
+        return all(map(_is_finite, get_args(annotation)))
+    is_element = is_class(annotation, Sort) and not is_class(annotation, SubsetOf)
+    return annotation is bool or is_element or is_class(annotation, Enum)
 
 
 def _names_in_assumptions(protocol: type[Protocol]) -> set[str]:

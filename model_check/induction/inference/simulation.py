@@ -11,10 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from random import Random
 
+from ...backends.circuit.assignment_sampler import sample_assignments
 from ...backends.circuit.circuit import Literal
-from ...backends.circuit.solver import SatAnswer
 from ...ir import sorts as s
 from .bit_parallel import ConeOfInfluence, SampledStates, allocate, kernel, to_memory
 from .instance_encoding import DEFINED, EncodedInstance, EncodedStep
@@ -161,22 +162,8 @@ class BitParallelWalker:
     def _choose_constants_and_quorums(self, many: int, assumed: Literal) -> list[list[int]]:
         """Choose random constants and quorums, as true inputs."""
         instance, solver = self.instance, self.instance.make_solver(assumed)
-        inputs = instance.parameter_inputs
-        required = [instance.encode_distinct_quorums()]
-        if solver.solve(*required) is not SatAnswer.SATISFIABLE:
-            required = []
-            if solver.solve() is not SatAnswer.SATISFIABLE:
-                return []
-        made = []
-        for _ in range(many if inputs else 1):
-            density = self.random.choice((0.25, 0.5, 0.5, 0.75))
-            wanted = [2 * x + (self.random.random() > density) for x in inputs]
-            self.random.shuffle(wanted)
-            while solver.solve(*required, *wanted) is not SatAnswer.SATISFIABLE:
-                core = solver.unsat_core()
-                wanted.remove(next(x for x in reversed(wanted) if x in core))
-            made.append([x for x in inputs if solver.is_true(2 * x)])
-        return made
+        sample = partial(sample_assignments, solver, instance.parameter_inputs, many, self.random)
+        return sample(instance.encode_distinct_quorums()) or sample()
 
     def violating_states_by_property(self, samples: SampledStates, length: int) -> dict[str, int]:
         """Return the states that violate each property of the proof, in walks of some length. A

@@ -360,6 +360,12 @@ OPEN = {
         "all(self.x[n] > 0 for n in Node)",
         "2 * sum(self.x[n] for n in Node if self.vote[n] == v) OP sum(self.x[n] for n in Node)",
     ),
+    "rare": (  # one assignment in thousands is unsafe
+        "Map[Node, int]",
+        dict.fromkeys(range(1, 5), 9),
+        "all(self.x[n] == self.x[m] and self.x[n] OP 2 for n in Node for m in Node)",
+        f"all({COUNT} >= self.x[m] for m in Node)",
+    ),
     "faulty": ("frozenset[Node]", set(), "1 OP len(self.x)", f"{COUNT} + len(self.x) >= 3"),
     "quorums": (
         "int",
