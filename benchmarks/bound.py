@@ -1,7 +1,8 @@
 """The CPU time that ``bound`` with Z3 takes to the first counterexample of each known safety bug.
 
 ``python -m benchmarks.bound [WORD ...]`` takes the bugs of spec/broken with one of the words in
-their names. It runs ``bound --any`` with 20 steps, or the length of the bug if that is more. With
+their names. It runs ``bound --steps 20 --time 30`` until that announces a counterexample, with the
+process's CPU time as the clock. ``--long`` adds the longer bugs, each with its own length. With
 ``--compare N``, a random sample of N bugs is also given to the exact unrolling alone. A run that
 reaches the limit counts as the limit, so speed-ups are lower bounds. Start-up is not included.
 """
@@ -15,12 +16,15 @@ import resource
 import signal
 import statistics
 import sys
+import time
 from collections.abc import Callable
+from functools import partial
 
 from ballotproof.model_check.answers.verdict import violations_of
 from ballotproof.model_check.backends.circuit.bounded_model_check import bounded_model_check
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.checking.bound import check_bounded
+from ballotproof.model_check.explore.search import SearchProgress
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang import Model, Violated
 from ballotproof.spec.lang.protocol import methods_of
@@ -44,8 +48,13 @@ def safety_bugs() -> dict[str, tuple[Model, int]]:
     }
 
 
-def find_any(model: Model, steps: int) -> bool:
-    return bool(violations_of(check_bounded(model, steps, first=True)))
+def find_first(model: Model, steps: int, *, limit_s: float) -> bool:
+    def exit_at_notice(progress: SearchProgress) -> None:
+        if progress.notice:
+            sys.exit(0)
+
+    time.monotonic = time.process_time
+    return bool(violations_of(check_bounded(model, steps, seconds=limit_s, report=exit_at_notice)))
 
 
 def find_by_exact_unrolling(model: Model, steps: int) -> bool:
@@ -78,15 +87,18 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("words", nargs="*")
     parser.add_argument("--compare", type=int, default=0, metavar="N")
+    parser.add_argument("--long", action="store_true")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--limit", type=float, default=30.0, metavar="SECONDS")
     given = parser.parse_args()
     bugs = {k: x for k, x in safety_bugs().items() if any(w in k for w in given.words or [""])}
+    bugs = {k: x for k, x in bugs.items() if given.long or x[1] <= STEPS}
+    plain = partial(find_first, limit_s=given.limit)
     compared = random.Random(given.seed).sample(list(bugs), min(given.compare, len(bugs)))
     times: dict[str, list[float]] = {}
-    print(f"{'bug':<38}{'steps':>6}{'--any':>8}{'exact':>8}", flush=True)
+    print(f"{'bug':<38}{'steps':>6}{'bound':>8}{'exact':>8}", flush=True)
     for name, (model, steps) in bugs.items():
-        searches = (find_any, find_by_exact_unrolling)[: 1 + (name in compared)]
+        searches = (plain, find_by_exact_unrolling)[: 1 + (name in compared)]
         times[name] = [measure(find, model, steps, given.limit) for find in searches]
         cells = (f"{x:8.2f}" if x < given.limit else f"{'-':>8}" for x in times[name])
         print(f"{name:<38}{steps:>6}{''.join(cells)}", flush=True)

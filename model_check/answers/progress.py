@@ -47,10 +47,11 @@ class Progress:
         self._phase = ""
         self._shown = False
         self._warned: tuple[str, ...] = ()  # the last warning of unbounded growth
+        self._has_notified = False
 
     def start_phase(self, name: str) -> None:
         """Start a new phase, which a terminal shows at once."""
-        self._phase = name
+        self._phase, self._has_notified = name, False
         self._last_s = self._clock()
         if self._terminal and not self._quiet:
             self._write_status_line(name, "reading the specification")
@@ -63,6 +64,10 @@ class Progress:
             self._stream.write(
                 "\n  ".join(["warning: " + so_far.growing[0], *so_far.growing[1:]]) + "\n"
             )
+        if so_far.notice and not (self._quiet or self._has_notified):
+            self._has_notified = True
+            self.clear()
+            print(so_far.notice, file=self._stream, flush=True)
         self.report_lazy_text_if_due(lambda: format_progress(so_far))
 
     def report_lazy_text_if_due(self, figures: Callable[[], str]) -> None:

@@ -90,17 +90,29 @@ def check_bounded(
     def spare_bytes() -> int:
         return most - resident_memory_bytes()
 
-    deep = DeepSearchSchedule(system, steps, spare_bytes, first=first, timed=seconds is not None)
+    def report_status() -> None:
+        result, notice = made[0], ""
+        status = f"no violation within {pluralise(result.steps, 'step')}"
+        if deep.finding is not None and deep.finding.path is not None:
+            length = len(deep.finding.path.steps)
+            status += f"; Ctrl-C shows one of {length}"
+            notice = (
+                f"{deep.finding.name} violated in {pluralise(length, 'step')}; "
+                "looking for a shorter counterexample (Ctrl-C shows this one)"
+            )
+        if report is not None:
+            progress = SearchProgress(depth=result.steps + 1, seconds=result.seconds)
+            report(replace(progress, waiting=status, notice=notice))
+
+    deep = DeepSearchSchedule(
+        system, steps, spare_bytes, report_status, first=first, seconds=seconds
+    )
 
     def report_progress(result: BoundedResult) -> None:
         made[0] = result
         if result.unrolling is not None and (resources is None or first):
             deep.run_beside(result.unrolling, result.claims)
-        if report is not None:
-            status = f"no violation within {pluralise(result.steps, 'step')}"
-            if deep.finding is not None and deep.finding.path is not None:
-                status += f"; Ctrl-C shows one of {len(deep.finding.path.steps)}"
-            report(SearchProgress(depth=result.steps + 1, seconds=result.seconds, waiting=status))
+        report_status()
 
     def accept_deep_finding(start_s: float) -> Exploration:
         finding, refuted = deep.finding, made[0].steps

@@ -170,6 +170,8 @@ class SearchProgress(SearchCounts):
     """What the search waits for while it explores nothing."""
     growing: tuple[str, ...] = ()
     """Lines about variables that seem unbounded (:mod:`.unbounded_growth`)."""
+    notice: str = ""
+    """A finding that the user should hear of at once, while the search goes on."""
 
 
 @dataclass(slots=True)

@@ -16,7 +16,7 @@ from ballotproof.model_check.backends.circuit.serial_unroll import SerialUnrolli
 from ballotproof.model_check.backends.circuit.solver import SatAnswer, Z3Solver
 from ballotproof.model_check.backends.circuit.step_sample import StepSample
 from ballotproof.model_check.backends.circuit.unroll import Unrolling
-from ballotproof.model_check.checking.deep_search_schedule import SHARES
+from ballotproof.model_check.checking import deep_search_schedule
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.discovery.system_loading import load_system_and_properties
@@ -30,8 +30,8 @@ BUG = "broken.paxos_own_value/3-acceptors-2-ballots"  # 12 steps
 def deep_search_goes_first(monkeypatch):
     monkeypatch.setattr(deep_search, "ATTEMPTS", 1)
     monkeypatch.setattr(deep_search, "SHORTENING_S", 1e6)
-    for mode in SHARES:
-        monkeypatch.setitem(SHARES, mode, (-1.0, 1e6))
+    for name in "HEAD_START_S", "QUICK_S":
+        monkeypatch.setattr(deep_search_schedule, name, -1e6)
 
 
 def bound(*arguments):
@@ -76,10 +76,12 @@ def test_a_counterexample_beyond_the_bound_is_not_reported():
     assert output.startswith("holds")
 
 
-def test_a_search_that_finishes_reports_a_shortest_counterexample():
-    _, output = bound(BUG, "--steps", "20", "--time", "1h")
-    assert "after 12 steps" in output
-    assert "shorter" not in output
+def test_the_first_counterexample_is_announced_and_a_shortest_one_reported():
+    _, output = bound(BUG, "--steps", "20")
+    notice, report = output.split("; looking for a shorter counterexample (Ctrl-C shows this one)")
+    assert notice.startswith("agreement violated in ")
+    assert "after 12 steps" in report
+    assert "shorter" not in report
 
 
 @pytest.mark.parametrize("limit", [TimeoutError, MemoryError, KeyboardInterrupt])
