@@ -15,17 +15,20 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import random
 import re
+import signal
 import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from ballotproof.model_check.answers.instance_bounds import liveness_property_names
+from ballotproof.model_check.answers.text_report import ModelResult
 from ballotproof.model_check.answers.verdict import Violated, headline
 from ballotproof.model_check.commands.run_models import select_python_models
 from ballotproof.model_check.discovery.discover import find_models, find_protocol
@@ -70,6 +73,7 @@ SAFE = (
     r"become_leader: drop require\(self.role|write m.ballot >= joined|drop m.acceptor in q",
     r"(shown_safe_at|reported): (write|drop m.ballot == b)|has_proposed: drop m.slot",
     r"fill_gap: drop any|is_next: drop all",
+    r"execute: drop require\(self.executed\[r, m.slot\] is None",
 )
 """Patterns for the mutants that keep the guarantees (model-labelled). They are not run."""
 
@@ -101,32 +105,46 @@ def list_cases(name: str) -> dict[str, Callable[[Path], str]]:
     }
 
 
-def check_until_failure(file: str) -> dict[str, Any]:
-    """Do what ``check`` does, with the process's CPU time as the clock."""
-    time.monotonic = time.process_time
+def generate_results(file: str) -> Iterator[ModelResult]:
+    """Do what ``check`` does."""
     options = Options(targets=(file,))
     models, _ = select_python_models(options)
     checks = ModelRun("check", options, len(models))
-    if not any(checks.check_model(found).needs_attention for found in models):
-        checks.check_variants()
-    last, cpu_s = checks.results[-1], time.process_time()
-    verdict = None if last.outcome is None else last.outcome.verdict
-    is_unsafe = isinstance(verdict, Violated) and bool(verdict.steps)
-    return {
-        "found": is_unsafe and cpu_s <= LIMIT_S,
-        "cpu_s": round(cpu_s, 1),
-        "verdict": str(last.error).splitlines()[0] if verdict is None else headline(verdict),
-        "model": last.found.model.name if verdict is None else verdict.evidence.model,
-    }
+    yield from map(checks.check_model, models)
+    yield from checks.check_variants()
 
 
-def measure(source: Callable[[Path], str]) -> dict[str, Any]:
+def check_until_failure(file: str, *, needs_guarantee: bool) -> None:
+    """Print each result that is no worse than those before, with CPU time as the clock."""
+    time.monotonic = time.process_time
+    signal.setitimer(signal.ITIMER_PROF, LIMIT_S - time.process_time())  # ends the process
+    was_found = False
+    for result in generate_results(file):
+        verdict = None if result.outcome is None else result.outcome.verdict
+        said = str(result.error).splitlines()[0] if verdict is None else headline(verdict)
+        is_found = isinstance(verdict, Violated) and bool(verdict.steps)
+        breaks_guarantee = is_found and "auxiliary; the guarantees" not in said
+        if breaks_guarantee or not was_found:
+            row = {
+                "found": is_found,
+                "guarantee": breaks_guarantee,
+                "cpu_s": round(time.process_time(), 1),
+                "verdict": said,
+                "model": result.found.model.name if verdict is None else verdict.evidence.model,
+            }
+            print(json.dumps(row), flush=True)
+        was_found |= is_found
+        if breaks_guarantee or (is_found and not needs_guarantee):
+            return
+
+
+def measure(source: Callable[[Path], str], flags: Sequence[str]) -> dict[str, Any]:
     with tempfile.TemporaryDirectory() as name:
         sys.path.append(name)
         (file := Path(name, "mine.py")).write_text(source(Path(name)), encoding="utf-8")
         variables = {"BALLOTPROOF_CACHE": os.path.join(name, "cache"), BYTECODE: ""}
-        command = [sys.executable, "-m", __spec__.name, "one", str(file)]
-        lines = run(command, variables=variables, most_s=5 * LIMIT_S).output.splitlines()
+        command = [sys.executable, "-m", __spec__.name, "one", str(file), *flags]
+        lines = run(command, variables=variables, accepted=(0, -signal.SIGPROF)).output.splitlines()
     killed = {"found": False, "cpu_s": LIMIT_S, "verdict": "no verdict", "model": ""}
     return dict(json.loads(lines[-1])) if lines else killed
 
@@ -156,18 +174,23 @@ def main(arguments: Sequence[str]) -> int:
     )
     parser.add_argument("words", nargs="*")
     parser.add_argument("--results", type=Path, help="a file of JSON lines to resume from")
+    parser.add_argument("--sample", type=int, metavar="N", help="draw N cases, with seed 0")
+    parser.add_argument(
+        "--guarantee", action="store_true", help="go on after an auxiliary property is violated"
+    )
     options = parser.parse_intermixed_args(arguments)
     if options.set == "one":
-        print(json.dumps(check_until_failure(options.words[0])))
+        check_until_failure(options.words[0], needs_guarantee=options.guarantee)
         return 0
     if options.set == "bases":
         return check_bases(options.words)
     file, results = options.results, []
     lines = file.read_text(encoding="utf-8").splitlines() if file and file.exists() else []
     known = {result["case"]: result for result in map(json.loads, lines)}
-    for name, source in list_cases(options.set).items():
+    cases, flags = list(list_cases(options.set).items()), ["--guarantee"] * options.guarantee
+    for name, source in random.Random(0).sample(cases, options.sample) if options.sample else cases:
         if not options.words or any(word in name for word in options.words):
-            results.append(x := known.get(name) or {"case": name} | measure(source))
+            results.append(x := known.get(name) or {"case": name} | measure(source, flags))
             if file and name not in known:
                 with file.open("a", encoding="utf-8") as kept:
                     print(json.dumps(x), file=kept)
@@ -175,6 +198,7 @@ def main(arguments: Sequence[str]) -> int:
             print(f"{word} {x['cpu_s']:>4} s  {name}: {x['verdict']} [{x['model']}]", flush=True)
     times = [x["cpu_s"] for x in results if x["found"]]
     print(f"\n{len(times)} of {len(results)} found; median {statistics.median(times or [0]):.1f} s")
+    print(f"{sum(x.get('guarantee', False) for x in results)} are shown to violate a guarantee")
     return 0
 
 

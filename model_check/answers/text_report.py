@@ -187,7 +187,7 @@ def format_full_report(
     """
     if (outcome := result.outcome) is None:
         return [paint("action", _format_title(result)), "", str(result.error)]
-    lines = [x.removeprefix(INDENT) for x in _format_verdict(outcome, paint, width)]
+    lines = [x.removeprefix(INDENT) for x in _format_verdict(outcome, paint, width, compact=True)]
     lines.append(INDENT + _format_title(result))
     if reasons := _format_reasons(result, outcome.verdict, paint, width, marks):
         lines += ["", *reasons]
@@ -230,11 +230,15 @@ def _format_title(result: ModelResult) -> str:
     return f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"
 
 
-def _format_verdict(outcome: Outcome, paint: Colouriser, width: int) -> list[str]:
+def _format_verdict(
+    outcome: Outcome, paint: Colouriser, width: int, *, compact: bool = False
+) -> list[str]:
     verdict = outcome.verdict
     role = verdict_colour_role(outcome.code, verdict)
     head = headline_with_unverified_assumption(verdict)
-    return format_headline_with_bounds(paint(role, head), verdict.evidence, width, len(head))
+    return format_headline_with_bounds(
+        paint(role, head), verdict.evidence, width, len(head), compact=compact
+    )
 
 
 def _format_reasons(
@@ -302,14 +306,15 @@ def format_engine_and_seed(evidence: Evidence) -> str:
 
 
 def format_headline_with_bounds(
-    head: str, evidence: Evidence, width: int, head_width: int
+    head: str, evidence: Evidence, width: int, head_width: int, *, compact: bool = False
 ) -> list[str]:
-    """Format the headline with the bounds, which are wrapped below it."""
+    """Format the headline with the bounds, which are wrapped below it. With ``compact``, long
+    bounds get the full width instead of a narrow column."""
     first = f"{INDENT}{head} for "
     hanging = " " * (len(INDENT) + head_width + len(" for "))
-    if len(hanging) > width // 2:
-        return [f"{INDENT}{head}", *wrap_text(f"for {evidence.bounds}", INDENT * 2, width)]
     rest = wrap_text(str(evidence.bounds), hanging, width)
+    if len(hanging) > width // (4 if compact and len(rest) > 4 else 2):
+        return [f"{INDENT}{head}", *wrap_text(f"for {evidence.bounds}", INDENT * 2, width)]
     return [first + rest[0].lstrip(), *rest[1:]]
 
 

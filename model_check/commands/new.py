@@ -258,6 +258,11 @@ def generate_variant_source(name: str, protocol: type[Protocol], action: str) ->
         f"    if model.protocol is {protocol.__name__}" + quick * (not all(slow)),
         "]",
     ]
+    if needed:
+        own_models += [
+            "# Bounded networks come first, since a bug can make the other models very large.",
+            "MODELS.sort(key=lambda model: model.network is None)",
+        ]
     return "\n".join(
         [
             f'"""{protocol.__name__}, with another {action}."""',

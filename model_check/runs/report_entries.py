@@ -22,10 +22,11 @@ from ..answers.text_report import format_full_report, outline_of_counterexamples
 from ..answers.verdict import ExitCode, Unknown, Verdict, headline, holds_vacuously, warnings_of
 from ..discovery.discover import FoundModel, FoundProof
 from ..discovery.specification_files import has_matching_cfg_file
-from ..discovery.tla_model import DiscoveredTlaModel, TlaModel
+from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..explore.search import StopReason
 from .models import check_one_model
 from .options import Options
+from .unaltered_variants import LARGER_INSTANCE
 
 __all__ = ["check_and_build_report_entry", "make_error_entries"]
 
@@ -77,7 +78,8 @@ def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -
 
 def _check_model_as_entry(
     name: str, found: FoundModel | DiscoveredTlaModel, at: SourceLocation, options: Options
-) -> tuple[ReportEntry, Verdict]:
+) -> tuple[ReportEntry, Verdict, AnyModel]:
+    """Also return the model that the verdict is about, which may be a larger instance."""
     progress = _start_progress(name, options)
     try:
         result = check_one_model(found, options, progress.report)
@@ -86,11 +88,10 @@ def _check_model_as_entry(
     assert result.outcome is not None
     verdict, marks = result.outcome.verdict, chart_characters_for(sys.stdout)
     lines = format_full_report(result, PLAIN, width=width(), marks=marks, details=options.details)
-    where = " in a larger instance" * (result.found.model.name == "larger instance")
     entry = ReportEntry(
-        name=name,
+        name=result.found.identity if result.found.model.name == LARGER_INSTANCE else name,
         code=result.code,
-        headline="; ".join([headline(verdict) + where, *result.outcome.differences]),
+        headline="; ".join([headline(verdict), *result.outcome.differences]),
         text="\n".join(lines),
         at=at,
         cross_checked=verdict.evidence.cross_checked,
@@ -99,7 +100,7 @@ def _check_model_as_entry(
         out_of_memory=isinstance(verdict, Unknown) and verdict.why is StopReason.MEMORY,
         outline=outline_of_counterexamples(result),
     )
-    return entry, verdict
+    return entry, verdict, result.found.model
 
 
 def _start_progress(name: str, options: Options) -> Progress:
@@ -111,8 +112,9 @@ def _start_progress(name: str, options: Options) -> Progress:
 def _check_python_model_as_entry(
     found: FoundModel, at: SourceLocation, options: Options
 ) -> ReportEntry:
-    entry, verdict = _check_model_as_entry(found.identity, found, at, options)
-    protocol = found.model.protocol
+    entry, verdict, model = _check_model_as_entry(found.identity, found, at, options)
+    assert not isinstance(model, TlaModel)
+    protocol = model.protocol
     if not entry.code or not (broken := violations_of(verdict)):
         return entry
 
@@ -135,7 +137,7 @@ def _check_tla_module_as_entry(
     if not has_matching_cfg_file(file):
         raise UsageError(f"{file} has no {file.stem}.cfg beside it, to say what is checked")
     found = DiscoveredTlaModel(str(file), TlaModel(file))
-    entry, verdict = _check_model_as_entry(name, found, at, options)
+    entry, verdict, _ = _check_model_as_entry(name, found, at, options)
     if not (broken := violations_of(verdict)):
         return entry
     run = broken[0].counterexample.behaviour

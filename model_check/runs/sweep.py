@@ -28,6 +28,7 @@ from ..sweep.strategy import Announce, SearchAttempt
 from .auxiliary import GuaranteeStatus, guarantee_names, mark_as_auxiliary, violates_only_auxiliary
 from .models import is_shipped_model
 from .options import Options
+from .variants import instances_of_other_classes
 
 __all__ = ["SweepResult", "SweepSettings", "command_line_for_instance", "sweep"]
 
@@ -114,6 +115,7 @@ def _run_portfolio(
         strategies=settings.strategies,
         requires_liveness=bool(options.properties),
         seed=settings.seed,
+        inherited=() if given or settings.networks else instances_of_other_classes(models),
     )
     seconds = deadline.cap(settings.seconds)
     with suppress(TimeoutError), deadline.enforce():

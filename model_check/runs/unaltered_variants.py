@@ -10,7 +10,10 @@ from ...spec.lang.protocol import Protocol
 from ...spec.lang.source import annotated_names
 from ..answers.text_report import ModelResult
 
-__all__ = ["group_by_variant"]
+__all__ = ["LARGER_INSTANCE", "group_by_variant", "is_same_variant"]
+
+LARGER_INSTANCE = "larger instance"
+"""The name under which a failure beyond the models of a variant is reported."""
 
 
 def group_by_variant(
@@ -25,9 +28,14 @@ def group_by_variant(
             key = _change_of(model.protocol)
             listed = getattr(sys.modules.get(model.protocol.__module__), "MODELS", ())
             classes = [m.protocol for m in listed if isinstance(m, Model)]
-            related = [x for x in classes if _is_users_variant(x) and _change_of(x) == key]
+            related = [x for x in classes if is_same_variant(x, model.protocol)]
             groups.setdefault(key, ([], related))[0].append(result)
     return (x for x in groups.values() if all(result.error is None for result in x[0]))
+
+
+def is_same_variant(one: type[Protocol], other: type[Protocol]) -> bool:
+    """Whether two classes have the same change of a user."""
+    return _is_users_variant(one) and _change_of(one) == _change_of(other)
 
 
 def _is_users_variant(protocol: type[Protocol]) -> bool:

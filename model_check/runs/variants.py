@@ -19,8 +19,9 @@ from ...spec.lang.protocol import Protocol
 from ..answers.expectation import outcome_of
 from ..answers.phrases import pluralise
 from ..answers.text_report import ModelResult
-from ..answers.verdict import Holds, Verdict, Violated
+from ..answers.verdict import Holds, Verdict, Violated, violations_of
 from ..discovery.discover import SPEC, FoundModel, own_or_inherited_models
+from ..explore.property_checks import PropertyKind
 from ..explore.system import UnusedCodeWarning
 from ..support.shell import join_words
 from ..support.time_limit import Deadline
@@ -37,8 +38,9 @@ from .unaltered_variant_warning import (
     is_copy_of_base,
     warn_if_variant_equals_base,
 )
+from .unaltered_variants import LARGER_INSTANCE, is_same_variant
 
-__all__ = ["VariantCheck"]
+__all__ = ["VariantCheck", "instances_of_other_classes"]
 
 COMPARISON_S = 10.0
 """A variant is compared with its base for this long, plus as long as its check took."""
@@ -72,26 +74,33 @@ class VariantCheck:
         """Return the result of a larger instance that fails, if one is found. ``related`` are the
         classes of the file that have the same change."""
         pairs = zip(self._models, self._verdicts, strict=True)
-        failed = [(f.model, x) for f, x in pairs if not isinstance(x, Holds)]
+        failed = [(f.model, x) for f, x in pairs if not _is_safe(x)]
         if not all(violates_only_auxiliary(*x) for x in failed):
             return None
-        listed = list(self._listed_models(related))
+        every = list(self._listed_models(related))
+        listed = [f for f in every if not f.model.slow] or every
         if self._stands_for_file:
             if [f.model for f in listed[:1]] != [self._models[0].model]:
                 return None
             self._models = listed
         models = [f.model for f in self._models]
-        bases = {m.protocol: x for m in models if (x := changed_base_of(m.protocol)) is not None}
-        if any(m.protocol not in bases or m.expect not in (None, ExpectHolds()) for m in models):
+        classes = {f.model.protocol for f in (*self._models, *every)}
+        bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}
+
+        def should_hold(model: Model) -> bool:
+            return model.protocol in bases and model.expect in (None, ExpectHolds())
+
+        if not all(map(should_hold, models)):
             return None
         base = bases[models[0].protocol]
         may_grow = self._options.grow and bool(listed) and all(f.model in models for f in listed)
         may_grow = may_grow and not is_copy_of_base(models[0], base)
         if may_grow and _has_models_of_base(models):
-            instances = list(inherited_instances(self._models, base))
+            slow = [f for f in every if f.model.slow and should_hold(f.model)]
+            instances = list(inherited_instances(self._models, base, slow))
             if result := self._search(instances, bases, only_guarantees=bool(failed)):
                 return result
-        if failed:
+        if not all(isinstance(x, Holds) for x in self._verdicts):
             return None
         seconds = COMPARISON_S + sum(x.evidence.seconds for x in self._verdicts)
         target = self._models[0].module
@@ -106,7 +115,7 @@ class VariantCheck:
         return None
 
     def _listed_models(self, related: Sequence[type[Protocol]]) -> Iterator[FoundModel]:
-        """Yield the models that a plain ``check`` of the file has for these classes."""
+        """Yield the models that the file has for these classes."""
         first = self._models[0]
         listed = getattr(sys.modules.get(first.model.protocol.__module__), "MODELS", ())
         own = [m for m in listed if isinstance(m, Model) and m.protocol in related]
@@ -115,9 +124,12 @@ class VariantCheck:
         selection = Options(
             properties=given.selected_properties, deadlock=given.deadlock, symmetry=given.symmetry
         )
-        for model in [m for m in own if not m.slow] or own:
+        for model in own:
+            found = replace(first, model=model)
+            if "::" in found.module:  # it names the class of the first model
+                found = replace(found, module=found.source)
             with suppress(UsageError):  # another class need not have the selected property
-                yield apply_options_to_model(replace(first, model=model), selection)
+                yield apply_options_to_model(found, selection)
 
     def _grow_until_a_step_is_altered(
         self, bases: dict[type[Protocol], type[Protocol]]
@@ -162,8 +174,26 @@ class VariantCheck:
         return None
 
 
+def instances_of_other_classes(models: Sequence[FoundModel]) -> list[EnlargedInstance]:
+    """Return the inherited instances that a sweep of the first model's class cannot reach, because
+    they need another class with the same change, as those of ``raft.deployed`` do."""
+    protocol = models[0].model.protocol
+    models = [f for f in models if f.model.expect in (None, ExpectHolds())]
+    own = [f for f in models if f.model.protocol is protocol]
+    others = [f for f in models if f not in own and is_same_variant(f.model.protocol, protocol)]
+    if not (own and others and _has_models_of_base([f.model for f in models])):
+        return []
+    return [x for x in inherited_instances(own, protocol, others) if x.origin in others]
+
+
+def _is_safe(verdict: Verdict) -> bool:
+    """Whether no safety property fails. An unreached state may need a larger instance."""
+    kinds = {x.kind for x in violations_of(verdict)}
+    return isinstance(verdict, Holds) or kinds == {PropertyKind.REACHABLE}
+
+
 def _as_found(origin: FoundModel, model: Model) -> FoundModel:
-    return replace(origin, model=replace(model, name="larger instance"))
+    return replace(origin, model=replace(model, name=LARGER_INSTANCE))
 
 
 def _result_of(attempt: SearchAttempt, verdict: Verdict) -> ModelResult:

@@ -35,7 +35,7 @@ IN_TURN = "stands=1:1,2:2,3:1,3:3 max_reads=0 max_rounds=0"
 RAFT = (
     f"Server=3 Term=5 Value=2 max_log=2 restarts=1 {ONE}",
     f"Server=3 Term=4 Value=1 max_log=3 restarts=0 {TWO}",
-    f"Server=5 Term=4 Value=1 max_log=1 restarts=0 {ONE}",
+    "Server=5 Term=4 Value=1 max_log=1 restarts=0 network=bag:1",
     f"Server=4 Term=3 Value=1 max_log=1 restarts=1 {TWO}",
 )
 ELECTION = (f"Server=4 Term=4 restarts=1 {TWO}", f"Server=5 Term=3 restarts=2 {TWO}")
@@ -81,6 +81,10 @@ INSTANCES: dict[str, tuple[str, ...]] = {
         "all Acceptor=4 Ballot=2 Value=2",
         "once Acceptor=5 Ballot=3 Value=2",
     ),
+    "paxos.state_machine_replication.StateMachineReplication": (
+        "Replica=3 Ballot=2 Slot=2 Command=2",
+        "Replica=3 Ballot=3 Slot=2 Command=2",
+    ),
     "paxos.multi.MultiDecree": (
         "Acceptor=3 Ballot=3 Slot=2 Command=2 Replica=2",
         "once Acceptor=4 Ballot=2 Slot=3 Command=2 Replica=1",
@@ -99,17 +103,17 @@ GENERATED = 3
 
 
 def inherited_instances(
-    models: Sequence[FoundModel], base: type[Protocol]
+    models: Sequence[FoundModel], base: type[Protocol], others: Sequence[FoundModel] = ()
 ) -> Iterator[EnlargedInstance]:
     """Yield the instances for a variant with these models. Those that do not fit its constants or
-    assumptions are left out."""
+    assumptions are left out. The ``others`` are tried where none of the models fits."""
     ancestors = {f"{x.__module__}.{x.__name__}" for x in base.__mro__}
     rows = next((rows for name, rows in INSTANCES.items() if f"{SPEC}.{name}" in ancestors), ())
     ranked = sorted(models, key=lambda f: -len(safety_property_names(f.model)))
     protocol = ranked[0].model.protocol
     if can_restart(protocol) and not can_restart(base):  # the change may show only in a restart
         rows = tuple(f"{row} restarts=1".removeprefix("all ") for row in rows)
-    fitting = [x for row in rows for x in islice(_apply_row(row, ranked), 1)]
+    fitting = [x for row in rows for x in islice(_apply_row(row, [*ranked, *others]), 1)]
     yield from fitting
     if not fitting:
         own = [f for f in models if f.model.protocol is protocol]

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from itertools import chain
 
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.protocol import methods_of
@@ -35,7 +36,7 @@ from .grid import (
     strip_to_safety_model,
 )
 from .incomplete_searches import BoundedModelCheckSearch, ConstantsSearch, RandomSearch
-from .large_instances import generate_large_instances
+from .large_instances import EnlargedInstance, generate_large_instances
 from .strategy import FIRST_TURN_S, Announce, PortfolioSearch, SearchAttempt
 
 __all__ = ["Portfolio"]
@@ -65,7 +66,8 @@ class Portfolio:
 
     ``written`` are the models that must be checked as they are, as far as they lie within the
     ``given`` axes and ``networks``. With ``requires_liveness``, those ranges must be covered for
-    liveness too. ``strategies`` selects searches by name; by default all run.
+    liveness too. ``strategies`` selects searches by name; by default all run. Random search begins
+    with the ``inherited`` instances.
 
     **Errors** UsageError, SpecError.
     """
@@ -80,6 +82,7 @@ class Portfolio:
         strategies: Sequence[str] = (),
         requires_liveness: bool = False,
         seed: int = 0,
+        inherited: Sequence[EnlargedInstance] = (),
     ) -> None:
         completion = _overrides_for_missing_parameters(models[0].model, given)
         models, written = (
@@ -97,6 +100,7 @@ class Portfolio:
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
         self._instances = partial(generate_large_instances, own, grid, given, seed)
+        self._inherited = inherited
         self._admissible = generate_admissible_instances(first, grid, given, seed)
         self._notes += _describe_fixed_constants(grid)
         self.safety = InstanceGridSearch("exhaustive", first, grid)
@@ -137,7 +141,8 @@ class Portfolio:
         if self._has_safety:
             bounded_s = seconds * (1 if set(self._selected) == {"bounded"} else BOUNDED_PART)
             self._strategies.append(ConstantsSearch(self._admissible, self._seed))
-            self._strategies.append(RandomSearch(self._instances(), self._seed))
+            large = chain(self._inherited, self._instances())
+            self._strategies.append(RandomSearch(large, self._seed))
             self._strategies.append(BoundedModelCheckSearch(self._instances(), bounded_s))
         while (left_s := until_s - time.monotonic()) > 0:
             if (choice := self._choose_next_search(seconds, left_s)) is None:

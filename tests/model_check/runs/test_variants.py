@@ -11,6 +11,7 @@ from ballotproof import check
 from ballotproof.model_check.answers.sequence_chart import SequenceChart
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, protocols_in, shipped_modules
+from ballotproof.model_check.runs.variants import instances_of_other_classes
 from ballotproof.model_check.sweep.inherited_instances import INSTANCES, inherited_instances
 
 BASE = """
@@ -70,10 +71,23 @@ def test_the_instance_grows_until_the_change_shows_at_every_entry_point(folder):
         "holds",
         "violated",
     ]
-    assert run("ci mine.py -j1").exit_code == 12
+    in_ci = run("ci mine.py -j1")
+    failed = [x.split()[1] for x in in_ci.stdout.splitlines() if x.startswith("FAIL")]
+    assert (in_ci.exit_code, failed) == (12, ["mine.py/larger-instance:"])
     assert check(find_models("mine.py")[0].model).exit_code == 12
     for fixed in ("mine.py --no-grow", "mine.py --size Guest=3", "mine.py/1"):
         assert run(f"check {fixed}").exit_code == 0
+
+
+def test_ci_names_the_class_and_the_model_that_the_failing_instance_is_made_of(folder):
+    text = BASE.format(before="pass", after="if len(self.seated) == 3: self.bill = -1")
+    text += 'class Other(Mine): ...\nMODELS[1] = Model(name="2", protocol=Other, sizes={Guest: 2})'
+    (folder / "two.py").write_text(text)
+    said = run("ci two.py -j1").output
+    instance = said.partition("instance: two.py")[2].splitlines()[0]
+    assert instance == "::Other/2 --size Guest=3"
+    assert "two.py::Other/larger-instance: " in said
+    assert run(f"check two.py{instance}").exit_code == 12
 
 
 @pytest.mark.parametrize(
@@ -118,10 +132,22 @@ def test_the_range_is_not_moved_before_an_effect(folder):
     assert "BP109" in run("check mine.py").output
 
 
+def test_an_instance_that_does_not_fit_the_first_class_is_made_of_another():
+    run("new loose --base raft.deployed")
+    instances = instances_of_other_classes(find_models("loose.py"))
+    assert [x.model.protocol.__name__ for x in instances] == ["LooseRationed"] * 4
+
+
 def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
+    """A state that the file's model never reaches does not hide the bug."""
     run("new lowest --base paxos --change follows")
     file = folder / "lowest.py"
-    file.write_text(file.read_text().replace("u.ballot <= w.ballot", "u.ballot >= w.ballot"))
+    text = file.read_text().replace("u.ballot <= w.ballot", "u.ballot >= w.ballot")
+    never = "@reachable\n    def never(self) -> bool:\n        return len(Acceptor) > 3\n    "
+    imports = "from ballotproof import reachable\n"
+    imports += "from ballotproof.spec.paxos.single_decree import Acceptor\n"
+    text = text.replace("def follows", never + "def follows")
+    file.write_text(text.replace("class Lowest", imports + "class Lowest"))
     checked = run("check lowest.py")
     assert (checked.exit_code, checked.stdout[:18]) == (12, "agreement violated"), checked.output
 
