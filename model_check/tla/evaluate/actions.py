@@ -35,7 +35,7 @@ from .enabled import EnabledCompiler
 from .expressions import ExpressionCompiler
 from .frames import Frame, PartialState, WholeState
 from .guards import NonShortCircuitGuards
-from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, count_uses, is_strict_in
+from .levels import DRAWN, NEXT, NOW, PRIMED, REGISTER, is_strict_in
 from .recursive_actions import RecursiveActionCompiler, rewrite_forall_as_recursion
 from .strict import expect_set
 from .tlc_order import in_tlc_order, is_sortable
@@ -508,6 +508,8 @@ class ActionCompiler:
     ) -> list[ast.stmt]:
         """Compile ``UNCHANGED``, one variable at a time."""
         if isinstance(of, s.TupleLiteral):
+            if (copied := self.copy_variables(of, scope, frame)) is not None:
+                return copied[0] + then.make(copied[1], place.after_action_is_chosen())
             parts = tuple(s.Apply("UNCHANGED", (i,), at=i.at) for i in of.items)
             return self.compile_conjunction(parts, scope, frame, place, then)
         if isinstance(of, s.Let):
@@ -528,6 +530,25 @@ class ActionCompiler:
                 case _:
                     pass
         return self.compile_guard(s.Apply("UNCHANGED", (of,), at=of.at), scope, frame, place, then)
+
+    def copy_variables(
+        self, of: s.TupleLiteral, scope: Scope, frame: Frame
+    ) -> tuple[list[ast.stmt], Frame] | None:
+        """Compile the usual ``UNCHANGED <<x, y>>`` in one go: that of different variables without a
+        value yet. Return the code and the frame after it; None for any other tuple."""
+        code, parts = self.code, self.state_being_assigned(frame)
+        if self.mode.initial or not isinstance(frame.now, WholeState) or frame.now.has_unset:
+            return None
+        codes, copies = dict(parts.codes), list[ast.stmt]()
+        for item in of.items:
+            if not isinstance(item, s.Apply) or item.args:
+                return None
+            variable = self.x.levels.resolve_name(item, scope)[0]
+            if not isinstance(variable, Variable) or variable.index in codes:
+                return None
+            name = codes[variable.index] = code.fresh_name(variable.name)
+            copies.append(code.assign(name, frame.now.read(code, variable, item.at)))
+        return copies, Frame(frame.now, replace(parts, codes=codes))
 
     # ------------------------------------------------------------------- names and choices
     def compile_named_action(
@@ -605,7 +626,7 @@ class ActionCompiler:
                 found[name] = Substitution(arg, scope)
                 names.append((name, value.id))
             elif (is_cheap_and_total(value) and not shown) or (
-                not shown and count_uses(definition.body, name) <= 1
+                not shown and self.x.levels.count_uses(definition.body, name) <= 1
             ):
                 found[name] = Substitution(arg, scope)
             else:

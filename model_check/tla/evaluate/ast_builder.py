@@ -88,7 +88,7 @@ class AstBuilder:
     def fresh_name(self, name: str) -> str:
         """Return a name that no other generated code uses."""
         self.made += 1
-        plain = "".join(c if c.isalnum() else "_" for c in name)
+        plain = name if name.isalnum() else "".join(c if c.isalnum() else "_" for c in name)
         return f"{plain}_{self.made}"
 
     def fresh_state_name(self, name: str) -> str:
@@ -112,11 +112,9 @@ class AstBuilder:
 
     def pass_on(self, value: ast.expr) -> ast.expr:
         """If code only reads an argument, leave out the test for its error."""
-        match value:
-            case ast.Call(ast.Name("expect_value"), [name]):
-                return name
-            case _:
-                return value
+        if isinstance(value, ast.Call) and getattr(value.func, "id", "") == "expect_value":
+            return value.args[0]
+        return value
 
     def defer_error(self, value: ast.expr) -> ast.expr:
         """Build code that gives a value, or its error as a DeferredArgumentError."""

@@ -92,6 +92,8 @@ def equal(a: Value, b: Value) -> bool:
     """Evaluate ``a = b``. **Errors** IncomparableValuesError."""
     if a.__class__ is b.__class__ and a.__class__ in SCALARS:
         return bool(a == b)
+    if a.__class__ is ModelValue is b.__class__ and a.type == b.type:
+        return a is b
     if values_equal(a, b):
         return True
     _raise_if_incomparable(_find_incomparable_parts(a, b))

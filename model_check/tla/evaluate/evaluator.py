@@ -44,6 +44,8 @@ class Evaluator:
         self._successors: tuple[str, list[ActionLabel]] | None = None
         self._claims: dict[tuple[bool, tuple[NamedFormula, ...]], Any] = {}
         self.labels: list[ActionLabel] = []
+        self.native_terms: object = None
+        """Where a native search leaves its translation of the model for the next one."""
 
     # --------------------------------------------------------------------------- behaviours
     def compile_initial(self) -> Callable[[Callable[[State], object]], None]:

@@ -159,10 +159,10 @@ class ExpressionCompiler:
 
     def compile_by_node_type(self, e: s.Expr, scope: Scope, frame: Frame) -> ast.expr:
         match e:
-            case s.Number(value) | s.String(value):
-                return self.code.constant(value)
             case s.Apply():
                 return self.compile_application(e, scope, frame)
+            case s.Number() | s.String():
+                return self.code.constant(e.value)
             case s.Subexpression():
                 return self.compile_expression(*self.levels.resolve_subexpression(e, scope), frame)
             case s.Let():
@@ -190,7 +190,7 @@ class ExpressionCompiler:
 
     def fold_constant(self, e: s.Expr, scope: Scope) -> ast.expr | None:
         """Return code for an expression's value; None if it is not constant or is undefined."""
-        if isinstance(e, s.Number | s.String | s.Lambda) or self.levels.level_of(e, scope):
+        if isinstance(e, (s.Number, s.String, s.Lambda)) or self.levels.level_of(e, scope):
             return None
         key = (id(e), id(scope))
         if key not in self.constants:
@@ -674,7 +674,7 @@ class ExpressionCompiler:
                 later = [
                     d.body for d in e.definitions[i + 1 :] if not isinstance(d.body, s.Instance)
                 ]
-                used = sum(count_uses(x, definition.name) for x in (*later, e.body))
+                used = sum(self.levels.count_uses(x, definition.name) for x in (*later, e.body))
                 if level & (NEXT | TEMPORAL | PRIMED) or (level & NOW and frame.now is None):
                     meaning = Substitution(body, scope)
                 elif level and used > 1:

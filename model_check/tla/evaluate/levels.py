@@ -53,6 +53,8 @@ REGISTER = 512
 """The flag of an expression that uses a register in a model that writes one. As in TLC, it is
 evaluated when its value is first needed, since an earlier moment could give another result."""
 
+MANY_USES = 100
+
 
 def primed_level(level: int) -> int:
     """Return the level that an expression has when it is primed."""
@@ -75,6 +77,14 @@ class LevelAnalysis:
         self.circular = False
         self.instances: dict[tuple[int, int, int], Scope] = {}
         self.parameters: dict[tuple[int, ...], Scope] = {}
+        self.uses: dict[int, dict[str, int]] = {}
+
+    def count_uses(self, e: s.Expr, name: str) -> int:
+        """Like :func:`count_uses`, with one walk for all names of an expression."""
+        if id(e) not in self.uses:
+            self.uses[id(e)] = _count_free_names(e)
+            self.kept.append(e)
+        return self.uses[id(e)].get(name, 0)
 
     def level_of(self, e: s.Expr, scope: Scope) -> int:
         key = (id(e), id(scope))
@@ -315,7 +325,9 @@ class LevelAnalysis:
             )
         if e.path:
             self.root.replacements.refuse_use_with_instance_arguments(found, e)
-        return (None if found is None else self.root.apply_replacement(found)), scope
+        if found is None or isinstance(found, (FormalParameter, LocalBinding, CachedExpression)):
+            return found, scope
+        return self.root.apply_replacement(found), scope
 
     def instance_scope(
         self, meaning: Meaning | None, name: str, args: tuple[s.Expr, ...], scope: Scope, e: s.Apply
@@ -364,26 +376,30 @@ class LevelAnalysis:
         return body, inside
 
 
-def count_uses(e: s.Expr, name: str, *, repeated: bool = False) -> int:
+def count_uses(e: s.Expr, name: str) -> int:
     """Count the uses of a name. A use that may be evaluated repeatedly counts as many."""
-    match e:
-        case s.Apply(found, args, path):
-            here = int(found == name and not path) * (100 if repeated else 1)
-            within = sum(count_uses(a, name, repeated=repeated) for a in args)
-            for instance, given in path:
-                here += int(instance == name)
-                within += sum(count_uses(a, name, repeated=True) for a in given)
-            return here + within
-        case s.Subexpression(whole):
-            return count_uses(whole, name, repeated=repeated)
-        case _:
-            pass
-    if name in bound_names(e):
-        return sum(
-            count_uses(c, name, repeated=repeated) for c, inside in children(e) if not inside
-        )
-    again = bool(bound_names(e)) or isinstance(e, s.Let)
-    return sum(count_uses(c, name, repeated=repeated or (again and x)) for c, x in children(e))
+    return _count_free_names(e).get(name, 0)
+
+
+def _count_free_names(whole: s.Expr) -> dict[str, int]:
+    counts: dict[str, int] = {}
+    waiting: list[tuple[s.Expr, int, tuple[str, ...]]] = [(whole, 1, ())]
+    for e, weight, bound in waiting:  # grows while it is read
+        if isinstance(e, s.Apply):
+            if not e.path and e.name not in bound:
+                counts[e.name] = counts.get(e.name, 0) + weight
+            waiting += [(arg, weight, bound) for arg in e.args]
+            for instance, given in e.path:
+                counts[instance] = counts.get(instance, 0) + (instance not in bound)
+                waiting += [(arg, MANY_USES, bound) for arg in given]
+        elif isinstance(e, s.Subexpression):
+            waiting.append((e.whole, weight, bound))
+        else:
+            names = bound_names(e)
+            inner = MANY_USES if names or isinstance(e, s.Let) else weight
+            for x, is_inside in children(e):
+                waiting.append((x, inner, bound + names) if is_inside else (x, weight, bound))
+    return counts
 
 
 def has_forward_reference(e: s.Let) -> bool:

@@ -79,6 +79,10 @@ class ModelValue:
         return (ModelValue.get_or_create, (self.name,))
 
 
+NAMES = frozenset({str, ModelValue})
+"""The classes whose values Python compares as TLA+ does."""
+
+
 class Function(dict[Value, Value]):
     """A function whose domain is not 1..n. It is never modified after construction."""
 
@@ -218,7 +222,7 @@ def apply(f: Value, argument: Value) -> Value:
     """Evaluate ``f[argument]``."""
     kind = f.__class__
     if kind is Function:
-        if contains(f, argument):
+        if argument in f if argument.__class__ in NAMES else contains(f, argument):
             return f[argument]
         raise domain_error(f, argument)
     if kind is tuple:

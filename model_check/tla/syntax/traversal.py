@@ -26,6 +26,8 @@ __all__ = [
 def bound_names(e: s.Expr) -> tuple[str, ...]:
     """Return the names that a binder binds in its body."""
     match e:
+        case s.Apply() | s.FieldAccess() | s.FunctionApplication():  # the frequent cases first
+            return ()
         case s.Quantified(_, bounds) | s.SetMap(_, bounds) | s.FunctionLiteral(bounds):
             return tuple(n for b in bounds for n in b.names)
         case s.Choose(bound) | s.SetFilter(bound):
@@ -41,7 +43,17 @@ def bound_names(e: s.Expr) -> tuple[str, ...]:
 def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
     """Yield the direct subexpressions, each with whether it is inside the binder's scope."""
     match e:
-        case s.Apply(_, args) | s.SetLiteral(args) | s.TupleLiteral(args):
+        case s.Apply():  # the frequent cases come first, without subpatterns, which are slow
+            for arg in e.args:
+                yield arg, False
+        case s.FieldAccess():
+            yield e.record, False
+        case s.FunctionApplication():
+            for part in (e.function, *e.args):
+                yield part, False
+        case s.Number() | s.String():
+            pass
+        case s.SetLiteral(args) | s.TupleLiteral(args):
             yield from ((a, False) for a in args)
         case s.Lambda(_, body):
             yield body, True
@@ -58,11 +70,6 @@ def children(e: s.Expr) -> Iterator[tuple[s.Expr, bool]]:
             yield from ((a, False), (b, False))
         case s.RecordLiteral(parts) | s.RecordSet(parts):
             yield from ((value, False) for _, value in parts)
-        case s.FunctionApplication(f, args):
-            yield f, False
-            yield from ((a, False) for a in args)
-        case s.FieldAccess(record):
-            yield record, False
         case s.Except(f, updates):
             yield f, False
             for update in updates:

@@ -282,7 +282,9 @@ class SyntaxTreeBuilder:
 
     def convert_expression(self, node: Node) -> s.Expr:
         node = self.grouping.skip_moved_prefixes(node)
-        if name := self.grouping.move_misparsed_prefix_operator(node):
+        start = node.start_byte
+        is_name = self.source[start : start + 1].islower()  # no prefix operator begins like that
+        if not is_name and (name := self.grouping.move_misparsed_prefix_operator(node)):
             return s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
         read = READERS.get(node.type)
         if read is not None:
