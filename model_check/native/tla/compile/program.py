@@ -19,7 +19,9 @@ from ..kernel import layout as at
 from ..kernel_loader import function_address, switch_to_best_tier
 from .operators import lazy_set_constant_as_term
 from .pushdown import narrow_loop_set
+from .tag_filters import filter_by_tag
 from .terms import LOOPS, RecursiveOperator, Term, TermFactory, slot_numbers_in_mask
+from .unswitching import find_invariant_guard
 
 __all__ = ["NodeProgram"]
 
@@ -74,6 +76,7 @@ class NodeProgram:
         self.chunk, self.used = 0, CHUNK
         self.owned = 0
         self.narrows_loops = True
+        self.hoisted: list[Term] = []  # the guards that stand before the enclosing loops
         self.has_many_lanes = True  # false for Init, whose loops have to fill the lanes
         heap.words[at.ALL_LANES] = self.store_bytes(array("i", range(at.LANES)).tobytes())
         heap.words[at.LEVELS] = self.reserve_words(2 * at.COLUMN // 8)
@@ -143,6 +146,9 @@ class NodeProgram:
             return self.compile_operand_without_memo_table(term, None)
         if term in self.remembered:
             return self.remembered[term]
+        if self.narrows_loops and term.op in LOOPS:
+            if (shared := filter_by_tag(self.t, term, 2 * self.width + 2)) is not term:
+                return self.compile_operand(shared, None if shared.op == "filter" else around)
         keys = self.choose_memo_keys(term)
         lookup = 1 + sum(0.5 + key.cost for key in keys)
         if term.cost < 1.3 * lookup or (keys == around and term.uses < 2):
@@ -300,10 +306,24 @@ class NodeProgram:
         return 0 < len(over) <= MOST_SERIAL and self.encode_and_pin_value(over) != at.BAD
 
     def compile_action_loop(self, term: Term) -> int:
-        """Compile ``\\E`` in an action. Its first guards get a loop of their own if they read far
+        """Compile ``\\E`` in an action, with :mod:`.pushdown` or else :mod:`.unswitching`."""
+        t, found = self.t, None
+        over = narrow_loop_set(t, term) if self.narrows_loops else term.args[0]
+        if self.narrows_loops and over is term.args[0]:
+            found = find_invariant_guard(t, term, (1 << self.width) - 1)
+        if found is None or found[0] in self.hoisted:
+            return self.compile_action_loop_over(term, over)
+        guard, prefix = found
+        self.hoisted.append(guard)
+        loop = self.compile_action_loop_over(term, over)
+        self.hoisted.pop()
+        may_hold = self.compile_operand(t("otherwise", guard, t.true))
+        return self.emit_node("guard", [may_hold, loop, self.compile_action(prefix)])
+
+    def compile_action_loop_over(self, term: Term, over: Term) -> int:
+        """Compile that loop over a set. Its first guards get a loop of their own if they read far
         fewer slots than the rest, whose bindings are then copied only where those guards hold."""
-        t, (over, body) = self.t, term.args
-        over = narrow_loop_set(t, term) if self.narrows_loops else over
+        t, body = self.t, term.args[1]
         slots, guards = 0, list[Term]()
         for part in body.args if body.op == "and" and not self.iterates_one_at_a_time(term) else ():
             slots |= part.slots

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from .terms import Term, TermFactory
 
-__all__ = ["narrow_loop_set"]
+__all__ = ["can_speculate", "narrow_loop_set"]
 
 MOST_COST = 150
 """Costlier parts are not evaluated in advance, since the action might never reach them."""
@@ -45,9 +45,7 @@ def _split_prefix(t: TermFactory, conjuncts: list[Term], own: int) -> tuple[Term
     binds = first.acts and first.op in ("let", "any")
     part = first.args[0] if binds else first
     is_own = bool(part.slots & own)
-    if not _can_speculate(part) or (
-        is_own and (part.slots & ~own or (binds and first.op == "any"))
-    ):
+    if not can_speculate(part) or (is_own and (part.slots & ~own or (binds and first.op == "any"))):
         return nothing
     if binds:
         slot = 1 << first.data[0]
@@ -62,7 +60,8 @@ def _split_prefix(t: TermFactory, conjuncts: list[Term], own: int) -> tuple[Term
     return test, t(first.op, part, probe, data=first.data) if binds else t("and", part, probe)
 
 
-def _can_speculate(term: Term) -> bool:
+def can_speculate(term: Term) -> bool:
+    """Whether a term may be evaluated where the action might not reach it."""
     if term.acts or term.cost > MOST_COST or term.op in NOT_SPECULATED:
         return False
-    return all(map(_can_speculate, term.args))
+    return all(map(can_speculate, term.args))

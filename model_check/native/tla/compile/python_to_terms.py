@@ -96,6 +96,7 @@ class TermTranslator:
         self.copies, self.budget, self.enough = 1, FEW_TERMS, 0
         self.rolled: set[ast.expr] = set()  # loops that were too large to unroll
         self.labelled = False
+        self.formulas: dict[object, Term] = {}  # of whole functions of the evaluator
         self.known: dict[object, Term] = {}
         self.open: dict[object, tuple[RecursiveOperator, list[Thing | None]]] = {}
         self.fuses_clauses = True  # of an EXCEPT
@@ -273,7 +274,9 @@ class TermTranslator:
             return self.inline_closure_call(names[name], args, names)
         if name in self.x.sources:
             return self.inline_definition(self.x.sources[name], args, names)
-        if name in USUAL:
+        if name in USUAL or (
+            name == "apply" and not any(self.try_make_closure(x, names) for x in args)
+        ):
             return self.translate_helper(self.x.globals[name], args, names)
         if impure := IMPURE_NAMES.get(self.x.globals.get(name)):
             raise NotCompilable(impure)
@@ -471,10 +474,12 @@ class TermTranslator:
 
     # ------------------------------------------------------------------------- definitions
     def try_make_closure(self, e: ast.expr, names: Names) -> Closure | None:
+        if isinstance(e, (ast.Constant, ast.Subscript)):
+            return None
         if isinstance(passed := self.x.code.pass_on(e), ast.Name):
             return found if isinstance(found := names.get(passed.id), Closure) else None
-        if isinstance(passed, ast.Constant):
-            return None
+        if isinstance(passed, ast.Call) and getattr(passed.func, "id", "") == "apply":
+            return None  # the most frequent case
         match passed:
             case ast.Lambda() | ast.Call(
                 ast.Name("Thunk" | "make_recursive_function" | "spread_tuple_argument")

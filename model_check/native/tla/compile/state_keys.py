@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from ....tla.evaluate.values import Function, Value
+from ..kernel import layout as at
 from .terms import Term, TermFactory
 
-__all__ = ["least_permuted_key_term", "view_components"]
+__all__ = ["least_permuted_key_term", "unique_key_term", "view_components"]
 
 
 def view_components(view: Term) -> list[Term]:
@@ -48,6 +49,23 @@ def least_permuted_key_term(
         )
 
     return minimise_remaining(t.constant(permutations), [])
+
+
+def unique_key_term(
+    t: TermFactory, parts: Sequence[Term], first: Mapping[Term, Value], *, is_saved: bool
+) -> Term:
+    """Build the key of a state outside the constraints, which stands for no other under a VIEW.
+
+    One part is of a kind that no view has, and holds the variables for which there is no other
+    part. They are few and small, so that many keys share that value. A checkpoint has all in it.
+    """
+    small = min(
+        range(len(parts)), key=lambda i: estimate_likelihood_of_growing(first.get(parts[i]))
+    )
+    own = 0 if is_saved else small
+    key = [x if x in first and i != own and not is_saved else t.true for i, x in enumerate(parts)]
+    key[own] = t("construct", *(x for x in first if x not in key), data=(at.NONE,))
+    return t("key", *key)
 
 
 def estimate_likelihood_of_growing(value: Value) -> float:

@@ -154,6 +154,7 @@ FIRST_RESULTS, FEWEST_RESULTS, FEW_RESULTS, MOST_RESULTS = 1 << 6, 1 << 10, 1 <<
 # The ARENA of a thread's tables follows MOST_OWNED bytes of its THREAD_LOCAL memory. Large tables
 # may fill FIRST_ARENA bytes of it, and one more for each WORK_PER_BYTE of its work.
 MOST_OWNED, FIRST_ARENA, WORK_PER_BYTE = 1 << 26, 1 << 23, 1 << 9
+SHORTEST_TRIAL = 4 * LANES  # lookups; the first batch after a suspension cannot have a hit
 PREFETCHED_RESULTS = 1 << 11
 MISS_SAMPLING, MISSED_KEY_BITS = 16, 16
 

@@ -189,6 +189,8 @@ def enlarge_or_suspend_table(m: int, n: int, header: int) -> None:
     if ld(header, at.MASK) + 1 < (at.FEW_RESULTS if is_too_small else at.FEWEST_RESULTS):
         enlarge_table(m, n, header)
     elif saved < ld(header, at.LOOKUP):
+        if ld(header, at.ASKED) < at.SHORTEST_TRIAL:
+            return
         sto(header, at.SUSPENSION_FACTOR, min(2 * ld(header, at.SUSPENSION_FACTOR) + 2, 64))
         sto(header, at.SUSPENDED_LANES, ld(header, at.SUSPENSION_FACTOR) * ld(header, at.ASKED))
     elif ld(header, at.MASK) + 1 < min(at.MOST_RESULTS, each << 9):
