@@ -136,7 +136,7 @@ class ModuleSearcher(NamedTuple):
         self, system: TlaSystem, claims: PropertyChecker, resources: Resources
     ) -> SearchOutcome:
         """Search with the evaluator while the model is small, and otherwise in native code."""
-        if not (system.reevaluates or self.machine.x.impure):
+        if not (system.reevaluates or self.machine.x.impure or self.machine.native_terms):
             with suppress(BudgetExceeded), aborting_if_slow():
                 small = search_within_budget(
                     system,

@@ -37,7 +37,6 @@ from .store import STATES, Shard
 from .store_interfaces import StateFiles
 
 __all__ = [
-    "WORTH_OPTIMISING",
     "Batch",
     "BatchShard",
     "BatchStore",
@@ -53,8 +52,6 @@ BATCH_RECORDS = 1 << 13
 """A batch should have about this many records."""
 LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 """The states of a batch, unless the generator has just failed on one of them."""
-WORTH_OPTIMISING = 1 << 14
-"""The store's own code is optimised once it holds this many states. Other models reuse that."""
 RECENT = 1 << 15
 """The newest states are not compressed: most duplicates equal one, and thin levels are among
 them."""
@@ -155,8 +152,6 @@ class BatchStore(Shard):
     def insert(self, batch: Batch, *, hashed: bool = False) -> None:
         """Store the new states of a batch as candidates, and replace the hash of each record by the
         number of its state in memory. There must be room for all records."""
-        if self.resident_count > WORTH_OPTIMISING:
-            self.code.switch_to_best_tier()
         self._insert_batch(
             self.keys, self.parents, self.acts, self.table, self.meta, self.counts, batch.records,
             batch.size, hashed, self.extra_state_memory, self.scratch,

@@ -25,6 +25,7 @@ from ...tla.postconditions import PossibleFormulaWitnessFinder
 from ...tla.system import TlaSystem
 from ..search.disk_store import prepare_directories
 from ..search.memory_budget import total_memory_bytes
+from .compile.python_to_terms import TermTranslator
 from .heap import NotCompilable
 from .kernel_calls import KernelRunner
 from .search.packing import PackingSearch
@@ -46,7 +47,7 @@ def confirm_assumption_natively(
     """Whether native code finds an assumption true. **Errors** DeadlineReached."""
     with suppress(NotCompilable, MemoryError):
         return KernelRunner(
-            machine.x, memory_budget(resources), check_deadline
+            TermTranslator(machine.x), memory_budget(resources), check_deadline
         ).confirms_assumption(assumption)
     return False
 

@@ -8,14 +8,13 @@ from ctypes import c_void_p, cast
 from threading import Lock
 
 from ...support.interruption import deferred_interrupts
-from ...tla.evaluate.expressions import ExpressionCompiler
 from ..kernels.address_intrinsics import BINARY
 from ..kernels.intrinsics import ld32
 from .compile.program import NodeProgram
 from .compile.python_to_terms import TermTranslator
 from .heap import Heap
 from .kernel import layout as at
-from .kernel_loader import native_function
+from .kernel_loader import is_cache_unproven, native_function
 
 __all__ = ["KernelRunner"]
 
@@ -28,8 +27,8 @@ class KernelRunner:
     ``widen`` gives a leaf of the packed layout another bit.
     """
 
-    def __init__(self, x: ExpressionCompiler, room: int, look: Callable[[], None]) -> None:
-        self.look, self.order = look, x.root.order
+    def __init__(self, terms: TermTranslator, room: int, look: Callable[[], None]) -> None:
+        self.look, self.order = look, terms.x.root.order
         self.add_bit_to_leaf: Callable[[int], bool] = lambda _: False
         self.error: BaseException | None = None
         self._interrupted = False
@@ -39,7 +38,8 @@ class KernelRunner:
         self.threads = [heap.words]  # the registers of each
         self.evaluator = Lock()
         self.computed = 0
-        self.specialiser = TermTranslator(x)
+        self.optimises_early = False  # under a memory limit, while there is room for the compiler
+        self.specialiser = terms
         self.program = NodeProgram(heap, self.specialiser.t, self.specialiser.width)
 
     @property
@@ -133,7 +133,9 @@ class KernelRunner:
                     raise KeyboardInterrupt
                 with self.evaluator:
                     self.look()
-                    if self.total_work_units > WORTH_OPTIMISING:
+                    if self.total_work_units > WORTH_OPTIMISING and (
+                        self.optimises_early or not is_cache_unproven()
+                    ):
                         self.program.switch_to_optimised_code()
             case _:
                 return self.add_bit_to_leaf(of)

@@ -1,12 +1,12 @@
 """Compile and load the TLA+ kernel. It is the same for all models, so it is cached.
 
-Only the parts that a model needs are loaded (:mod:`.kernel_parts`). Optimising them takes a second,
-which a small model need not wait for: they are compiled without optimisation until some search
-turns out to be long.
+Only the parts that a model needs are loaded (:mod:`.kernel_parts`). They start at the fair tier,
+which takes a third of the time to compile, and is nearly as fast as the best.
 """
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path
@@ -21,6 +21,7 @@ from .kernel_parts import CORE, PACKED, PART_OF, Part
 
 __all__ = [
     "function_address",
+    "is_cache_unproven",
     "load_packed_state_kernel",
     "native_function",
     "switch_to_best_tier",
@@ -29,16 +30,17 @@ __all__ = [
 
 _ENGINES: dict[tuple[Part, Tier], Any] = {}
 _LOADING = RLock()
+_COMPILED_AT_S: dict[Part, float] = {}  # in this process's processor time
+
+PATIENCE_S = 10.0
+"""The processor time from which the best tier pays within one process."""
 
 
 @cache
 def function_address(name: str) -> int:
     """Return the address of the best code that is available without a long wait."""
     with _LOADING:
-        part = PART_OF[name]
-        if part is PACKED:  # only a long search packs its states
-            switch_to_best_tier()
-        found: int = _load_part(part, _current_tier()).get_function_address(name)
+        found: int = _load_part(PART_OF[name], _current_tier()).get_function_address(name)
     assert found, name
     return found
 
@@ -46,6 +48,12 @@ def function_address(name: str) -> int:
 @cache
 def native_function(name: str) -> Callable[..., int]:
     return bind_function(function_address(name))
+
+
+def is_cache_unproven() -> bool:
+    """Whether this process has only just had to compile the kernel. Its cache may then be thrown
+    away, as in CI, so that no later run would gain from the best tier."""
+    return CORE in _COMPILED_AT_S and time.process_time() < _COMPILED_AT_S[CORE] + PATIENCE_S
 
 
 def switch_to_best_tier() -> None:
@@ -66,13 +74,14 @@ def switch_to_optimised_kernel() -> None:
 
 def load_packed_state_kernel() -> None:
     """Put that part into the cache too."""
+    switch_to_best_tier()
     function_address(PACKED[0])
 
 
 def _current_tier() -> Tier:
     if _ENGINES:
-        return Tier.BEST if (CORE, Tier.BEST) in _ENGINES else Tier.QUICK
-    return Tier.BEST if Cache(find_cache_folder()).get(_cache_key(CORE, Tier.BEST)) else Tier.QUICK
+        return Tier.BEST if (CORE, Tier.BEST) in _ENGINES else Tier.FAIR
+    return Tier.BEST if Cache(find_cache_folder()).get(_cache_key(CORE, Tier.BEST)) else Tier.FAIR
 
 
 @cache
@@ -91,6 +100,7 @@ def _load_part(part: Part, tier: Tier) -> Any:
     def compile_part() -> bytes:
         from .kernel_source import translate_part  # noqa: PLC0415  # only the first time
 
+        _COMPILED_AT_S.setdefault(part, time.process_time())
         return object_code.compile_assembly(translate_part(part), tier, inlined=True)
 
     if (part, tier) not in _ENGINES:

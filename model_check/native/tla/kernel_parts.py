@@ -34,15 +34,16 @@ CORE = (
     "generate_steps", "intern_if_draft", "rebuild_value_table",
     *SHARED,
     *_nodes(
-        "append", "apply", "as_boolean", "at_most", "between", "call", "cap_or_minus",
-        "cardinality", "checked_equal", "choice", "concat", "constant_loop", "construct", "cup",
-        "domain", "either_true", "equal", "equal_to_atom", "except", "fail", "field", "guard",
-        "guard_bits", "guarded_choice", "has_kind", "head", "if", "in", "in_domain", "interval",
+        "apply", "as_boolean", "at_most", "call", "checked_equal", "choice", "constant_loop",
+        "construct", "cup", "domain", "either_true", "equal", "equal_to_atom", "except", "fail",
+        "field", "guard", "guard_bits", "guarded_choice", "has_kind", "if", "in", "in_domain",
         "junction", "key", "less", "let", "loop", "memo", "not", "ordered", "plus", "python",
-        "quotient", "range", "remainder", "set_insert", "shared_path", "size", "step", "strict_and",
-        "sub_seq", "subset", "subtract", "tail", "times",
+        "set_insert", "shared_path", "size", "step", "strict_and", "subtract",
     ),
 )  # fmt: skip
+ARITHMETIC = _nodes("between", "interval", "quotient", "remainder", "times")
+SEQUENCES = _nodes("append", "concat", "head", "sub_seq", "tail")
+SETS = _nodes("cap_or_minus", "cardinality", "range", "subset")
 MERGE = _nodes("merge")
 LARGE_SETS = _nodes("product", "subsets", "union")
 SYMMETRY = "permute_rows", *_nodes("least_permutations", "order_dependent", "permuted")
@@ -68,6 +69,9 @@ PACKED = (
 
 PARTS: tuple[Part, ...] = (
     CORE,
+    ARITHMETIC,
+    SEQUENCES,
+    SETS,
     MERGE,
     LARGE_SETS,
     SYMMETRY,

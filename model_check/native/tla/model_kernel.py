@@ -18,7 +18,8 @@ from ...tla.system import TlaSystem
 from ..kernels.intrinsics import ld
 from ..program.batch_store import SuccessorGeneratorCallbacks
 from ..search.batch_shard import Batch
-from .compile.state_keys import least_permuted_key_term, view_components
+from .compile.python_to_terms import TermTranslator
+from .compile.state_keys import least_permuted_key_term, unique_key_term, view_components
 from .compile.terms import Term
 from .heap import NotCompilable
 from .kernel import layout as at
@@ -48,19 +49,33 @@ class ModelKernel:
     """A :class:`..search.batch_shard.SuccessorGenerator`, after :meth:`choose_row_layout`.
 
     ``room`` is its memory in bytes. ``poll`` is called some thirty times a second, and stops the
-    kernel by raising. **Errors** NotCompilable and MemoryError, from any method.
+    kernel by raising. The searches of one model share its terms, unless one ``is_saved`` in a
+    checkpoint, which depends on their order. **Errors** NotCompilable and MemoryError, from any
+    method.
     """
 
     def __init__(
-        self, system: TlaSystem, room: int, threads: int | None, poll: Callable[[], None]
+        self,
+        system: TlaSystem,
+        room: int,
+        threads: int | None,
+        poll: Callable[[], None],
+        *,
+        is_saved: bool = False,
     ) -> None:
         self.system, self.machine, self.formulas = system, system.machine, system.formulas
-        self.runner = runner = KernelRunner(self.machine.x, room, poll)
+        self._is_saved = is_saved
+        terms = None if is_saved else self.machine.native_terms
+        if not isinstance(terms, TermTranslator):
+            terms = TermTranslator(self.machine.x)
+        if not is_saved:
+            self.machine.native_terms = terms
+        self.runner = runner = KernelRunner(terms, room, poll)
         self.heap, self.program, self.specialiser = runner.heap, runner.program, runner.specialiser
         self.words, self.width = self.heap.words, len(self.machine.names)
         self.pool = ThreadPool(runner, threads, self._allocate_thread_buffers)
         self.actions = tuple(dict.fromkeys(system.actions))
-        self._terms: dict[Callable[..., Any] | None, Term] = {}
+        self._terms = terms.formulas
         self.action_count = len(self.actions)
         self.program.action_numbers = [*map(self.actions.index, system.actions)] or [0]
         self.invariants: Sequence[NamedFormula] = ()
@@ -159,9 +174,8 @@ class ModelKernel:
         values = dict(zip(now, self.decode(first), strict=True))
         key = least_permuted_key_term(t, self._key_parts, exchanges, values, self.ranks_by_hash)
         if formulas.view and formulas.within:
-            # A state outside stands for no other: its key is of a kind that no view has.
-            alone = [t("construct", *now, data=(at.NONE,))] + [t.true] * (len(self._key_parts) - 1)
-            key = t("if", self.term_of_formula(formulas.within), key, t("key", *alone))
+            alone = unique_key_term(t, self._key_parts, values, is_saved=self._is_saved)
+            key = t("if", self.term_of_formula(formulas.within), key, alone)
         self.words[at.KEYS] = self.program.compile_operand(key)
 
     def _allocate_thread_buffers(self, words: memoryview, room: int) -> None:

@@ -80,7 +80,9 @@ class TlaSearch(LevelSearch[StoredStates]):
         keeps_graph: bool = False,
     ) -> None:
         super().__init__(system, claims, context)
-        self.kernel = kernel = ModelKernel(system, room, resources.threads, self._poll)
+        self.kernel = kernel = ModelKernel(
+            system, room, resources.threads, self._poll, is_saved=resources.checkpoint is not None
+        )
         self.fallback = EvaluatorFallback(kernel, claims, self._report_violation)
         self._tables = self._open_checkpoint_tables(resources)
         if self._tables is None:
@@ -135,6 +137,7 @@ class TlaSearch(LevelSearch[StoredStates]):
         code = program.load()
         if resources.memory_bytes is not None:
             code.switch_to_best_tier()  # later, the compiler's memory would count as the search's
+            kernel.runner.optimises_early = True
             for part in (COLLECTOR, VIEW) if kernel.formulas.view else (COLLECTOR,):
                 function_address(part[0])
             code.free_compiler_memory()

@@ -25,7 +25,6 @@ from ....tla.evaluate.values import Value, values_equal
 from ...kernels.intrinsics import ld, ld32
 from ...machine.interface import ROWS, GraphCounter
 from ...machine.runtime import CompiledProgram
-from ...search.batch_shard import WORTH_OPTIMISING
 from ...search.fair_cycles import FairCycleFinder, compile_cycle_kernel
 from ..compile.automaton import BITS, EncodedTableauAutomaton
 from ..compile.python_to_terms import ANYTHING
@@ -39,6 +38,8 @@ __all__ = ["FairCycleProductSearch", "NativeLiveness"]
 
 NODE_BYTES = 64
 """The memory of a node of the product, without its edges."""
+WORTH_OPTIMISING = 1 << 14
+"""The nodes from which the search for cycles is optimised. Other models reuse that code."""
 LEAST_LABELS = 1 << 16
 SPARE = 4
 """The address space for a product is this many times its need, so that the next one fits too."""
