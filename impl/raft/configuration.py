@@ -44,12 +44,12 @@ class Configuration(Struct, frozen=True, tag=True):
         """All servers that receive the log, sorted."""
         if not (self.learners or self.outgoing):
             return self.voters
-        return tuple(sorted({*self.voters, *self.learners, *self.outgoing}))
+        return tuple(sorted(set(self.voters + self.learners + self.outgoing)))
 
     @property
-    def electorate(self) -> Servers:
+    def electorate(self) -> tuple[NodeId, ...]:
         """The servers that count in elections and commits."""
-        return {*self.voters, *self.outgoing} if self.outgoing else self.voters
+        return tuple(sorted(set(self.voters + self.outgoing))) if self.outgoing else self.voters
 
     def votes(self, node: NodeId) -> bool:
         """Whether this server counts in elections and commits."""
@@ -83,4 +83,4 @@ class Configuration(Struct, frozen=True, tag=True):
 
     def left(self) -> Configuration:
         """Return the configuration that results from leaving this joint one."""
-        return Configuration(self.voters, tuple(sorted({*self.learners, *self.leaving})))
+        return Configuration(self.voters, tuple(sorted(set(self.learners + self.leaving))))

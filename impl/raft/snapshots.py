@@ -82,7 +82,8 @@ def next_chunks(
     begin = sending.arrived if anyway else sending.sent
     if not data:
         return ((0, data),) if anyway or not paused else (), sending.sent
-    offsets = range(begin, min(len(data), sending.arrived + most * max(1, s.config.window)), most)
+    limit = min(len(data), sending.arrived + most * max(1, s.config.window))
+    offsets = [begin + i * most for i in range((limit - begin + most - 1) // most)]
     if anyway:
         offsets = offsets[:1]  # one chunk is enough to get a reply
     end = min(len(data), offsets[-1] + most) if offsets else begin
@@ -149,7 +150,7 @@ def add_snapshot_chunk(x: Incoming, offset: int, data: Data) -> Incoming:
     if offset > x.received:
         if len(x.ahead) >= MOST_AHEAD or (offset, data) in x.ahead:
             return x
-        return replace(x, ahead=tuple(sorted((*x.ahead, (offset, data)))))
+        return replace(x, ahead=tuple(sorted((*x.ahead, (offset, data)), key=lambda c: c[0])))
     have, parts = x.received, list(x.parts)
     for at, more in ((offset, data), *x.ahead):
         if at <= have < at + len(more):

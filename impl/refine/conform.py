@@ -1,5 +1,5 @@
-"""Check the implementations against their specifications in three ways, and tabulate which actions
-of the specification each way exercised.
+"""Check the implementations by random walks, simulations, exhaustive searches and logs, and
+tabulate which actions of the specifications they exercised.
 
     ballotproof impl conform
     ballotproof impl conform --deep 20000000    three servers, two terms, a crash
@@ -10,44 +10,38 @@ from __future__ import annotations
 import tempfile
 import time
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from dataclasses import replace
+from itertools import product
 from pathlib import Path
 
 import click
 from msgspec import structs
 
+from ...model_check.answers.verdict import Holds, Unknown, exit_code_of_verdict
+from ...model_check.checking.check import check
 from ...model_check.discovery.discover import find_models
+from ...model_check.discovery.system_loading import Engine
+from ...model_check.explore.search import Limits, StopReason
 from ...model_check.observed.logs.read import read_logs
 from ...model_check.observed.logs.trace_validation import TraceRejected, validate_trace
+from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model
 from ..host.simulator.faults import FaultProfile
 from ..host.simulator.results import Violation
 from ..host.simulator.runs import KINDS, run_of
-from .exhaustive import Deviation, Refinement, check_refinement
 from .paxos.multi import MultiPaxosRefinement
 from .paxos.single_decree import SingleDecreeRefinement
-from .raft.chunked_snapshots import ChunkedSnapshotRefinement
-from .raft.leases import CheckQuorumLeaseRefinement
 from .raft.log import RaftLog
-from .raft.membership import JointConsensusRefinement, SingleServerChangeRefinement
-from .raft.pipelining import PipeliningRefinement
-from .raft.pre_vote import PreVoteRefinement
-from .raft.reads import ReadIndexRefinement
 from .raft.replication import ReplicationCluster
-from .raft.sessions import SessionRefinement
-from .raft.snapshots import SnapshotRefinement
-from .raft.transfer import LeadershipTransferRefinement, PreVoteTransferRefinement
 from .specification_oracle import SpecificationOracle
-from .stepwise import Stepwise
+from .stepwise import Deviates, Stepwise
 from .validated_runs import VALIDATED_KINDS, validate_run
+from .walks import build_walked_clusters, validate_walks
 
 __all__ = ["main"]
 
-PAXOS = ((2, 2, 1, 0), (3, 1, 1, 0), (2, 1, 2, 1))
-RAFT = ((2, 2, 0, 1), (2, 1, 1, 1), (3, 1, 0, 0), (3, 1, 0, 1))
-DEEP = (3, 2, 0, 1)
-MOST_WORLDS = 600_000
-"""The limit of explored states per cluster. Only one of the clusters here exceeds it."""
+CORES = ("impl.raft", "impl.paxos.multi", "impl.paxos.single_decree")
+WALKS_PER_RUN = 5
 
 
 @click.command()
@@ -65,40 +59,38 @@ def main(runs: int, logs: int, deep: int | None, first: int, simulated: bool) ->
     """Check the implementations against their specifications. Exit code 12 on a deviation."""
     begin = time.process_time()
     if deep is not None:
-        check_all_interleavings("raft.replication, with a crash", [ReplicationCluster(*DEEP)], deep)
+        model = find_models("impl.raft")[0].model
+        search("impl.raft", replace(model, constants={**model.constants, "in_flight": 0}), deep)
         click.echo(f"{'':12}{time.process_time() - begin:.0f} CPU s")
         return
+    walked = {} if simulated else check_walks(range(first, first + WALKS_PER_RUN * max(20, runs)))
     stepwise = check_simulations(range(first, first + runs))
     if simulated:
         return
-    paxos = check_all_interleavings(
-        "paxos.single_decree", [SingleDecreeRefinement(*size) for size in PAXOS]
-    )
-    multi = check_all_interleavings("paxos.reconfiguration", build_multi_paxos_clusters())
-    exhaustive = check_all_interleavings(
-        "raft.replication", [ReplicationCluster(*size) for size in RAFT]
-    )
-    unused = list(check_raft_extensions())
+    for target in CORES:
+        for found in find_models(target):
+            if not found.model.slow:
+                search(target, found.model)
     replayed = validate_simulated_logs(logs)
     click.echo("\nhow often each action of the specification explained what a program did\n")
-    click.echo(f"{'':44}{'exhaustive':>12}{'simulated':>12}{'logs':>12}")
-    never = unused
+    click.echo(f"{'':44}{'walks':>12}{'simulated':>12}{'logs':>12}")
+    never = []
     cluster = ReplicationCluster(3, 1, 0, 1)
     for protocol, names, columns in (
         (
             "raft.replication",
             Stepwise(cluster).spec.action_names,
-            (exhaustive, stepwise["raft.replication"], replayed),
+            (walked["raft.replication"], stepwise["raft.replication"], replayed),
         ),
         (
             "paxos.single_decree",
             SpecificationOracle(SingleDecreeRefinement().model).action_names,
-            (paxos, stepwise["paxos.single_decree"]),
+            (walked["paxos.single_decree"], stepwise["paxos.single_decree"]),
         ),
         (
             "paxos.reconfiguration",
             SpecificationOracle(MultiPaxosRefinement().model).action_names,
-            (multi, stepwise["paxos.reconfiguration"]),
+            (walked["paxos.reconfiguration"], stepwise["paxos.reconfiguration"]),
         ),
     ):
         for name in (*names, "restart") if protocol.startswith("raft") else names:
@@ -113,101 +105,59 @@ def main(runs: int, logs: int, deep: int | None, first: int, simulated: bool) ->
     raise SystemExit(12 if never else 0)
 
 
-def build_raft_extension_clusters() -> dict[str, list[Refinement]]:
-    """Return the clusters that check each of Raft's features against its specification."""
-    return {
-        "raft.pipelining": [PipeliningRefinement(2, 1, 1), PipeliningRefinement(3, 1, 1)],
-        "raft.check_quorum": [PreVoteRefinement(2, 1, 1, 1), PreVoteRefinement(3, 1)],
-        "raft.transfer": [
-            LeadershipTransferRefinement(2, 2, 1, 1),
-            LeadershipTransferRefinement(3, 2),
-            PreVoteTransferRefinement(2, 2, 1),
-        ],
-        "raft.snapshots": [SnapshotRefinement(2, 2, 1, 1), SnapshotRefinement(3, 1, 0, 1)],
-        IN_CHUNKS: [
-            ChunkedSnapshotRefinement(2, 2, 0, 1),
-            ChunkedSnapshotRefinement(3, 1),
-            ChunkedSnapshotRefinement(3, 1, 1, candidates=(0,)),
-        ],
-        "raft.membership_single": [
-            SingleServerChangeRefinement((0, 1), [(0, 1, 2)], terms=2, crashes=1),
-            SingleServerChangeRefinement((0, 1, 2), [(1, 2)]),
-        ],
-        "raft.membership_joint": [
-            JointConsensusRefinement((0, 1), [(2, 3)], terms=2),
-            JointConsensusRefinement((0, 1), [(0, 2)]),
-        ],
-        "raft.reads": [ReadIndexRefinement(2, 2, 0, 0), ReadIndexRefinement(2, 1, 1, 1)],
-        "raft.lease_reads": [
-            CheckQuorumLeaseRefinement(2, 1),
-            CheckQuorumLeaseRefinement(2, 1, 0, 1, horizon=1),
-            CheckQuorumLeaseRefinement(2, 2),
-            CheckQuorumLeaseRefinement(3, 1, horizon=1),
-        ],
-        "raft.sessions": [SessionRefinement(2, 1, 3, 1), SessionRefinement(3, 2, 2)],
-    }
+def search(target: str, model: Model, most: int | None = None) -> None:
+    """Check the safety properties in every interleaving of a small cluster of real cores."""
+    click.echo(f"exhaustive  {target}: {model.name}")
+    try:
+        verdict = check(model, engine=Engine.NATIVE, limits=Limits(states=most))
+    except SpecError as error:
+        click.echo(error)
+        raise SystemExit(12) from None
+    is_cut = isinstance(verdict, Unknown) and verdict.why is StopReason.STATES
+    if not (is_cut or isinstance(verdict, Holds)):
+        click.echo(verdict)
+        raise SystemExit(exit_code_of_verdict(verdict))
+    found = verdict.evidence
+    part = f"; the first levels, {found.depth} deep" if is_cut else ""
+    click.echo(f"{'':12}{found.states:,} worlds, {found.transitions:,} events, all safe{part}")
 
 
-IN_CHUNKS = "raft.snapshots in chunks"
-LARGER = {IN_CHUNKS: 1_000_000}
-"""More states are needed to see a snapshot begin while another is half received."""
-
-SILENT = ("disregard_request_vote", "refuse_as_promised")
-"""Actions for which the implementation does nothing, so that they match no step."""
-
-
-def check_raft_extensions() -> Iterable[str]:
-    """Explore small clusters with one feature each, and yield the actions never exercised."""
-    for title, clusters in build_raft_extension_clusters().items():
-        taken = check_all_interleavings(title, clusters, LARGER.get(title, MOST_WORLDS // 2))
-        for action in SpecificationOracle(clusters[-1].model).action_names:
-            if not taken[action] and action not in SILENT:
-                yield f"{title} {action}"
-
-
-def build_multi_paxos_clusters() -> list[MultiPaxosRefinement]:
-    """Return three cases: a replaced group with a crash, two leaders in one slot, and a gap."""
-    return [
-        MultiPaxosRefinement(founders=(0,), groups=((1,),), crashes=1),
-        MultiPaxosRefinement(slots=1),
-        MultiPaxosRefinement(window=2, commands=2),
-    ]
-
-
-def check_all_interleavings(
-    title: str, clusters: Iterable[Refinement], most: int = MOST_WORLDS
-) -> Counter[str]:
-    """Check every interleaving of some small clusters."""
-    taken: Counter[str] = Counter()
-    for cluster in clusters:
-        result = check_refinement(cluster, most)
-        report_and_exit_on_deviation(f"exhaustive  {title}: {cluster.model.name}", result.deviation)
-        part = "" if result.complete else f"; the first levels, {result.depth} deep"
-        click.echo(
-            f"{'':12}{result.worlds:,} worlds, {result.events:,} events, all explained{part}"
-        )
-        taken += result.taken
+def check_walks(seeds: range) -> dict[str, Counter[str]]:
+    """Validate random walks of small clusters, and count the actions by specification."""
+    taken: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for specification, cluster in build_walked_clusters():
+        title = f"walks       {specification}: {cluster.model.name}"
+        try:
+            actions = validate_walks(cluster, seeds)
+        except Deviates as deviation:
+            click.echo(f"{title}: a deviation\n{deviation}")
+            raise SystemExit(12) from None
+        click.echo(f"{title}: {actions.total():,} steps, all explained")
+        taken[specification] += actions
     return taken
 
 
 def check_simulations(seeds: range) -> defaultdict[str, Counter[str]]:
-    """Validate runs of every kind, and count the actions by specification."""
+    """Validate runs of every kind, and count the actions by specification. The kinds take turns,
+    because most bugs show in the first runs of some kind."""
     taken: defaultdict[str, Counter[str]] = defaultdict(Counter)
-    for kind in VALIDATED_KINDS:
-        steps: Counter[str] = Counter()
-        for seed in seeds:
-            try:
-                specification, actions = validate_run(kind, seed)
-            except Violation as wrong:
-                click.echo(f"simulated   {kind.name}, run {seed}: a deviation\n{wrong}")
-                click.echo(f"again: ballotproof impl conform --simulated --first {seed} --runs 1")
-                raise SystemExit(12) from None
-            taken[specification] += actions
-            steps[specification] += actions.total()
-        click.echo(
-            f"simulated   {kind.name}: {len(seeds)} runs, {steps.total():,} steps, "
-            f"all explained by {' or '.join(steps)}"
-        )
+    steps: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    for seed, kind in product(seeds, VALIDATED_KINDS):
+        try:
+            specification, actions = validate_run(kind, seed)
+        except Violation as wrong:
+            click.echo(f"simulated   {kind.name}, run {seed}: a deviation\n{wrong}")
+            click.echo(f"again: ballotproof impl conform --simulated --first {seed} --runs 1")
+            raise SystemExit(12) from None
+        taken[specification] += actions
+        steps[kind.name][specification] += actions.total()
+        if seed == seeds[-1]:
+            click.echo(
+                f"simulated   {kind.name}: {len(seeds)} runs, {steps[kind.name].total():,} steps, "
+                f"all explained by {' or '.join(steps[kind.name])}"
+            )
+        elif kind is VALIDATED_KINDS[-1]:
+            click.echo(f"simulated   run {seed} of each kind", err=True)
     return taken
 
 
@@ -244,14 +194,6 @@ def get_cluster_model_for_spec(cluster: ReplicationCluster, spec: str) -> Model:
     """Return the instance of the specification that the log belongs to."""
     assert find_models(spec)[0].model.protocol is cluster.model.protocol
     return cluster.model
-
-
-def report_and_exit_on_deviation(title: str, deviation: Deviation | None) -> None:
-    if deviation is None:
-        click.echo(title)
-        return
-    click.echo(f"{title}: a deviation\n{deviation}")
-    raise SystemExit(12)
 
 
 if __name__ == "__main__":

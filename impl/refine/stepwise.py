@@ -1,7 +1,7 @@
 """Check simulated runs against the specification, step by step.
 
-As in :mod:`.exhaustive`, each step of a server must be a sequence of specification steps, or
-stuttering. The difference is the network. A run sends thousands of messages, and a state with all
+Each step of a server must be a sequence of specification steps, or stuttering, by a mapping of
+:mod:`.refinement`. A run sends thousands of messages, and a state with all
 of them would be expensive, but a step needs only the message that it received. So it is checked in
 a state whose network holds only that message, which must have been sent before. This suffices
 because in a lossy network the absence of a message never enables anything: a step that is possible
@@ -20,8 +20,14 @@ from typing import Any, Protocol, runtime_checkable
 from ...model_check.answers.state_diff import differences
 from ..core import NodeId, Persist, Receive, Send
 from ..host.simulator.simulator import Observed
-from .cluster_transition_system import CrashPoint, Packet, ServerInputEvent
-from .exhaustive import Deviation, Refinement, spec_messages_of_packet
+from .refinement import (
+    CrashPoint,
+    Deviation,
+    Packet,
+    Refinement,
+    ServerInputEvent,
+    spec_messages_of_packet,
+)
 from .specification_oracle import Action, SpecificationOracle
 
 __all__ = ["Deviates", "Stepwise"]

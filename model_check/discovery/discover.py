@@ -82,8 +82,8 @@ EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
 NOT_SPECIFICATIONS = ("lang", "consistency")
 CORES = {
     "impl.paxos.single_decree": "impl.paxos.single_decree",
-    "impl.paxos.multi": "impl.paxos.multi",
-    "impl.raft": "impl.raft_core.models",
+    "impl.paxos.multi": "impl.searches.multi_paxos",
+    "impl.raft": "impl.searches.raft",
 }
 """The cores that the front end reads, each with the module of ``proofs`` that has its models."""
 ON_REQUEST = "broken.deployed"

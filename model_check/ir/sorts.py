@@ -6,6 +6,7 @@ A record sort is a subsort of every union that lists it, and needs no conversion
 
 from __future__ import annotations
 
+import dataclasses
 from dataclasses import field
 from enum import Enum
 from typing import Any
@@ -93,7 +94,7 @@ class EnumSort:
 @dataclass(frozen=True, slots=True)
 class RecordSort:
     name: str
-    fields: tuple[tuple[str, Sort], ...]
+    fields: tuple[tuple[str, Sort], ...] = dataclasses.field(hash=False)  # they may nest deeply
 
     def __str__(self) -> str:
         return self.name

@@ -4,13 +4,13 @@ and which of our checks notices it.
     .venv/bin/python tests/impl/mutants.py             all, with a table
     .venv/bin/python tests/impl/mutants.py NAME ...    some
     .venv/bin/python tests/impl/mutants.py subtle      those for the simulations of `impl conform`
+    .venv/bin/python tests/impl/mutants.py searched NAME ...    by `ballotproof check` alone
 
-A changed program is loaded in place of the right one, and checked until something is wrong: every
-interleaving of small clusters (exhaustive), of such clusters with one feature of Raft's each
-(features), simulated runs held against the specification step by step (stepwise), simulated runs
-with faults of many kinds (simulation), simulated runs whose faults end and whose clients must then
-be answered (progress), or whose changes of members must then come to an end (changes), and crash
-states and damage of the store (storage).
+A changed program is loaded in place of the right one, and checked until something is wrong: random
+walks of small clusters (walks), simulated runs held against Figure 2 (stepwise) or against the
+specification with all features (validated), simulated runs with faults of many kinds (simulation),
+simulated runs whose faults end and whose clients must then be answered (progress), or whose changes
+of members must then come to an end (changes), and crash states and damage of the store (storage).
 """
 
 from __future__ import annotations
@@ -18,9 +18,10 @@ from __future__ import annotations
 import importlib
 import random
 import sys
+import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, replace
 from importlib.abc import Loader, MetaPathFinder
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
@@ -29,7 +30,7 @@ from typing import Any
 
 __all__ = ["MUTANTS", "Mutant", "caught"]
 
-ROOT = "ballotproof.impl"
+ROOT, PROOFS = "ballotproof.impl", "ballotproof.proofs.impl"
 
 
 @dataclass(frozen=True)
@@ -41,18 +42,16 @@ class Mutant:
     module: str
     old: str
     new: str
-    by: str = "exhaustive stepwise simulation"
+    by: str = "walks stepwise simulation"
     kinds: str = ""
 
 
 def raft(name: str, module: str, old: str, new: str, by: str = "", kinds: str = "") -> Mutant:
-    return Mutant(
-        name, f"raft.{module}", old, new, by or "quick stepwise exhaustive simulation", kinds
-    )
+    return Mutant(name, f"raft.{module}", old, new, by or "walks stepwise simulation", kinds)
 
 
 def paxos(name: str, old: str, new: str) -> Mutant:
-    return Mutant(name, "paxos.single_decree", old, new, "exhaustive simulation", "paxos")
+    return Mutant(name, "paxos.single_decree", old, new, "walks simulation", "paxos")
 
 
 SUBTLE = tuple(
@@ -221,7 +220,7 @@ MUTANTS = (
         "configuration",
         "return len(of) // 2 + 1",
         "return (len(of) + 1) // 2",
-        "exhaustive",
+        "walks",
     ),
     raft(
         "raft-match-not-reset",
@@ -473,7 +472,7 @@ MUTANTS = (
         "reads",
         "index = max(s.commit, reads.first)",
         "index = s.commit",
-        "features simulation",
+        "validated simulation",
     ),
     raft(
         "impl-read-index-before-the-round",
@@ -488,14 +487,15 @@ MUTANTS = (
         "reads",
         "0 <= now - reads.lease < s.config.lease_ticks",
         "0 <= now - reads.lease < 9 * s.config.lease_ticks",
-        "features",
+        "validated",
+        "leases, snap",
     ),
     raft(
         "lease-voters-not-loyal",
         "check_quorum",
         "return s.config.check_quorum and (s.recent or s.role is Role.LEADER)",
         "return False",
-        "features",
+        "validated",
     ),
     raft(
         "lease-kept-after-hand-over",
@@ -511,35 +511,37 @@ MUTANTS = (
         "transfer",
         "p.match == s.log.last_index",
         "p.match <= s.log.last_index",
-        "features",
+        "validated",
+        "hand over",
     ),
     raft(
         "raft-joint-commit-by-the-new-half",
         "configuration",
         "return min(highest, old[len(old) - majority(self.outgoing)])",
         "pass",
-        "features",
+        "validated",
+        "joint",
     ),
     raft(
         "raft-snapshot-loses-what-follows",
         "records",
         "if not log.holds(snapshot.index, snapshot.term):",
         "if log.last_index > snapshot.index:",
-        "features",
+        "validated",
     ),
     raft(
         "session-answer-forgotten",
         "sessions",
         "if x[0] >= answered",
         "if x[0] > answered",
-        "features",
+        "walks",
     ),
     raft(
         "session-not-ended",
         "sessions",
         "return table.without(name), state, Closed()",
         "return table, state, Closed()",
-        "features",
+        "walks",
     ),
     Mutant(
         "client-duplicate-applied",
@@ -571,7 +573,7 @@ MUTANTS = (
         "    return s, (Send(sender, PreVoteReply(m.term if granted",
         "    s = replace(s, recent=s.config.check_quorum)\n"
         "    return s, (Send(sender, PreVoteReply(m.term if granted",
-        "features",
+        "validated",
     ),
     raft(
         "impl-heartbeat-term-ignored",
@@ -664,7 +666,7 @@ MUTANTS = (
         "paxos.multi.server",
         "2 * sum(n in servers for n in group) > len(group)",
         "2 * len(servers) > len(group)",
-        "exhaustive",
+        "walks",
     ),
     # -------------------------------------------------------------------------------- store
     store(
@@ -731,6 +733,7 @@ class _Changed(MetaPathFinder, Loader):
         return None
 
     def exec_module(self, module: ModuleType) -> None:
+        module.__file__ = str(self.path)
         exec(compile(self.text, str(self.path), "exec"), module.__dict__)  # a text of our own
 
 
@@ -761,7 +764,9 @@ def changed(mutant: Mutant) -> _Changed:
 
 def forget() -> None:
     """Programs and what uses them are to be loaded again."""
-    for name in [n for n in sys.modules if n.startswith(ROOT) or ".host.storage.test_" in n]:
+    for name in [
+        n for n in sys.modules if n.startswith((ROOT, PROOFS)) or ".host.storage.test_" in n
+    ]:
         del sys.modules[name]
 
 
@@ -770,73 +775,27 @@ def module(name: str) -> Any:
     return importlib.import_module(f"{ROOT}.{name}")
 
 
-def quick(mutant: Mutant) -> str | None:
-    """The smallest clusters first."""
-    return explored(
-        module("refine.raft.replication").ReplicationCluster,
-        [(2, 2, 0, 0), (2, 1, 1, 1), (2, 2, 0, 1)],
-    )
-
-
-def features(mutant: Mutant) -> str | None:
-    """Each feature against its own specification, in as small a cluster as shows it."""
-    raft = "refine.raft."
-    clusters = [
-        module(raft + "pre_vote").PreVoteRefinement(2, 2, 0, 1),
-        module(raft + "transfer").LeadershipTransferRefinement(2, 2, 1),
-        module(raft + "transfer").PreVoteTransferRefinement(2, 2),
-        module(raft + "snapshots").SnapshotRefinement(2, 2, 0, 1),
-        module(raft + "snapshots").SnapshotRefinement(3, 1),
-        module(raft + "membership").SingleServerChangeRefinement((0, 1), [(0, 1, 2)], 2, 2),
-        module(raft + "membership").JointConsensusRefinement((0, 1), [(0, 2)]),
-        module(raft + "chunked_snapshots").ChunkedSnapshotRefinement(3, 1, candidates=(0,)),
-        module(raft + "reads").ReadIndexRefinement(2, 1, 1, 1),
-        module(raft + "leases").CheckQuorumLeaseRefinement(2, 1, horizon=1),
-        module(raft + "sessions").SessionRefinement(2, 1, 2),
-    ]
-    for cluster in clusters:
-        found = module("refine.exhaustive").check_refinement(cluster, most_worlds=20_000)
-        if found.deviation is not None:
-            return f"{type(cluster).__name__}: {len(found.deviation.events)} events"
+def walks(mutant: Mutant) -> str | None:
+    """The random walks of `impl conform`."""
+    walking = module("refine.walks")
+    family = {"paxos.mu": "paxos.rec", "paxos.si": "paxos.si", "raft.ses": "raft.ses"}
+    for name, cluster in walking.build_walked_clusters():
+        if name.startswith(family.get(mutant.module[:8], "raft.rep")):
+            try:
+                walking.validate_walks(cluster, range(100))
+            except walking.Deviates:
+                return cluster.model.name
     return None
 
 
-def exhaustive(mutant: Mutant) -> str | None:
-    if mutant.module.startswith("paxos.multi"):
-        cluster = module("refine.paxos.multi").MultiPaxosRefinement(
-            2,
-            founders=(0,),
-            groups=((1,),),
-            leaders=(0,),
-            slots=3,
-            window=2,
-            commands=2,
-        )
-        found = module("refine.exhaustive").check_refinement(cluster, most_worlds=200_000)
-        return None if found.deviation is None else f"{len(found.deviation.events)} events"
-    if mutant.module.startswith("paxos"):
-        divided, begin = module("refine.paxos.single_decree").split_vote_scenario()
-        found = module("refine.exhaustive").check_refinement(divided, 5_000, begin=begin)
-        if found.deviation is not None:
-            return f"{len(found.deviation.events)} events, the first of them chosen"
-        overheard = module("refine.paxos.single_decree").RefinementWithNonMember
-        found = module("refine.exhaustive").check_refinement(overheard(2, 1, 1), 5_000)
-        if found.deviation is not None:
-            return f"{len(found.deviation.events)} events, with a server that is no member"
-        cluster = module("refine.paxos.single_decree").SingleDecreeRefinement
-        sizes = [(2, 2, 1, 0), (3, 1, 1, 0), (2, 1, 2, 1), (3, 2, 1, 0)]
-    else:
-        cluster = module("refine.raft.replication").ReplicationCluster
-        sizes = [(2, 3, 0, 0), (3, 2, 0, 0)]
-    return explored(cluster, sizes)
-
-
-def explored(cluster: Any, sizes: Sequence[tuple[int, ...]]) -> str | None:
-    check_refinement = module("refine.exhaustive").check_refinement
-    for size in sizes:
-        found = check_refinement(cluster(*size), most_worlds=15_000)
-        if found.deviation is not None:
-            return f"{len(found.deviation.events)} events, {found.worlds:,} worlds"
+def searched(mutant: Mutant) -> str | None:
+    """The quick models of `ballotproof check`, which must give a counterexample."""
+    conform = module("refine.conform")
+    (target,) = (x for x in conform.CORES if f"impl.{mutant.module}".startswith(x))
+    for model in (f.model for f in conform.find_models(target) if not f.model.slow):
+        verdict = conform.check(model, engine=conform.Engine.NATIVE)
+        if not verdict:
+            return f"{verdict.violations[0].name} after {verdict.steps} steps"
     return None
 
 
@@ -942,9 +901,8 @@ def validated(mutant: Mutant) -> str | None:
 
 
 CHECKS: dict[str, Callable[[Mutant], str | None]] = {
-    "quick": quick,
-    "features": features,
-    "exhaustive": exhaustive,
+    "walks": walks,
+    "searched": searched,
     "stepwise": stepwise,
     "simulation": simulation,
     "validated": validated,
@@ -956,7 +914,9 @@ CHECKS: dict[str, Callable[[Mutant], str | None]] = {
 
 def caught(mutant: Mutant) -> tuple[str, str] | None:
     """Which check has noticed the mistake, and where; None if none has."""
-    finder = changed(mutant)
+    finder, folder = changed(mutant), tempfile.TemporaryDirectory()
+    finder.path = Path(folder.name, finder.path.name)  # the front end reads the file
+    finder.path.write_text(finder.text, encoding="utf-8")
     forget()
     sys.meta_path.insert(0, finder)
     try:
@@ -966,10 +926,11 @@ def caught(mutant: Mutant) -> tuple[str, str] | None:
             except Exception as error:  # a program that breaks is noticed, too
                 where = f"{type(error).__name__}: {error}"
             if where is not None:
-                return name.replace("quick", "exhaustive"), where
+                return name, where
         return None
     finally:
         sys.meta_path.remove(finder)
+        folder.cleanup()
         forget()
 
 
@@ -981,7 +942,7 @@ def table(names: list[str]) -> Iterator[str]:
     width = max(len(m.name) for m in chosen)
     for mutant in chosen:
         before = time.process_time()
-        found = caught(mutant)
+        found = caught(replace(mutant, by="searched") if "searched" in names else mutant)
         spent = time.process_time() - before
         missed += found is None
         how, where = found or ("MISSED", "")

@@ -50,7 +50,7 @@ def test_each_check_notices_something() -> None:
     )
     assert done.returncode == 0, done.stdout + done.stderr
     assert "6 of 6 mistakes noticed (100%)" in done.stdout
-    for check in ("exhaustive", "features", "stepwise", "simulation", "progress", "storage"):
+    for check in ("walks", "validated", "stepwise", "simulation", "progress", "storage"):
         assert check in done.stdout
 
 
@@ -62,6 +62,11 @@ def test_the_simulations_of_conform_notice_subtle_mistakes() -> None:
         "a promise counts before its chosen slots are known",
     )
     assert done.stdout.count("validated   run ") == 4, done.stdout + done.stderr
+
+
+def test_a_search_of_a_core_gives_a_counterexample() -> None:
+    done = run("searched", "raft-double-vote")
+    assert "election_safety after" in done.stdout, done.stdout + done.stderr
 
 
 @pytest.mark.slow

@@ -22,7 +22,7 @@ from ...core import NodeId, Receive, TimerExpired
 from ...paxos.ballot import Ballot
 from ...paxos.multi import messages, server
 from ...paxos.multi import step as program
-from ..cluster_transition_system import Packet, ServerInputEvent
+from ..refinement import Packet, ServerInputEvent
 from ..specification_oracle import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 

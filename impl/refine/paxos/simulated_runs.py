@@ -22,8 +22,8 @@ from ...host.simulator.results import Observed, Violation
 from ...paxos.ballot import Ballot
 from ...paxos.multi import messages as said
 from ...paxos.multi.server import Server
-from ..cluster_transition_system import Packet
 from ..recorded_runs import Started
+from ..refinement import Packet
 from .multi import MultiPaxosSimulationRefinement
 
 __all__ = ["validate_multi_paxos_run"]

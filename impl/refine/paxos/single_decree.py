@@ -18,9 +18,9 @@ from ....spec.consensus import Value
 from ....spec.lang import Map, Model, Set, action, require
 from ....spec.paxos import single_decree as text
 from ....spec.voting import Acceptor, Ballot, Vote
-from ...core import Deliver, NodeId, Receive, Send, TimerExpired
+from ...core import Deliver, NodeId, Send, TimerExpired
 from ...paxos import single_decree as program
-from ..cluster_transition_system import CLIENTS, Packet, ServerInputEvent
+from ..refinement import CLIENTS, Packet, ServerInputEvent
 from ..specification_oracle import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
@@ -28,7 +28,6 @@ __all__ = [
     "RefinementWithNonMember",
     "SingleDecreeRefinement",
     "SingleDecreeSimulationRefinement",
-    "split_vote_scenario",
 ]
 
 
@@ -237,35 +236,3 @@ class SingleDecreeSimulationRefinement(SingleDecreeRefinement):
 
     def sort_sizes(self) -> dict[type, int]:
         return {**super().sort_sizes(), Value: self.most}
-
-
-def split_vote_scenario() -> tuple[SingleDecreeRefinement, list[ServerInputEvent]]:
-    """Build a scenario in which two of three servers voted for different values in two ballots, and
-    a third ballot hears of both. It must propose the value of the higher ballot (2.2, P2c)."""
-    cluster = SingleDecreeRefinement(3, 2, 2)
-    a, b = cluster.values
-    first, second, third = (program.Ballot(*x) for x in ((1, 0), (1, 1), (2, 0)))
-
-    def receive(node: NodeId, sender: NodeId, message: program.Message) -> ServerInputEvent:
-        return ServerInputEvent(node, Receive(sender, message))
-
-    def run_ballot(
-        node: NodeId, ballot: program.Ballot, value: program.Value
-    ) -> list[ServerInputEvent]:
-        """Let this server and server 2 promise, and this server vote for the value."""
-        return [
-            ServerInputEvent(node, program.Propose(value)),
-            receive(node, node, program.Prepare(ballot)),
-            receive(2, node, program.Prepare(ballot)),
-            receive(node, node, program.Promise(ballot, None)),
-            receive(node, 2, program.Promise(ballot, None)),
-            receive(node, node, program.Accept(ballot, value)),
-        ]
-
-    return cluster, [
-        *run_ballot(0, first, a),
-        *run_ballot(1, second, b),
-        ServerInputEvent(0, TimerExpired(program.Retry())),
-        receive(0, 0, program.Prepare(third)),
-        receive(1, 0, program.Prepare(third)),
-    ]

@@ -19,7 +19,7 @@ from ...core import Receive, SetTimer, TimerExpired
 from ...host.simulator.simulator import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
-from ..cluster_transition_system import Packet
+from ..refinement import Packet
 from ..stepwise import sends_counted_despite_crash
 from .replication import ReplicationCluster
 

@@ -21,7 +21,7 @@ from ...raft import step as program
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.restart import recovered
-from ..cluster_transition_system import Packet, ServerInputEvent
+from ..refinement import Packet, ServerInputEvent
 from ..specification_oracle import Action, SpecificationOracle
 
 __all__ = ["ReplicationCluster"]

@@ -21,7 +21,7 @@ from ...core import Deliver, NodeId, Send
 from ...raft import log, records, requests, server, sessions
 from ...raft import step as program
 from ...raft.sessions import Answered, Close, Closed, Operation, Perform, Session
-from ..cluster_transition_system import CLIENTS, Packet, ServerInputEvent
+from ..refinement import CLIENTS, Packet, ServerInputEvent
 from ..specification_oracle import Action, SpecificationOracle
 from .replication import ReplicationCluster
 

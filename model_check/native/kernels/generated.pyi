@@ -26,9 +26,12 @@ HOOK_CONTEXT: int
 HOOK_EXPAND: int
 HOOK_INSERTED: int
 # With interned values: see ..lower.interned.lowering.
+DIRECT: int
+DIRECT_ROWS: int
 MEMO: int
 PERMUTATIONS: int
 RETURNED: int
+SITES: int
 SLOTS: int
 SLOT_MOVES: tuple[int, ...]
 UNPERMUTED: int

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from .copying import copy_state
     from .generated import PERMUTATIONS, SLOT_MOVES, SLOTS, UNPERMUTED, Memory
     from .intrinsics import ld32, sto32
-    from .memo_table import look_up
+    from .memo_table import look_up_one
 
 
 def canonical(st: Memory, s: int, tmp: Memory) -> int:
@@ -23,7 +23,7 @@ def canonical(st: Memory, s: int, tmp: Memory) -> int:
         is_less = 0
         for i in range(SLOTS):
             move = SLOT_MOVES[p * SLOTS + i]
-            x = look_up(move >> 32, ld32(tmp, 2 * UNPERMUTED + (move & 0xFFFFFFFF)), 0)
+            x = look_up_one(move >> 32, ld32(tmp, 2 * UNPERMUTED + (move & 0xFFFFFFFF)))
             if x < 0:  # Python is about to stop the search
                 return copy_state(tmp, UNPERMUTED, st, s)
             if is_less == 0 and x > ld32(st, 2 * s + i):

@@ -4,6 +4,9 @@ The words at MEMO are the address of the table, the callbacks that evaluate a si
 table, and a lock for writers. A table has its mask and its count, and then two words for each
 entry: the operands, and the site above the result. Sites count from 1 there, so 0 is a free entry.
 Entries never change, so readers take no lock.
+
+Most sites have one operand. For the first DIRECT_ROWS identifiers, the array DIRECT has a row with
+the result of each such site plus 1.
 """
 
 from __future__ import annotations
@@ -17,17 +20,42 @@ if TYPE_CHECKING:
         load_acquire,
         store_release,
     )
-    from .generated import MEMO, RETURNED
-    from .intrinsics import ld, lshr, sto, wmul
+    from .generated import DIRECT, DIRECT_ROWS, MEMO, RETURNED, SITES
+    from .intrinsics import ld, ld32, lshr, sto, sto32, wmul
+
+
+def look_up_one(site: int, a: int) -> int:
+    if a < DIRECT_ROWS:
+        known = ld32(DIRECT, a * SITES + site)
+        if known:
+            return known - 1
+    return fill_direct_entry(site, a)
+
+
+def fill_direct_entry(site: int, a: int) -> int:
+    if a >= DIRECT_ROWS:
+        return look_up(site, a, 0)
+    result = ask_python(site, a)
+    sto32(DIRECT, a * SITES + site, result + 1)
+    return result
+
+
+def ask_python(site: int, operands: int) -> int:
+    result = call_function_pointer(ld(MEMO, 1), site, operands) ^ RETURNED
+    return -1 if lshr(result, 32) else result
+
+
+def hash_lookup(site: int, a: int, b: int) -> int:
+    mixed = wmul(a, -7046029254386353131) ^ wmul(b, -4417276706812531889)
+    return lshr(mixed ^ wmul(site, 1609587929392839161), 34)
 
 
 def look_up(site: int, a: int, b: int) -> int:
-    """Return the result of a site for two identifiers, or -1 if it raises an error. The sites of
-    the same operands are neighbours in memory."""
+    """Return the result of a site for two identifiers, or -1 if it raises an error."""
     table = load_acquire(MEMO, 0)
     operands = a | b << 32
-    h = lshr(wmul(operands + b, -7046029254386353131), 34)
-    i = h + site
+    h = hash_lookup(site, a, b)
+    i = h
     while 1:
         at = 2 + 2 * (i & ld(table, 0))
         entry = load_acquire(table, at + 1)
@@ -40,8 +68,8 @@ def look_up(site: int, a: int, b: int) -> int:
 
 
 def add_memo_entry(table: int, operands: int, entry: int) -> int:
-    h = lshr(wmul(operands + (operands >> 32), -7046029254386353131), 34)
-    i = h + (entry >> 32) - 1
+    h = hash_lookup((entry >> 32) - 1, operands & 0xFFFFFFFF, operands >> 32)
+    i = h
     while ld(table, 3 + 2 * (i & ld(table, 0))):
         i += h >> 9 | 1
     sto(table, 2 + 2 * (i & ld(table, 0)), operands)
@@ -63,12 +91,12 @@ def grow_memo_table(old: int) -> int:
 
 def evaluate_site(site: int, operands: int) -> int:
     """Ask Python for a result, and store it unless another thread is writing."""
-    result = call_function_pointer(ld(MEMO, 1), site, operands) ^ RETURNED
-    if lshr(result, 32):
+    result = ask_python(site, operands)
+    if result < 0:
         return -1
     if compare_and_swap(MEMO + 24, 0, 1):
         table = ld(MEMO, 0)
-        if 3 * ld(table, 1) > ld(table, 0):
+        if 4 * ld(table, 1) > ld(table, 0):
             table = grow_memo_table(table)
         if table:
             add_memo_entry(table, operands, site + 1 << 32 | result)

@@ -73,6 +73,7 @@ SHARED = ("receive_records", "drain_inboxes", "set_partition_mask")
 
 LOOPS = (
     "look_up",
+    "fill_direct_entry",
     "evaluate_site",
     "fill_area",
     "unpack_word_into_area",

@@ -27,14 +27,11 @@ changes of the group, for every window. ``multi_servers.py`` runs the core and h
 from __future__ import annotations
 
 from ....spec.lang import (
-    Const,
-    Holds,
     Map,
     Model,
     Proof,
     Set,
     action,
-    constraint,
     explicit,
     fill,
     invariant,
@@ -691,45 +688,6 @@ class MultiPaxosCoreProof(MultiPaxosCore):
 
 OPTIONS = {"heartbeat_ticks": 1, "election_ticks": 2, "most_entries": 2, "most_waiting": 1}
 
-
-class BoundedMultiPaxosCore(MultiPaxosCore):
-    """The core within bounds, for a search."""
-
-    max_ballots = Const[int]()
-    max_slots = Const[int]()
-
-    @constraint
-    def few_ballots(self) -> bool:
-        """The rounds of all servers add up to at most ``max_ballots``."""
-        return sum(s.durable.round for s in self.servers.values()) <= self.max_ballots
-
-    @constraint
-    def few_slots(self) -> bool:
-        """No leader has entries for more than ``max_slots`` slots."""
-        return all(
-            s.last_executed_slot + len(s.leading.proposals) + len(s.leading.waiting)
-            <= self.max_slots
-            for s in self.servers.values()
-            if s.leading is not None
-        )
-
-
-MODELS = [
-    Model(
-        name="1 server, 2 ballots, 1 slot",
-        protocol=BoundedMultiPaxosCore,
-        sizes={Id: 1, Command: 1},
-        constants={**OPTIONS, "window": 1, "max_ballots": 2, "max_slots": 1},
-        expect=Holds(21_108, 41),
-    ),
-    Model(
-        name="2 servers, 1 ballot, 1 slot",
-        protocol=BoundedMultiPaxosCore,
-        sizes={Id: 2, Command: 1},
-        constants={**OPTIONS, "window": 1, "max_ballots": 1, "max_slots": 1},
-        slow=True,
-    ),
-]
 
 SOURCES = {
     "on_chosen": ("entries_sent",),

@@ -34,9 +34,9 @@ from ballotproof.impl.core import Deliver, NodeId, Persist, Receive, Send, Timer
 from ballotproof.impl.paxos import single_decree as decree
 from ballotproof.impl.paxos.multi import messages, server
 from ballotproof.impl.paxos.multi.server import SlotChosen
-from ballotproof.impl.refine.cluster_transition_system import CLIENTS, Packet
 from ballotproof.impl.refine.paxos.multi import MultiPaxosRefinement
 from ballotproof.impl.refine.paxos.single_decree import SingleDecreeRefinement
+from ballotproof.impl.refine.refinement import CLIENTS, Packet
 from ballotproof.impl.refine.specification_oracle import SpecificationOracle
 from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.protocol import methods_of

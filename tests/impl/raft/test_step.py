@@ -478,3 +478,13 @@ def test_whatever_arrives_the_disk_is_what_the_server_says(inputs: list[Input]) 
         assert s.term >= old.term
         if s.term == old.term and old.voted_for is not None:
             assert s.voted_for == old.voted_for
+
+
+def test_a_leader_that_steps_down_waits_for_another() -> None:
+    """Otherwise nobody might ever stand for election again."""
+    alone, _ = recovered(0, Configuration((0,)), Durable(), FIGURE_2)
+    s, _ = step(alone, TimerExpired(Timer.ELECTION))
+    assert s.role is Role.LEADER
+    s, effects = step(s, Receive(1, RequestVote(5, 9, 4)))
+    assert s.role is Role.FOLLOWER
+    assert any(isinstance(e, SetTimer) for e in effects)

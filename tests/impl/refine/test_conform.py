@@ -11,12 +11,9 @@ def test_deep_explores_as_many_worlds_as_asked_for() -> None:
     result = CliRunner().invoke(main, ["--deep", "30000"])
     assert result.exit_code == 0, result.output
     said = result.output.splitlines()
-    assert said[0].endswith(
-        "raft.replication, with a crash: 3 servers, 2 terms, 0 commands in each"
-    )
-    assert said[1].strip() == (
-        "30,000 worlds, 64,716 events, all explained; the first levels, 7 deep"
-    )
+    assert said[0] == "exhaustive  impl.raft: Figure 2, 3 servers, 2 terms"
+    assert said[1].strip().startswith("30,000 worlds, ")
+    assert said[1].endswith("all safe; the first levels, 9 deep")
 
 
 def test_deep_needs_a_number() -> None:

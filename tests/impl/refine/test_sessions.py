@@ -1,5 +1,4 @@
-"""A state machine with sessions behind the program: nothing that the specification forbids, and
-mistakes in it are found."""
+"""Random walks find mistakes in a state machine with sessions."""
 
 from __future__ import annotations
 
@@ -9,43 +8,18 @@ from msgspec.structs import replace
 from ballotproof.impl.raft import sessions
 from ballotproof.impl.raft.log import Index
 from ballotproof.impl.raft.sessions import Session, Sessions
-from ballotproof.impl.refine.exhaustive import Deviation, check_refinement
 from ballotproof.impl.refine.raft.sessions import SessionRefinement
+from ballotproof.impl.refine.refinement import Deviation
+from ballotproof.impl.refine.stepwise import Deviates
+from ballotproof.impl.refine.walks import validate_walks
 
 Patch = pytest.MonkeyPatch
 
 
-@pytest.mark.parametrize(
-    ("servers", "terms", "commands", "crashes", "most", "worlds", "complete"),
-    [
-        (2, 1, 3, 0, None, 2_955, True),
-        (2, 1, 1, 1, None, 754, True),
-        (2, 2, 2, 0, 15_000, 15_000, False),
-        (3, 1, 2, 0, 15_000, 15_000, False),
-        pytest.param(2, 1, 4, 1, None, 213_178, True, marks=pytest.mark.slow),
-        pytest.param(3, 2, 2, 1, 1_000_000, 1_000_000, False, marks=pytest.mark.slow),
-    ],
-)
-def test_every_event_is_steps_of_the_specification(
-    servers: int,
-    terms: int,
-    commands: int,
-    crashes: int,
-    most: int | None,
-    worlds: int,
-    complete: bool,
-) -> None:
-    found = check_refinement(SessionRefinement(servers, terms, commands, crashes), most)
-    assert found.deviation is None, str(found.deviation)
-    assert found.complete == complete
-    assert found.worlds - worlds in range(5)
-    assert (found.never, found.whole) == ((), 0)
-
-
 def found_in(servers: int, terms: int, commands: int) -> Deviation:
-    found = check_refinement(SessionRefinement(servers, terms, commands), 30_000).deviation
-    assert found is not None
-    return found
+    with pytest.raises(Deviates) as found:
+        validate_walks(SessionRefinement(servers, terms, commands), range(100))
+    return found.value.deviation
 
 
 def test_a_command_that_is_executed_twice(monkeypatch: Patch) -> None:

@@ -9,7 +9,6 @@ from ....ir import nodes as n
 from ....ir import sorts as s
 from ....ir import walk
 from .expressions import LookupWriter
-from .memo_table import item_or_end
 
 __all__ = ["ActionWriter"]
 
@@ -99,7 +98,7 @@ class ActionWriter(LookupWriter):
         else:
             whole, i = self.lower(e), self.fresh_name().text
             with self.indented_block(f"for {i} in range({len(self.slots.places[field.name])}):"):
-                self.add_line(f"sto32({self.slot(field, i)}, {self.apply(item_or_end, whole, i)})")
+                self.add_line(f"sto32({self.slot(field, i)}, {self.lower_item(whole, i)})")
 
 
 def _assigned_locals(x: n.Stmt) -> dict[str, None]:

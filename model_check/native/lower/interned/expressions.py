@@ -27,6 +27,7 @@ from .memo_table import EMPTY_SET, EMPTY_TUPLE, END, SMALL_INTS, item_or_end
 
 __all__ = ["LookupWriter"]
 
+FIRST_ITEMS = 8
 MOST_SITES = 1024
 """The most sites of one expression. Further variables of small sorts become operands."""
 
@@ -52,6 +53,7 @@ class LookupWriter(FunctionWriter):
         self.state: Address = "st", "s"
         self.next_state: Address = "out", "t"
         self._operands = count()
+        self._known_inputs: dict[int, tuple[n.Expr, dict[n.Expr, dict[n.Expr, n.Expr]]]] = {}
 
     def local(self, text: str | int) -> str:
         name = self.fresh_name().text
@@ -63,7 +65,9 @@ class LookupWriter(FunctionWriter):
 
     # ----------------------------------------------------------------------------- lookups
     def look_up(self, site: str | int, a: str = "0", b: str = "0") -> str:
-        result = self.local(f"look_up({site}, {a}, {b})")
+        result = self.local(
+            f"look_up_one({site}, {a})" if b == "0" else f"look_up({site}, {a}, {b})"
+        )
         self.write_if(f"{result} < 0", f"return {SPEC_ERROR}")
         return result
 
@@ -71,8 +75,10 @@ class LookupWriter(FunctionWriter):
         return self.look_up(self.slots.table.add_sites(function, lambda: [function]), a, b)
 
     def _pack(self, values: Sequence[str]) -> str:
-        packed = str(EMPTY_TUPLE)
-        for x in values:
+        if len(values) == 1:
+            return self.apply(_append, str(EMPTY_TUPLE), values[0])
+        packed = self.apply(_pair, *values[:2])
+        for x in values[2:]:
             packed = self.apply(_append, packed, x)
         return packed
 
@@ -92,6 +98,8 @@ class LookupWriter(FunctionWriter):
                 sizes[name] = self.small_size(sort)
             else:
                 operands.append(name)
+        if not (sizes or operands or walk.may_raise_error(e)) and e.sort == s.BOOL:
+            return str(int(self._python.compile_expression(e, ())()))
         names = {x: f"v{i}" for i, x in enumerate([*sizes, *operands, *walk.bound_names(e)])}
         e = walk.rename_variables(e, names)
 
@@ -151,13 +159,15 @@ class LookupWriter(FunctionWriter):
         return visit(e, frozenset())
 
     def _inputs(self, e: n.Expr) -> dict[n.Expr, dict[n.Expr, n.Expr]]:
-        found: dict[n.Expr, dict[n.Expr, n.Expr]] = {}
-        self._map_uses(lambda root, use: found.setdefault(root, {}).setdefault(use, use), e)
-        return found
+        if id(e) not in self._known_inputs:
+            found: dict[n.Expr, dict[n.Expr, n.Expr]] = {}
+            self._map_uses(lambda root, use: found.setdefault(root, {}).setdefault(use, use), e)
+            self._known_inputs[id(e)] = e, found  # keeping it alive keeps its id unique
+        return self._known_inputs[id(e)][1]
 
     def _lower_as_whole(self, e: n.Expr, then: Callable[[Value], Value] | None = None) -> str:
         """Write one lookup. Of several inputs, it gets only the parts that it uses."""
-        inputs = self._inputs(e)
+        inputs = {root: dict(uses) for root, uses in self._inputs(e).items()}
         for root, uses in inputs.items():
             if len(inputs) == 1 or root in uses or self.is_whole_map(root):
                 whole = self._operand(root)
@@ -277,10 +287,20 @@ class LookupWriter(FunctionWriter):
         )
         i = self.local(0)
         with self.indented_block(f"while {items} != {EMPTY_TUPLE}:"):
-            element = self.apply(item_or_end, items, i)
+            element = self.lower_item(items, i)
             self.write_if(f"{element} == {END}", "break")
             self._accumulate(n.FoldOp.SUM, i, "1")
             yield element
+
+    def lower_item(self, items: str, i: str) -> str:
+        """Return an item of a tuple, or END. The first few have sites with one operand."""
+        firsts = [_as_site(partial(item_or_end, i=k), 1, None) for k in range(FIRST_ITEMS)]
+        site, item = self.slots.table.add_sites("first items", lambda: firsts), self.local(0)
+        with self.indented_block(f"if {i} < {FIRST_ITEMS}:"):
+            self.add_line(f"{item} = {self.look_up(f'{site} + {i}', items)}")
+        with self.indented_block("else:"):
+            self.add_line(f"{item} = {self.apply(item_or_end, items, i)}")
+        return item
 
     def _lower_fold(self, e: n.Fold) -> str:
         """Write a loop for the first generator."""
@@ -306,6 +326,10 @@ class LookupWriter(FunctionWriter):
         else:
             with self.indented_block(f"if {x} != {EMPTY_SET}:"):
                 self.add_line(f"{result} = {self.apply(operator.or_, result, x)}")
+
+
+def _pair(a: Value, b: Value) -> Value:
+    return a, b
 
 
 def _append(items: tuple[Value, ...], x: Value) -> Value:

@@ -20,7 +20,7 @@ from ..shapes import MapShape
 from .actions import ActionWriter
 from .expressions import LookupWriter
 from .layout import InternedLayout
-from .memo_table import RETURNED, MemoTable
+from .memo_table import MemoTable
 
 __all__ = ["InternedLowering"]
 
@@ -82,7 +82,7 @@ class InternedLowering:
                 site = layout.table.add_sites((sort, number), sites)
                 moves += (site << 32 | layout.first_slot(name) + i for i in sources)
         constants = {
-            "RETURNED": RETURNED,
+            **layout.table.kernel_constants(),
             "PERMUTATIONS": len(permutations),
             "SLOTS": sum(map(len, layout.places.values())),
             "SLOT_MOVES": (*moves, 0),

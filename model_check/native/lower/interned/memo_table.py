@@ -18,7 +18,6 @@ __all__ = [
     "EMPTY_TUPLE",
     "END",
     "ID_BITS",
-    "RETURNED",
     "SMALL_INTS",
     "MemoTable",
     "item_or_end",
@@ -29,6 +28,7 @@ SMALL_INTS = 1024
 """The ints below this number are their own identifiers. So are bools and the elements of sorts."""
 EMPTY_SET, EMPTY_TUPLE, END = range(SMALL_INTS, SMALL_INTS + 3)
 FIRST_ENTRIES = 1 << 14
+DIRECT_ENTRIES = 1 << 24
 VALUE_BYTES = 400
 """An estimate of the memory that one value does not share with others."""
 RETURNED = 0x5A << 56
@@ -54,6 +54,7 @@ class MemoTable:
         self._interruption: BaseException | None = None
         self._tables: list[NativeMemory] = []  # another thread may still be reading an old one
         self._context = NativeMemory(4)
+        self._direct = NativeMemory(DIRECT_ENTRIES, half=True, sparse=True)
         table = weakref.proxy(self)
         self._callbacks = (
             Callback(lambda site, operands: table._evaluate(site, operands)),  # noqa: PLW0108  # no cycle
@@ -65,7 +66,8 @@ class MemoTable:
 
     @property
     def used_bytes(self) -> int:
-        return VALUE_BYTES * len(self.values) + 8 * sum(map(len, self._tables))
+        direct = 4 * min(DIRECT_ENTRIES, len(self.values) * len(self._functions))
+        return VALUE_BYTES * len(self.values) + direct + 8 * sum(map(len, self._tables))
 
     def intern(self, value: Value) -> int:
         """Return the identifier of a value. **Errors** MemoryError if none is left."""
@@ -80,11 +82,14 @@ class MemoTable:
         self, key: Hashable, build: Callable[[], Iterable[Callable[[Value, Value], Value]]]
     ) -> int:
         """Return the first number of consecutive sites, which are built once for each key."""
-        if key not in self._sites:
-            functions = list(build())
-            self._sites[key] = len(self._functions)
-            self._functions += functions
-        return self._sites[key]
+        if (first := self._sites.setdefault(key, len(self._functions))) == len(self._functions):
+            self._functions += build()
+        return first
+
+    def kernel_constants(self) -> dict[str, int]:
+        """Return the constants of the kernel, once all sites are added."""
+        sites = max(1, len(self._functions))
+        return {"RETURNED": RETURNED, "SITES": sites, "DIRECT_ROWS": DIRECT_ENTRIES // sites}
 
     def _evaluate(self, site: int, operands: int) -> int:
         """Return the marked identifier of a result, or -1. The interpreter explains errors."""
@@ -110,7 +115,9 @@ class MemoTable:
 
     def link(self, compile_program: Callable[..., Code], text: str) -> Code:
         """Compile a program that uses this table."""
-        code = compile_program(text, parameters={"MEMO": self._context.address})
+        code = compile_program(
+            text, parameters={"MEMO": self._context.address, "DIRECT": self._direct.address}
+        )
         return _LinkedCode(code, self)
 
     def call(self, function: Function, *args: Any) -> int:

@@ -24,6 +24,7 @@ from ....agree.test_native import counted
 def _interned(monkeypatch):
     monkeypatch.setattr(suitability, "is_large_node_code", lambda spec: True)
     monkeypatch.setattr(memo_table, "FIRST_ENTRIES", 4)
+    monkeypatch.setattr(memo_table, "DIRECT_ENTRIES", 1 << 16)
 
 
 class Id(Sort):
