@@ -93,6 +93,8 @@ def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
         return s, ()
     if leading.overtaken or s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
         return step_down(s)
+    if not leading.waiting and not dict(leading.reported):
+        return s, ()
     free = s.last_executed_slot + len(leading.proposals) + 1
     fresh = max(free, max(dict(leading.reported), default=0) + 1)
     limit = min(fresh + len(leading.waiting), s.last_executed_slot + s.options.window + 1)

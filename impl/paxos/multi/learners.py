@@ -52,6 +52,8 @@ def execute(s: Server, entries: tuple[Entry, ...]) -> Server:
 def learn_slots_chosen_by_leader(s: Server, ballot: Ballot, through: Slot) -> Server:
     """Learn from a leader's report that its proposals up to slot ``through`` are chosen. A server
     that voted for them in that ballot knows the entries."""
+    if through <= s.last_executed_slot:
+        return s
     votes, first = dict(s.durable.votes), s.last_executed_slot + 1
     end = next(
         (at for at in range(first, through + 1) if at not in votes or votes[at].ballot != ballot),

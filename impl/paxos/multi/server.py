@@ -159,6 +159,8 @@ class LeaderState(Struct, frozen=True):
 
 def members_of(groups: Groups) -> tuple[NodeId, ...]:
     """Return the members of any of the groups, each once."""
+    if len(groups) == 1:
+        return tuple(dict.fromkeys(groups[0][1]))
     return tuple(dict.fromkeys(n for _, members in groups for n in members))
 
 
@@ -272,6 +274,8 @@ def recover(me: NodeId, disk: Durable, options: Options) -> tuple[Server, Effect
 def deliver_entries(durable: Durable, delivered: Slot) -> Effects:
     """Deliver what follows a slot, in order: the snapshot if it is later, and the entries."""
     snapshot = durable.snapshot
+    if delivered >= snapshot.through + len(durable.chosen):
+        return ()
     installed: Effects = ()
     if snapshot.through > delivered:
         installed = (Deliver(SnapshotInstalled(snapshot)),)
