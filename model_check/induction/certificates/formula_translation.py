@@ -7,15 +7,19 @@ a certificate prove every obligation about one system, whichever style found the
 
 Each quantifier is lambda-lifted (Johnsson, 1985): every occurrence of a largest subterm without its
 variables becomes a parameter. The body then does not depend on which terms are substituted into it.
+Styles with read triggers have the very same formulas, and large ones. There, subformulas are lifted
+too, and equal subterms share a parameter.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from copy import copy
 
 from ...backends.fol import terms as t
 from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Function, Term
 from ..obligations.proof_obligations import ProofObligation
 from ..solving.queries import Query, QueryEncoder
@@ -27,7 +31,8 @@ __all__ = ["FormulaTranslator", "SymbolTable"]
 class SymbolTable:
     """The symbols and terms that all styles of one proof share."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, shares: bool = False) -> None:
+        self._shares = shares
         self.terms = TermTable({}, {})
         self._names: dict[Function, str] = {}
         self._variables: dict[Term, int] = {}
@@ -85,10 +90,15 @@ class SymbolTable:
                 return bound[term]
             operator, label, parts = terms.rows[term]
             sort = terms.sort[term]
-            if (sort != BOOL or operator == "variable") and inside.isdisjoint(terms.free[term]):
+            may_lift = self._shares or sort != BOOL or operator == "variable"
+            if may_lift and inside.isdisjoint(terms.free[term]):
                 arguments.append(term)
-                return terms.make("parameter", (len(arguments) - 1, sort))
-            return terms.make(operator, label, *map(lift_subterms, parts))
+                lifted = terms.make("parameter", (len(arguments) - 1, sort))
+            else:
+                lifted = terms.make(operator, label, *map(lift_subterms, parts))
+            if self._shares:
+                bound[term] = lifted
+            return lifted
 
         template = lift_subterms(body)
         return terms.make("forall", template, *arguments)
@@ -102,6 +112,12 @@ class FormulaTranslator:
         self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
         self._parameters: dict[Function, Function] = {}
         self._done: dict[Term, int] = {}
+
+    def with_other_hints(self, style: EncodingOptions) -> FormulaTranslator:
+        """Return the translator for another style with read triggers, which has these formulas."""
+        other = copy(self)
+        other.lowering = self.lowering.with_other_hints(style)
+        return other
 
     def action_cases(self, cell: ProofObligation) -> list[SymbolicActionResult]:
         """Return the cases of an obligation's action."""

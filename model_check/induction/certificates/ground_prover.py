@@ -202,15 +202,19 @@ class _CdclSearch:
             )
         return None if farkas is None else self.record_arithmetic_lemma(farkas)
 
-    def disjunctions_to_satisfy(self, literal: int) -> list[Clause]:
-        """The choices that have to be made before a literal is justified."""
+    def disjunctions_to_satisfy(self, literal: int, *, deep: bool = False) -> list[Clause]:
+        """The choices that have to be made before a literal is justified. Those in the arguments
+        of quantifiers seldom matter, and are included only if ``deep``."""
         terms = self.terms
         operator, _, arguments = terms.rows[abs(literal)]
         if operator == "and":
             return [[-x for x in arguments]] if literal < 0 else []
         choices: list[Clause] = []
-        for term in terms.subterms([literal]):
+        inside = terms.subterms([literal]) if deep else [abs(literal)]
+        for term in inside:  # the list grows during iteration
             operator, _, arguments = terms.rows[term]
+            if not deep and operator not in ("and", "ite", "forall", "witness"):
+                inside += [abs(x) for x in arguments if abs(x) not in inside]
             if operator == "ite":
                 choices.append([arguments[0], -arguments[0]])
             elif terms.sort[term] == BOOL and term != abs(literal):
@@ -314,9 +318,15 @@ class _CdclSearch:
                     ),
                     None,
                 )
+            elif choices := self.open_choices_in_arguments():
+                self.agenda += choices
             else:
                 return None
         return None
+
+    def open_choices_in_arguments(self) -> list[Clause]:
+        every = (c for x in self.trail for c in self.disjunctions_to_satisfy(x, deep=True))
+        return [clause for clause in every if self.true.isdisjoint(clause)]
 
     def choose_decision_literal(self) -> int | None:
         """The most active literal that would satisfy an open disjunction of the agenda."""

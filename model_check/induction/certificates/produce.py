@@ -21,6 +21,7 @@ from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
 from .checker import TRUE, Obligation, Premises, System, obligation_title
+from .cuts import GOAL, join_refutations
 from .formula_translation import FormulaTranslator
 from .ground_prover import Instance, Step, refute
 from .links import add_links
@@ -64,7 +65,11 @@ def produce_certificate(
     if not all(r.known is None or r.known.style.sealed for r in results.values()):
         style = replace(style, sealed=False)
     stuttering = conditions.safety_goals if needs_stuttering_invariance(conditions, scope) else ()
-    statement = CertificateTransitionSystem(name, str(scope), conditions, style, stuttering)
+    unneeded = {x.partition("/")[2] for x, r in results.items() if r.status is ProofStatus.IMPLIED}
+    unneeded -= {x[:-1] for r in results.values() for x in r.lemmas if x.endswith("'")}
+    statement = CertificateTransitionSystem(
+        name, str(scope), conditions, style, stuttering, unneeded
+    )
     statement.data = {"theorem": describe_theorem(conditions, scope), **statement.data}
     if parent is not None:
         statement.data["inherits"] = {**parent, "invariants": list(conditions.inherited)}
@@ -99,6 +104,8 @@ def produce_certificate(
     total = len(tasks) + covered
     return Certificate(statement.lowering, statement.data, entries, total, tuple(missing))
 
+
+CONJUNCTS_PER_REFUTATION = 8
 
 MAX_SEQUENTIAL_OBLIGATIONS = 200
 """Up to this many obligations, further processes cost more than they save."""
@@ -155,36 +162,56 @@ class _RefutationProducer:
         result: ObligationResult | None,
     ) -> list[Step] | None:
         own = [cell.property_name] if cell.part is ObligationKind.CONSECUTION else []
-        names = ["negated goal"]
+        names = [GOAL]
         names += [
             f"after {x[:-1]}" if x.endswith("'") else f"invariant {x}" for x in (*own, *lemmas)
         ]
         names += ["guard", *(x for x in allowed if x.startswith("axiom "))]
         premises = {x: self.term_for_certificate_row(allowed[x]) for x in names if x in allowed}
-        if -premises["negated goal"] in (TRUE, *premises.values()):
+        if -premises[GOAL] in (TRUE, *premises.values()):
             return refute(self.terms, premises)
+
+        def query(translate: FormulaTranslator) -> Query | None:
+            return next(
+                (q for q in translate.obligation_queries(cell, lemmas) if q.case == case), None
+            )
+
+        if cell.part is ObligationKind.DEFINED and self.style.by_reads:
+            if (whole := query(self.statement.translate)) is not None:
+                return self.refute_in_parts(whole, premises, result)
+        return self.refute_query(query, premises, result)
+
+    def refute_in_parts(
+        self, whole: Query, premises: Premises, result: ObligationResult | None
+    ) -> list[Step] | None:
+        """Refute a few conjuncts of a long goal at a time."""
+
+        def refute_part(part: Query, goal: int) -> list[Step] | None:
+            return self.refute_query(lambda _: part, {**premises, GOAL: -goal}, result)
+
+        found = {}
+        for part in whole.split_goal(CONJUNCTS_PER_REFUTATION):
+            goal = self.statement.translate(part.goal)
+            if (steps := refute_part(part, goal)) is None:
+                return None
+            found[goal] = steps
+        return join_refutations(self.terms, premises[GOAL], found)
+
+    def refute_query(
+        self,
+        query: Callable[[FormulaTranslator], Query | None],
+        premises: Premises,
+        result: ObligationResult | None,
+    ) -> list[Step] | None:
+        """Refute the premises with the instances that Z3 needs for their query, in some style."""
         asked = set()
         for style, resources, seed, models in self.solver_configurations_to_try(result):
             instantiator = self.quantifier_instantiator_for(style)
-            questions = instantiator.translate.obligation_queries(cell, lemmas)
-            question = next((q for q in questions if q.case == case), None)
-            parts = [] if question is None else [question]
-            if (
-                cell.part is ObligationKind.DEFINED
-                and result
-                and result.known
-                and result.known.split
-            ):
-                parts = [x for q in parts for x in q.split_goal()]
             instances: list[Instance] | None = []
-            for part in parts:
-                more = instantiator.find_refuting_instantiations(
-                    part, style, resources=resources, seed=seed, models=models
+            if (question := query(instantiator.translate)) is not None:
+                instances = instantiator.find_refuting_instantiations(
+                    question, style, resources=resources, seed=seed, models=models
                 )
-                if more is None:
-                    instances = None
-                    break
-                instances = [*(instances or ()), *more]
             if instances is not None and frozenset(instances) not in asked:
                 asked.add(frozenset(instances))
                 if (steps := refute(self.terms, premises, instances)) is not None:
@@ -205,6 +232,8 @@ class _RefutationProducer:
             replace(bare, closed="all"),
             replace(bare, closed="quorums"),
         ]
+        if own.by_reads:
+            others = [replace(own, shallow=not own.shallow), replace(own, integers="all")]
         little = min(self.resources, 5 * max(work, FIRST_TRY_RESOURCES))
         for limit, first in ((little, 0), (self.resources, 3)):
             for seed in range(first, first + 3):
@@ -217,8 +246,11 @@ class _RefutationProducer:
     def quantifier_instantiator_for(self, style: EncodingOptions) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if style not in self._instantiators:
-            lowering = QueryEncoder(self.statement.conditions, style)
-            translator = FormulaTranslator(self.statement.vocabulary, lowering)
+            if style.by_reads:
+                translator = self.statement.translate.with_other_hints(style)
+            else:
+                lowering = QueryEncoder(self.statement.conditions, style)
+                translator = FormulaTranslator(self.statement.vocabulary, lowering)
             self._instantiators[style] = QuantifierInstantiator(translator)
         return self._instantiators[style]
 

@@ -47,6 +47,7 @@ class CertificateTransitionSystem:
 
     ``scope`` is what the verdict covers, in words. ``style`` decides how orders and records are
     encoded; ``stuttering`` names the step invariants that must hold of a step that changes nothing.
+    The ``unneeded`` invariants are neither proved nor assumed after a step.
     """
 
     def __init__(
@@ -56,10 +57,12 @@ class CertificateTransitionSystem:
         conditions: VerificationConditions,
         style: EncodingOptions,
         stuttering: Collection[str],
+        unneeded: Collection[str] = (),
     ) -> None:
         self.conditions = conditions
-        self.style = EncodingOptions(order=style.order, sealed=style.sealed)
-        self.vocabulary = SymbolTable()
+        plain = EncodingOptions(order=style.order, sealed=style.sealed)
+        self.style, self._unneeded = style if style.by_reads else plain, unneeded
+        self.vocabulary = SymbolTable(shares=style.by_reads)
         self.numbering = CertificateTermNumbering(self.vocabulary.terms)
         self.numbering(TRUE)
         self.cells = {
@@ -212,7 +215,7 @@ class CertificateTransitionSystem:
         number, symbol = self._translate_and_number_formula, self.vocabulary.declare_function
         for i, case in enumerate(self.translate.action_cases(definedness)):
             after = {
-                x: lowering.encode_post_state_invariant(x, case)
+                x: t.TRUE if x in self._unneeded else lowering.encode_post_state_invariant(x, case)
                 for x in self.conditions.invariants_by_name
             }
             after |= {x.property_name: lowering.goal_formula(x, case) for x in steps.values()}
