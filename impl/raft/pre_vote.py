@@ -18,11 +18,12 @@ from .terms import adopt
 __all__ = ["on_pre_vote", "on_pre_vote_reply", "poll"]
 
 
-def poll(s: Server) -> tuple[Server, Effects]:
-    """Ask who would vote for this server in the next term."""
-    s = replace(s, role=Role.PRE_CANDIDATE, leader=None, votes=frozenset({s.me}))
-    if s.configuration.quorum(s.votes):
+def poll(s: Server, skip: bool = False) -> tuple[Server, Effects]:
+    """Ask who would vote for this server in the next term. With ``skip``, or if its own vote is
+    a quorum, start the election at once."""
+    if skip or s.configuration.quorum(frozenset({s.me})):
         return campaign(s)
+    s = replace(s, role=Role.PRE_CANDIDATE, leader=None, votes=frozenset({s.me}))
     ask = PreVote(s.term + 1, s.log.last_index, s.log.last_term)
     return s, (election_timer(s), *[Send(to, ask) for to in voters(s)])
 

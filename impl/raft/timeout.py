@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ..core import SetTimer
-from .elections import campaign, may_stand
+from .elections import may_stand
 from .pre_vote import poll
 from .requests import ForgetLeader
 from .server import Effects, Role, Server, Timer
@@ -22,7 +22,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
         return replace(s, recent=False), (SetTimer(Timer.ELECTION, 0, s.config.election_ticks),)
     if not may_stand(s):
         return s, ()
-    return poll(s) if s.config.pre_vote else campaign(s)
+    return poll(s, skip=not s.config.pre_vote)
 
 
 def forget_leader(s: Server, _: ForgetLeader) -> tuple[Server, Effects]:

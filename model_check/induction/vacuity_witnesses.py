@@ -288,7 +288,8 @@ class _WitnessSearch:
             path = path.extended_by(chance.choice(by_action[chance.choice(sorted(by_action))]))
 
     def follow_scenario(self, scenario: Sequence[str]) -> bool:
-        """Take these steps for as long as they change the state; return whether that was enough."""
+        """Take these steps for as long as they change the state; return whether that was enough.
+        Of several that match, one that was not taken yet comes first."""
         system = self.system
         path = next(map(Path, system.initial()), None)
         for words in map(str.split, scenario):
@@ -299,11 +300,14 @@ class _WitnessSearch:
                 self.record_action_taken(path.last, step)
             named = [x for x in steps if self._describe_step(x)[: len(words)] == words]
             changes = [x for x in named if x.target != path.last]
+            taken = [(x.action, x.arguments) for x in path.steps]
+            changes.sort(key=lambda x: (x.action, x.arguments) in taken)
             path = path.extended_by(changes[0]) if changes else None
         return self.is_done
 
     def _describe_step(self, step: Transition) -> list[str]:
-        return [step.action, *map(str, self.system.arguments_by_name(step).values())]
+        arguments = map(str, self.system.arguments_by_name(step).values())
+        return " ".join((step.action, *arguments)).split()
 
     def record_action_taken(self, source: State, step: Transition) -> None:
         if step.action not in self.found.fired:

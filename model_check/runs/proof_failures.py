@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from ...spec.lang.restriction import contracts_of
 from ...spec.lang.values import Map
 from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.counterexample import Behaviour
@@ -15,8 +17,13 @@ from ..answers.terminal import width
 from ..answers.text_report import wrap_with_hanging_indent
 from ..answers.value_formatting import is_record, record_fields
 from ..answers.verdict import ExitCode
+from ..frontend.read import read
 from ..induction.bounded.cores import NOT_INDUCTIVE
-from ..induction.obligations.proof_obligations import RefinementPremise, VerificationConditions
+from ..induction.obligations.proof_obligations import (
+    RefinementPremise,
+    VerificationConditions,
+    model_without_sort_sizes,
+)
 from ..induction.solving.prover import ProofStatus
 from ..induction.vacuity_witnesses import InvariantViolation
 from ..ir import nodes as n
@@ -57,7 +64,21 @@ def format_open_obligations(
         yield from _format_cti(answer, cti, paint, details=details)
     elif asked:
         for cell in (c for c in p.conditions.obligations if c.name == asked[0].name):
-            yield from _format_places(cell.goal, cell.action)
+            handler = find_handler(p.conditions, cell.action_name)
+            yield from _format_places(cell.goal, handler or cell.action)
+            if handler and cell.goal and (claim := cell.goal.doc.partition("\n\n")[0]):
+                yield from _fit([f"It may break this: {' '.join(claim.split())}"], 3, "  ")
+
+
+def find_handler(conditions: VerificationConditions, action: str) -> n.Function | None:
+    """Return the function of a core after which an action of its cluster model is named."""
+    proof = conditions.proof
+    if "step" not in contracts_of(proof.of):
+        return None
+    functions = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
+    names = (action, f"on_{action}", f"{action}_step", *["recovered"] * (action == "restart"))
+    own = (f for f in functions if f.name.rpartition(".")[2] in names and f.result is not None)
+    return next((replace(f, name=f.name.rpartition(".")[2]) for f in own), None)
 
 
 def _format_cti(
@@ -87,7 +108,7 @@ def _format_cti(
     yield from _format_places(None if lemma else goal, action)
 
 
-def _format_places(*parts: n.Property | n.Action | None) -> Iterator[str]:
+def _format_places(*parts: n.Property | n.Action | n.Function | None) -> Iterator[str]:
     for part in parts:
         if part is not None and Path(part.span.file).is_file():
             yield f"  {part.name} is at {part.span}"
@@ -205,6 +226,9 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield f"  next: `ballotproof {search} {quote_word(target)}` looks for a real violation"
     elif not asked:
         return
+    elif "step" in contracts_of(found.proof.of):  # a core is too large for `--bounded` or `--auto`
+        yield "  The code may be wrong, or the lemma may no longer describe it."
+        yield f"  next: `ballotproof sweep {quote_word(target)}` looks for a real violation"
     elif all(isinstance(x, RefinementPremise) for x in premises):
         yield "  The mapping may be wrong, or a lemma or an entry of `witnesses` may be missing;"
         yield "  `ballotproof check` looks for a counterexample in a model of the proof's class."

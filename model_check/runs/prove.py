@@ -37,6 +37,7 @@ from ..induction.solving.prover import ObligationResult, ProofStatus, Prover, Pr
 from ..induction.solving.queries import is_trivially_preserved
 from ..induction.solving.strategies import fallback_encodings, first_attempt_encoding
 from ..induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
+from ..validation.proofs.contracts import run_contract_tests
 from ..validation.proofs.instances import ValidationSummary, validate_proof
 
 __all__ = ["ProofResult", "cpu_time_s", "cross_check_encodings_with_python", "prove"]
@@ -168,6 +169,7 @@ def prove(
             "leave out --minimise"
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
+    run_contract_tests(proof)
     conditions = mark_inherited_invariants(
         add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
     )
@@ -298,11 +300,15 @@ def _classify_logic_fragment(
     """Return the logic fragment of all these obligations; None if one is not first-order."""
     sealed = all(r.status.holds and (r.known is None or r.known.style.sealed) for r in results)
     style = fallback_encodings(first_attempt_encoding(prover.conditions))["all unfolded"]
-    if prover.conditions.proof.triggers == "solver":  # its own formulas are unfolded already
+    if style.by_reads:  # its own formulas are unfolded already
         style = first_attempt_encoding(prover.conditions)
     lowering = prover.encoder_for_options(style if sealed else replace(style, sealed=False))
     formulas: dict[Term, None] = {}
     try:
+        if style.by_reads:  # such proofs are large, and their lemmas alone usually have a cycle
+            lemmas = map(lowering.encode_pre_state_invariant, prover.conditions.invariants_by_name)
+            if (found := classify_logic_fragment(lemmas)).circle:
+                return found
         for cell in cells:
             if is_trivially_preserved(cell):
                 continue

@@ -62,11 +62,11 @@ class Proof:
     ``prove --bounded`` says which of them would exclude the first state of a counterexample to
     induction. An invariant of ``of`` can be a candidate only if ``goals`` leaves it out.
 
-    With ``triggers="solver"``, the solver chooses the triggers for integers itself, and gets only
-    the lemmas of the hints.
-
     ``scenario`` leads the search of an instance to actions that random walks seldom reach. Each
     step is an action with its first arguments, such as ``"on_vote s1 s2"``.
+
+    ``contract_tests`` compare code that the proof does not read with what stands in its place. Each
+    is called with many seeded ``random.Random`` objects first, and raises if they differ.
 
     With ``quorums_intersect=False`` the proof does not assume that any two quorums intersect, so it
     covers protocols whose actions themselves test which sets are quorums.
@@ -105,8 +105,9 @@ class Proof:
     refinements: Sequence[str] = field(default=(), kw_only=True)
     abstract_steps: Mapping[Method, Sequence[Method]] = field(default_factory=dict)
     witnesses: Mapping[Method, Method] = field(default_factory=dict)
-    triggers: Literal["tags", "reads", "solver"] = "tags"
+    triggers: Literal["tags", "reads"] = "tags"
     scenario: Sequence[str] = ()
+    contract_tests: Sequence[Callable[[Any], None]] = field(default=(), kw_only=True)
     inherits: Proof | None = field(default=None, repr=False)
     span: Span | None = field(default=None, compare=False, repr=False)  # where it is written
 
@@ -164,8 +165,8 @@ class Proof:
         yield "inherits", lambda x: x is None or isinstance(x, Proof), "a proof", example
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
-        wanted = '"tags", "reads" or "solver"'
-        yield "triggers", lambda x: x in ("tags", "reads", "solver"), wanted, 'triggers="tags"'
+        wanted = '"tags" or "reads"'
+        yield "triggers", lambda x: x in ("tags", "reads"), wanted, 'triggers="tags"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
         yield "lemmas", _is_lemma_mapping, "a dict of tuples of names", example
         example = "fairness=[weakly_fair(...)]"
@@ -174,6 +175,12 @@ class Proof:
         yield "rankings", _is_list_of(Ranking), "a list of rankings", example
         yield "timing", _is_list_of(str), "a list of strings", 'timing=["timeouts settle"]'
         yield "scenario", _is_list_of(str), "a list of strings", 'scenario=["timeout s1"]'
+        yield (
+            "contract_tests",
+            _is_list_of(FunctionType),
+            "a list of functions",
+            "contract_tests=[log]",
+        )
 
     def evaluate_assumptions(
         self, model: Model, universe: Universe | None = None

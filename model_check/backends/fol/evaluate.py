@@ -302,7 +302,7 @@ class SymbolicEvaluator:
             names = [name for name, _ in rec.sort.fields]
             i = names.index(e.name)
             part = rec.parts[i]
-            if str(e.sort) != str(rec.sort.fields[i][1]) and not isinstance(part, OptionValue):
+            if not isinstance(part, OptionValue):
                 part = _wrap_if_optional(part, e.sort)
             result = part if result is None else ite_value(when, part, result)
         assert result is not None

@@ -97,11 +97,14 @@ class ReadTriggers:
         if applied and all(x.name.endswith(".<=") for x in applied):
             return ()  # the solver's own patterns suit the axioms of an order
         reads = dict.fromkeys(y for x in applied for y in self._readable(x, f))
+        keys = [x for x in f.binders if x.sort not in self._signature.subsets]
+        whole = [y for y in reads if all(x in keys and x in y.args for x in f.binders)]
         choices = [
-            [_tag(x), *(y for y in reads if x in y.args and x.sort not in self._signature.subsets)]
+            [_tag(x), *(y for y in reads if x in keys and x in y.args and y not in whole)]
             for x in f.binders
         ]
-        return [tuple(dict.fromkeys(p)) for p in islice(product(*choices), MAX_PATTERNS)]
+        combined = (tuple(dict.fromkeys(p)) for p in islice(product(*choices), MAX_PATTERNS))
+        return [*combined, *((y,) for y in whole)]
 
     def _readable(self, x: Term, f: Term) -> Iterator[Term]:
         """Yield the forms of an application that can be in a pattern of the quantifier ``f``."""
@@ -109,7 +112,17 @@ class ReadTriggers:
         for y in (looked, x) if len(looked.args) < len(x.args) else (looked,):
             is_flat = all(a in f.binders or a.free.isdisjoint(f.binders) for a in y.args)
             if is_flat and y.free <= f.free.union(f.binders) and not y.name.endswith(".<="):
-                yield y
+                for args in islice(product(*map(_alternatives, y.args)), MAX_PATTERNS // 4):
+                    assert y.function is not None
+                    yield t.apply_function(y.function, args)
+
+
+@cache
+def _alternatives(x: Term) -> tuple[Term, ...]:
+    """Return the branches of a conditional, which a pattern cannot contain."""
+    if x.op != "ite":
+        return (x,)
+    return tuple(dict.fromkeys((*_alternatives(x.args[2]), *_alternatives(x.args[1]))))
 
 
 def _tag(x: Term) -> Term:

@@ -134,7 +134,7 @@ class EncodingOptions:
 class Signature:
     """The symbols of one specification under one set of options, declared on first use.
 
-    ``unsaid`` are the functions whose laws the options omit, ``subsets`` the quorum sorts, and
+    ``unsaid`` are the functions whose laws the options may omit, ``subsets`` the quorum sorts, and
     ``constants`` those that :meth:`fresh_constant` has made, in order.
     """
 
@@ -375,9 +375,9 @@ class Signature:
                 Function(f"{_prefixed_sort_name(sort)}.some", (), self.sort_name(sort))
             )
             self.laws[f] = self.trigger_tag_facts([(some, sort)])  # there is at least one
-            if sort.intersecting and not self.style.laws:
+            if sort.intersecting:
                 self.unsaid.add(f)
-            elif sort.intersecting:
+            if sort.intersecting and self.style.laws:
                 a = self.make_guarded_element_family("q", sort, lambda _: t.TRUE)
                 b = self.make_guarded_element_family("r", sort, lambda _: t.TRUE)
                 q, r = as_term(a.value), as_term(b.value)
@@ -677,7 +677,8 @@ class Signature:
                 if f in seen:
                     continue
                 seen.add(f)
-                for law in (*self.axioms.get(f, ()), *self.laws.get(f, ())):
+                is_omitted = self.style.by_reads and not self.style.laws and f in self.unsaid
+                for law in (*self.axioms.get(f, ()), *(() if is_omitted else self.laws.get(f, ()))):
                     if law not in result:
                         result[law] = None
                         work.append(law)

@@ -130,9 +130,8 @@ class ThresholdEncoder:
             self.found[q.sort] = threshold
             f = (member if electorate is None else _in_electorate(x, q)).function
             assert f is not None
-            if not self.signature.style.laws:
-                self.signature.unsaid.add(f)
-            elif electorate is not None:  # these need no assumptions
+            self.signature.unsaid.add(f)
+            if self.signature.style.laws and electorate is not None:  # these need no assumptions
                 claims = derive_intersections([threshold], (), ())
                 self.signature.laws[f] = list(map(self.axiom, claims))
         within = t.forall(every.binders, guard, body, every.patterns)

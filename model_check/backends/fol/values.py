@@ -268,6 +268,7 @@ def map_with_entry(of: MapValue, key: Value, value: Value) -> MapValue:
     if not (isinstance(key, Term) and isinstance(value, RecordValue)):
         return MapValue(lambda k: ite_value(values_equal(k, key), value, of.at(k)))
     base = of.update[0] if of.update and of.update[1] is key else of
+    replaced = base.at(key)
     last: list[Value] = []  # the key, old entry and new entry of the latest lookup
 
     def entry_at(k: Value) -> Value:
@@ -275,10 +276,23 @@ def map_with_entry(of: MapValue, key: Value, value: Value) -> MapValue:
             return value
         old = base.at(k)
         if not (last and last[0] is k and last[1] is old):
-            last[:] = k, old, ite_value(values_equal(k, key), value, old)
+            last[:] = k, old, _with_changed_fields(values_equal(k, key), replaced, value, old)
         return last[2]
 
     return MapValue(entry_at, (base, key, value))
+
+
+def _with_changed_fields(is_key: Term, replaced: Value, new: Value, old: Value) -> Value:
+    """Build ``new`` if ``is_key``, else ``old``, given that ``old`` equals ``replaced`` if
+    ``is_key``. So a property of the fields that stay is the same formula after the update."""
+    match replaced, new, old:
+        case _ if new is replaced:
+            return old
+        case RecordValue(a, xs), RecordValue(b, ys), RecordValue(c, zs) if a == b == c:
+            parts = zip(xs, ys, zs, strict=True)
+            return RecordValue(a, tuple(_with_changed_fields(is_key, *x) for x in parts))
+        case _:
+            return ite_value(is_key, new, old)
 
 
 def _ite_set(test: Term, a: SetValue, b: SetValue) -> SetValue:

@@ -9,7 +9,7 @@ again. Otherwise the stored lemmas are tried first.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import astuple, replace
+from dataclasses import astuple, fields, is_dataclass, replace
 from functools import cache
 from pathlib import Path
 from typing import Generic, TypeVar, assert_never
@@ -147,11 +147,37 @@ def _serialise_node(x: n.FieldDecl | n.Action | n.Property) -> str:
         case n.FieldDecl():
             return repr((x.name, x.sort, astuple(x.sort)))  # `repr` does not tell dicts from sets
         case n.Action():
-            return repr((x.parameters, x.body))
+            return _serialise_tree((x.parameters, x.body))
         case n.Property():
-            return repr(replace(x, doc=""))
+            return _serialise_tree(replace(x, doc=""))
         case _:
             assert_never(x)
+
+
+def _serialise_tree(root: object) -> str:
+    """Serialise what ``repr`` shows, but each distinct subtree once: every expression has a sort,
+    and that of a server is long."""
+    rows: dict[str, int] = {}
+    known: dict[int, int] = {}
+
+    def number_of(x: object) -> int:
+        if id(x) not in known:
+            names = _shown_fields(type(x))
+            if names is None and type(x) is not tuple:
+                row = repr(x)
+            else:
+                parts = x if type(x) is tuple else [getattr(x, name) for name in names or ()]
+                row = f"{type(x).__name__}{[number_of(y) for y in parts]}"
+            known[id(x)] = rows.setdefault(row, len(rows))
+        return known[id(x)]
+
+    number_of(root)
+    return "\n".join(rows)
+
+
+@cache
+def _shown_fields(cls: type) -> tuple[str, ...] | None:
+    return tuple(f.name for f in fields(cls) if f.repr) if is_dataclass(cls) else None
 
 
 @cache

@@ -43,6 +43,7 @@ from ..obligations.proof_obligations import (
 from .cache import CachedProof, CachedProofs, hash_obligation_inputs
 from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
+    BY_READS,
     FIRST_TRY_RESOURCES,
     LemmaHint,
     ProofStrategy,
@@ -151,6 +152,7 @@ class Prover:
     cores: OnDemand | None = None
     _lowerings: dict[EncodingOptions, QueryEncoder] = field(default_factory=dict)
     _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    _positions: dict[str, int] = field(default_factory=dict)
     _in_haste: bool = False
 
     def encoder_for_options(self, style: EncodingOptions) -> QueryEncoder:
@@ -158,7 +160,10 @@ class Prover:
         formulas later."""
         style = replace(style, closed="", seeded=False)
         if style not in self._lowerings:
-            self._lowerings[style] = QueryEncoder(self.conditions, style)
+            if style.by_reads and style != BY_READS:
+                self._lowerings[style] = self.encoder_for_options(BY_READS).with_other_hints(style)
+            else:
+                self._lowerings[style] = QueryEncoder(self.conditions, style)
         return self._lowerings[style]
 
     def prove(
@@ -259,25 +264,33 @@ class Prover:
                 known = self.prove_obligation(cell, among)
             if known.status.holds:
                 found.append(known)
-                self._implied[p.name] = known.lemmas
+                self.record_implied_invariant(p.name, known.lemmas)
         return found
 
     def record_implied_invariant(self, claim: str, lemmas: tuple[str, ...]) -> None:
         """Record that an invariant follows from ``lemmas`` in every state, as proved elsewhere."""
         self._implied[claim] = lemmas
+        self._positions = {}
 
     def is_derived_from_invariant(self, name: str, claim: str) -> bool:
         """Return whether ``name`` is ``claim``, or is implied by invariants that depend on it."""
-        return name == claim or any(
-            self.is_derived_from_invariant(x, claim) for x in self._implied.get(name, ())
-        )
+        return claim in self._with_premises(name)
+
+    def _with_premises(self, name: str) -> list[str]:
+        found = [name]
+        for x in found:  # the list grows during iteration
+            found += [y for y in self._implied.get(x, ()) if y not in found]
+        return found
 
     def position_in_proof_order(self, name: str) -> int:
         """Return an invariant's position in the proof order; an implied one has that of its last
         premise."""
-        if name in self._implied:
-            return max(map(self.position_in_proof_order, self._implied[name]), default=0)
-        return self.conditions.invariant_order_indices[name]
+        order = self.conditions.invariant_order_indices
+        if name not in self._implied:
+            return order[name]
+        return max(
+            (order[x] for x in self._with_premises(name) if x not in self._implied), default=0
+        )
 
     def post_state_hypotheses(self, cell: ProofObligation) -> list[str]:
         """Return the primed invariants that may be assumed in the post-state: those whose
@@ -289,11 +302,10 @@ class Prover:
         if cell.part is not ObligationKind.CONSECUTION:
             return []
         here = self.conditions.invariant_order_indices[cell.property_name]
-        return [
-            f"{x}'"
-            for x in self.conditions.invariants_by_name
-            if self.position_in_proof_order(x) < here
-        ]
+        if not self._positions:
+            names = self.conditions.invariants_by_name
+            self._positions = {x: self.position_in_proof_order(x) for x in names}
+        return [f"{x}'" for x, position in self._positions.items() if position < here]
 
     # --------------------------------------------------------------------------- one obligation
     def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
@@ -410,9 +422,6 @@ class Prover:
             min(most, x)
             for x in (FIRST_TRY_RESOURCES // 4, FIRST_TRY_RESOURCES, 3 * FIRST_TRY_RESOURCES)
         )
-        if self.conditions.proof.triggers == "solver":
-            yield from self.solver_trigger_strategies(cell, named)
-            return
         if among is not None:
             yield from self.cheap_implication_strategies(cell, among)
             if self.settings.thorough and not self._in_haste:
@@ -463,13 +472,14 @@ class Prover:
                 main, named[:1], [min(most, FIRST_TRY_RESOURCES)], styles=0
             )
             named = named[1:]
-        yield from strategies_by_reads(main, named[0], min(most, 10 * FIRST_TRY_RESOURCES))
+        split = cell.part is ObligationKind.DEFINED and cell.action is not None
+        yield from strategies_by_reads(main, named[0], min(most, 10 * FIRST_TRY_RESOURCES), split)
         if self.settings.thorough and not self._in_haste:
-            yield from strategies_by_reads(main, named[0], most)
+            yield from strategies_by_reads(main, named[0], most, split)
             cited = (*named[0].lemmas, *named[-1].lemmas)
             usable = self.usable_hypothesis_names(cell, among)
             wider = self.make_lemma_hint(cell, named[-1].name, cited, usable)
-            yield from strategies_by_reads(main, wider, min(most, 5 * FIRST_TRY_RESOURCES))
+            yield from strategies_by_reads(main, wider, min(most, 5 * FIRST_TRY_RESOURCES), split)
 
     def shallow_strategies(
         self, cell: ProofObligation, hints: Sequence[LemmaHint], limit: int
@@ -525,21 +535,6 @@ class Prover:
                 yield from islice(strategies_with_opaque_subformulas(first, [h], small), 1)
         reasons = [h for h in named if h.name == "reasons of the text"]
         yield from escalating_strategies(first, written or reasons, [ample], styles=0)
-
-    def solver_trigger_strategies(
-        self, cell: ProofObligation, named: Sequence[LemmaHint]
-    ) -> Iterator[ProofStrategy]:
-        """Yield the strategies of ``Proof(triggers="solver")``, first without the quorum axioms.
-        They try only the implications that the author names."""
-        main, limit = default_encoding(self.conditions), self.settings.resources
-        if cell.part is ObligationKind.IMPLIED and cell.name not in self.conditions.proof.lemmas:
-            return
-        hint = next(h for h in named if h.name != "goal only")
-        if self._in_haste or not self.settings.thorough:
-            limit = min(limit, 15 * FIRST_TRY_RESOURCES)
-        bare, split = replace(main, laws=False), cell.part is ObligationKind.DEFINED
-        yield ProofStrategy(f"{hint.name}, without laws", hint.lemmas, bare, limit, split)
-        yield ProofStrategy(hint.name, hint.lemmas, main, limit, split)
 
     def cheap_implication_strategies(
         self, cell: ProofObligation, among: Sequence[str]

@@ -8,6 +8,7 @@ several queries, and all of them must be unsatisfiable.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from copy import copy
 from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
@@ -48,10 +49,10 @@ class Query:
     tests: tuple[Term, ...] = ()
     case: int = 0
 
-    def split_goal(self) -> list[Query]:
+    def split_goal(self, most: int = GOALS_PER_QUERY) -> list[Query]:
         """Return queries with a few conjuncts of the goal each."""
         parts = t.conjuncts(self.goal)
-        groups = (parts[i : i + GOALS_PER_QUERY] for i in range(0, len(parts), GOALS_PER_QUERY))
+        groups = (parts[i : i + most] for i in range(0, len(parts), most))
         return [replace(self, goal=t.conjunction(x)) for x in groups]
 
 
@@ -106,6 +107,16 @@ class QueryEncoder:
         self._cases: dict[int, tuple[n.Action, list[SymbolicActionResult]]] = {}
         self._parts: dict[str, set[Term]] = {}
         self._made: dict[tuple[object, ...], Any] = {}
+
+    def with_other_hints(self, style: EncodingOptions) -> QueryEncoder:
+        """Return an encoder that shares these formulas. That suits the styles with read triggers,
+        which differ only in what is added to a finished query."""
+        other = copy(self)
+        other.style, other.signature = style, replace(self.signature, style=style)
+        other.assumptions = self.assumptions
+        extrema = self.evaluator.extremum_encoder.meanings
+        other._add_read_triggers = ReadTriggers(other.signature, extrema)
+        return other
 
     def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
         """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""
@@ -241,7 +252,7 @@ class QueryEncoder:
         """Return whether this style omits an assumption or axiom that is relevant to a problem."""
         if self.style.laws:
             return False
-        if self.conditions.assumptions:
+        if self.conditions.assumptions or self.style.by_reads:
             return True
         return any(
             not self.signature.unsaid.isdisjoint(t.function_symbols_in(f)) for _, f in problem

@@ -17,6 +17,7 @@ from ...ir import walk
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
+    "BY_READS",
     "FIRST_TRY_RESOURCES",
     "LemmaHint",
     "ProofStrategy",
@@ -32,6 +33,9 @@ __all__ = [
     "strategies_with_opaque_subformulas",
     "strategies_without_triggers",
 ]
+
+BY_READS = EncodingOptions(tags=False, by_reads=True)
+"""The main style of ``Proof(triggers="reads")``."""
 
 FIRST_TRY_RESOURCES = 200_000
 """The limit for a first attempt, in Z3's resource units: one or two tenths of a second."""
@@ -64,14 +68,14 @@ class ProofStrategy:
 def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
     if conditions.proof.triggers == "reads":
-        return EncodingOptions(tags=False, by_reads=True)
-    if conditions.proof.triggers == "solver":
-        return EncodingOptions(order=conditions.proof.order, integers="untagged")
+        return BY_READS
     return EncodingOptions(order=conditions.proof.order, integers="looked up", named=True)
 
 
 def first_attempt_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
+    if conditions.proof.triggers == "reads":
+        return BY_READS
     return replace(
         default_encoding(conditions), sealed=bool(conditions.opaque_record_rewriter.records)
     )
@@ -172,16 +176,20 @@ def strategies_without_triggers(
 
 
 def strategies_by_reads(
-    main: EncodingOptions, hint: LemmaHint, limit: int
+    main: EncodingOptions, hint: LemmaHint, limit: int, split: bool
 ) -> Iterator[ProofStrategy]:
     """Yield the variations of a style with read triggers. Few obligations need the quorum axioms,
     and ``shallow`` then only changes the order in which the solver splits cases."""
     bare = replace(main, laws=False)
-    yield ProofStrategy(hint.name, hint.lemmas, main, limit // 4)
     shallow = replace(bare, shallow=True)
-    wider = replace(shallow, integers="all")
-    for said, style in ((", shallow", shallow), ("", bare), (", at all keys", wider)):
-        yield ProofStrategy(f"{hint.name}, without laws{said}", hint.lemmas, style, limit)
+    for said, style, most in (
+        (", without laws", bare, limit // 4),
+        ("", main, limit // 8),
+        (", without laws, shallow", shallow, limit),
+        (", without laws", bare, limit),
+        (", without laws, at all keys", replace(shallow, integers="all"), limit),
+    ):
+        yield ProofStrategy(hint.name + said, hint.lemmas, style, max(1, most), split)
 
 
 def assumes_own_invariant(cell: ProofObligation) -> bool:

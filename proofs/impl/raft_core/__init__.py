@@ -1,1 +1,1 @@
-"""The Raft core as a protocol, for the search and the proof in :mod:`..raft`."""
+"""The Raft core as a protocol, and the lemmas of the proof in :mod:`..raft`."""
