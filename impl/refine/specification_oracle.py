@@ -10,7 +10,6 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.model import Model
 from ...spec.lang.network import Network
-from ...spec.lang.values import Set
 
 __all__ = ["Action", "SpecificationOracle"]
 
@@ -37,11 +36,6 @@ class SpecificationOracle:
         return tuple(
             name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Network
         )
-
-    @property
-    def set_valued_field_names(self) -> tuple[str, ...]:
-        """The fields that are sets."""
-        return tuple(name for name, (t, _) in self.execution.fields.items() if get_origin(t) is Set)
 
     def elements_of_sort(self, sort: type[Any]) -> tuple[Any, ...]:
         """Return the elements of a sort, in order."""

@@ -121,6 +121,13 @@ SUBTLE = tuple(
             "lease",
         ),
         (
+            "a lease begins with an unconfirmed round",
+            "raft.reads",
+            "begun[done - 1][1] if",
+            "begun[-1][1] if",
+            "leases, snap",
+        ),
+        (
             "a restarted follower forgets the lease",
             "raft.restart",
             "recent=config.check_quorum,",

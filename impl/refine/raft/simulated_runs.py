@@ -91,6 +91,7 @@ class SimulationConverter(GroupTraceConverter):
         self.program = program
         self.now: dict[NodeId, int] = {}
         self.values: dict[tuple[tuple[NodeId, ...], bool], int] = {}
+        self.round_starts: dict[tuple[int, int], int] = {}  # by term and round
         self.diskless: set[NodeId] = set()
         self.diskless_replies: set[int] = set()  # by identity: an equal one may have come before
         self.configuration = program.initial  # of the server that takes the step, before it
@@ -112,6 +113,7 @@ class SimulationConverter(GroupTraceConverter):
             self.now[x.node] = getattr(x.given, "now", self.now[x.node])
             yield from self.convert_observed(x)
             self.check_progress_and_snapshot(x.before, x.after)
+            self.check_lease(x)
 
     def convert_observed(self, x: Observed) -> Iterator[Line]:
         s, given, before, effects = format_server_name(x.node), x.given, x.before, x.effects
@@ -207,6 +209,15 @@ class SimulationConverter(GroupTraceConverter):
                     pass
                 case _:
                     raise Violation(f"server {x.node} has lost its disk, and sends {m}")
+
+    def check_lease(self, x: Observed) -> None:
+        s = x.after
+        if s.role is Role.LEADER:
+            for n in range(x.before.reads.round, s.reads.round + 1):
+                self.round_starts.setdefault((s.term, n), self.now[x.node])
+            start = self.round_starts[s.term, min(s.reads.confirmed, s.reads.round)]
+            if s.reads.lease is not None and s.reads.lease > start:
+                raise Violation(f"the lease of leader {s.me} begins after its confirmed round")
 
     def check_progress_and_snapshot(self, before: Server, s: Server) -> None:
         for r, p in s.progress if s.role is Role.LEADER else ():

@@ -30,7 +30,6 @@ DIRECT: int
 DIRECT_ROWS: int
 MEMO: int
 PERMUTATIONS: int
-RETURNED: int
 SITES: int
 SLOTS: int
 SLOT_MOVES: tuple[int, ...]

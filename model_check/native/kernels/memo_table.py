@@ -1,8 +1,8 @@
 """The memo table of :mod:`..lower.interned`: open addressing with double hashing.
 
 The words at MEMO are the address of the table, the callbacks that evaluate a site and allocate a
-table, and a lock for writers. A table has its mask and its count, and then two words for each
-entry: the operands, and the site above the result. Sites count from 1 there, so 0 is a free entry.
+table, a lock for writers, and the table that was allocated last. A table has its mask and its
+count, and then two words for each entry: the operands, and the site plus 1 above the result.
 Entries never change, so readers take no lock.
 
 Most sites have one operand. For the first DIRECT_ROWS identifiers, the array DIRECT has a row with
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
         load_acquire,
         store_release,
     )
-    from .generated import DIRECT, DIRECT_ROWS, MEMO, RETURNED, SITES
+    from .generated import DIRECT, DIRECT_ROWS, MEMO, SITES
     from .intrinsics import ld, ld32, lshr, sto, sto32, wmul
 
 
@@ -41,7 +41,10 @@ def fill_direct_entry(site: int, a: int) -> int:
 
 
 def ask_python(site: int, operands: int) -> int:
-    result = call_function_pointer(ld(MEMO, 1), site, operands) ^ RETURNED
+    """Return a site's result, or -1. The callback must echo a tag, because one that a signal
+    interrupts returns an arbitrary word, perhaps that of the call before."""
+    tag = hash_lookup(site, operands & 0xFFFFFFFF, operands >> 32) << 32 | 1 << 62
+    result = call_function_pointer(ld(MEMO, 1), tag | site, operands) ^ tag
     return -1 if lshr(result, 32) else result
 
 
@@ -79,8 +82,9 @@ def add_memo_entry(table: int, operands: int, entry: int) -> int:
 
 def grow_memo_table(old: int) -> int:
     """Move the entries to a table of twice the size, and return that, or 0."""
-    table = call_function_pointer(ld(MEMO, 2), 2 * ld(old, 0) + 2, 0) ^ RETURNED
-    if lshr(table, 56):
+    call_function_pointer(ld(MEMO, 2), 2 * ld(old, 0) + 2, 0)
+    table = ld(MEMO, 4)
+    if table == old:
         return 0
     for i in range(ld(old, 0) + 1):
         if ld(old, 3 + 2 * i):

@@ -270,8 +270,11 @@ class RaftCluster(Protocol):
 
     @invariant
     def committed_is_applied(self) -> bool:
-        """A state machine has exactly the entries that its server knows to be committed."""
-        return all(len(h.machine) == h.server.commit for h in self.hosts.values())
+        """A state machine has exactly the committed entries, and a snapshot has no others."""
+        return all(
+            len(h.machine) == h.server.commit >= h.server.snapshot_index
+            for h in self.hosts.values()
+        )
 
     @invariant
     def stored(self) -> bool:
@@ -298,7 +301,9 @@ def is_running(s: core.Server, timer: core.Timer, candidates: int) -> bool:
 
 def requests_to(host: Host, last_applied: int) -> frozenset[core.Input]:
     """A read is named after the last index that any server has applied."""
-    found: frozenset[core.Input] = frozenset({core.Compact(len(host.machine), host.machine)})
+    found: frozenset[core.Input] = frozenset(
+        core.Compact(i, host.machine) for i in (len(host.machine), host.server.log.last_index)
+    )
     if host.server.role is not Role.LEADER:
         return found | {core.ForgetLeader()}
     found |= {core.Propose(Command()), core.Read(last_applied, host.now)}
@@ -336,6 +341,14 @@ MODELS = [
         sizes={Id: 2},
         constants=DEPLOYED | BOUNDS | {"leases": True},
         expect=Holds(),
+    ),
+    Model(
+        name="requests, 3 servers, 2 terms",
+        protocol=RaftCluster,
+        sizes={Id: 3},
+        constants=FIGURE_2 | BOUNDS | {"max_restarts": 0},
+        expect=Holds(),
+        slow=True,
     ),
     Model(
         name="requests, 3 servers, 1 term",

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import ctypes
+import sys
 import weakref
 from collections.abc import Callable, Hashable, Iterable
 from functools import partial
-from threading import Lock
+from threading import Lock, current_thread, main_thread
 from typing import Any
 
 from ....backends.codec import Value
-from ....support.interruption import deferred_interrupts
 from ...machine.runtime import Code, Function, NativeMemory
+from ..static_evaluation import EVALUATION_ERRORS
 
 __all__ = [
     "EMPTY_SET",
@@ -31,8 +32,7 @@ FIRST_ENTRIES = 1 << 14
 DIRECT_ENTRIES = 1 << 24
 VALUE_BYTES = 400
 """An estimate of the memory that one value does not share with others."""
-RETURNED = 0x5A << 56
-"""Marks the result of a callback. One that a second Ctrl-C ends early returns an arbitrary word."""
+LOW_HALF = (1 << 32) - 1
 
 Callback = ctypes.CFUNCTYPE(ctypes.c_int64, ctypes.c_int64, ctypes.c_int64)
 
@@ -53,14 +53,15 @@ class MemoTable:
         self._lock = Lock()
         self._interruption: BaseException | None = None
         self._tables: list[NativeMemory] = []  # another thread may still be reading an old one
-        self._context = NativeMemory(4)
+        self._context = NativeMemory(5)
         self._direct = NativeMemory(DIRECT_ENTRIES, half=True, sparse=True)
         table = weakref.proxy(self)
         self._callbacks = (
             Callback(lambda site, operands: table._evaluate(site, operands)),  # noqa: PLW0108  # no cycle
             Callback(lambda entries, _: table._allocate(entries)),
         )
-        self._context[0] = self._allocate(FIRST_ENTRIES) ^ RETURNED
+        self._allocate(FIRST_ENTRIES)
+        self._context[0] = self._context[4]
         for i, callback in enumerate(self._callbacks, 1):
             self._context[i] = ctypes.cast(callback, ctypes.c_void_p).value or 0
 
@@ -72,10 +73,11 @@ class MemoTable:
     def intern(self, value: Value) -> int:
         """Return the identifier of a value. **Errors** MemoryError if none is left."""
         with self._lock:
-            if (new := len(self.values)) >> ID_BITS:
-                raise MemoryError
-            if (found := self._ids.setdefault(value, new)) == new:
+            if (found := self._ids.get(value)) is None:
+                if (found := len(self.values)) >> ID_BITS:
+                    raise MemoryError
                 self.values.append(value)
+                self._ids[value] = found
             return found
 
     def add_sites(
@@ -89,21 +91,22 @@ class MemoTable:
     def kernel_constants(self) -> dict[str, int]:
         """Return the constants of the kernel, once all sites are added."""
         sites = max(1, len(self._functions))
-        return {"RETURNED": RETURNED, "SITES": sites, "DIRECT_ROWS": DIRECT_ENTRIES // sites}
+        return {"SITES": sites, "DIRECT_ROWS": DIRECT_ENTRIES // sites}
 
     def _evaluate(self, site: int, operands: int) -> int:
-        """Return the marked identifier of a result, or -1. The interpreter explains errors."""
+        """Replace the low half of ``site`` by the identifier of its result. Return -1 for an error
+        of the specification, which the interpreter explains later."""
         try:
-            a, b = self.values[operands & 0xFFFFFFFF], self.values[operands >> 32]
-            return RETURNED | self.intern(self._functions[site](a, b))
-        except (MemoryError, KeyboardInterrupt) as stop:
+            a, b = self.values[operands & LOW_HALF], self.values[operands >> 32]
+            return site & ~LOW_HALF | self.intern(self._functions[site & LOW_HALF](a, b))
+        except EVALUATION_ERRORS:
+            pass
+        except BaseException as stop:
             self._interruption = stop
-        except Exception:
-            return -1
         return -1
 
     def _allocate(self, entries: int) -> int:
-        """Return the marked address of an empty hash table, or 0."""
+        """Put the address of an empty hash table into the context."""
         try:
             table = NativeMemory(2 * entries + 2)
         except (OSError, MemoryError):
@@ -111,7 +114,8 @@ class MemoTable:
             return 0
         table[0] = entries - 1
         self._tables.append(table)
-        return RETURNED | table.address
+        self._context[4] = table.address
+        return 0
 
     def link(self, compile_program: Callable[..., Code], text: str) -> Code:
         """Compile a program that uses this table."""
@@ -121,9 +125,23 @@ class MemoTable:
         return _LinkedCode(code, self)
 
     def call(self, function: Function, *args: Any) -> int:
-        """Call native code, and raise what could not be raised through it."""
-        with deferred_interrupts(lambda: setattr(self, "_interruption", KeyboardInterrupt())):
+        """Call native code, and raise what could not be raised through it. A signal handler may
+        raise before a callback's first line, and ctypes then calls the unraisable hook."""
+        hook, is_main = sys.unraisablehook, current_thread() is main_thread()
+
+        def keep(raised: sys.UnraisableHookArgs) -> None:
+            if "ctypes callback" in (raised.err_msg or ""):
+                self._interruption = raised.exc_value
+            else:
+                hook(raised)
+
+        try:
+            if is_main:
+                sys.unraisablehook = keep
             result = function(*args)
+        finally:
+            if is_main:
+                sys.unraisablehook = hook
         if (stop := self._interruption) is not None:
             self._interruption = None
             raise stop

@@ -7,7 +7,6 @@ import pytest
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
-from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower.interned import memo_table, suitability
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
@@ -120,17 +119,19 @@ def test_a_swarm_finds_a_violation():
 
 
 @pytest.mark.parametrize(
-    ("stop", "why"), [(KeyboardInterrupt, "INTERRUPTED"), (MemoryError, "MEMORY")]
+    ("method", "stop", "why"),
+    [("_evaluate", KeyboardInterrupt, "INTERRUPTED"), ("intern", MemoryError, "MEMORY")],
 )
-def test_an_exception_in_a_callback_stops_the_search(stop, why, monkeypatch):
-    intern = memo_table.MemoTable.intern
+def test_an_exception_in_a_callback_stops_the_search(method, stop, why, monkeypatch):
+    """The first is raised outside of any `try`, as by the signal handler of a time limit."""
+    original = getattr(memo_table.MemoTable, method)
 
-    def intern_or_stop(table, value):
-        if value == 1050:
+    def call_or_stop(table, *args):
+        if len(table.values) > 1050:
             raise stop
-        return intern(table, value)
+        return original(table, *args)
 
-    monkeypatch.setattr(memo_table.MemoTable, "intern", intern_or_stop)
+    monkeypatch.setattr(memo_table.MemoTable, method, call_or_stop)
     system = load(Wide, {})
-    found = explore_natively(system, PropertyChecker(system), Limits(), code=InterpretedProgram)
+    found = explore_natively(system, PropertyChecker(system), code=InterpretedProgram)
     assert found.stopped.name == why
