@@ -19,6 +19,7 @@ from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
 
 from ..impl.mutants import MUTANTS, SUBTLE, changed
+from .test_support import RECORDED, assert_fits
 
 
 @pytest.mark.parametrize("check", CONTRACT_TESTS)
@@ -52,6 +53,7 @@ def test_the_core_is_proved_for_every_size():
     assert not result.unproved
     assert result.witnesses.is_vacuity_ruled_out
     assert result.validated.states
+    assert_fits(RECORDED["impl.raft/any-size"], result.conditions)
     assert find_handler(result.conditions, "confirm").span.file.endswith("reads.py")
 
 

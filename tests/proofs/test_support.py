@@ -29,12 +29,16 @@ def test_every_proof_is_there() -> None:
     assert list(RECORDED) == [f.identity for f in shipped_proofs()]
 
 
-@pytest.mark.parametrize("found", PROOFS)
+@pytest.mark.parametrize("found", [x for x in PROOFS if x.id != "impl.raft"])
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
+    """The Raft core is slow to read, so the test that proves it makes this check."""
     conditions = add_ranking_obligations(
         add_refinement_obligations(generate_obligations(found.proof))
     )
-    recorded = RECORDED[found.identity]
+    assert_fits(RECORDED[found.identity], conditions)
+
+
+def assert_fits(recorded, conditions):
     assert recorded.goals == conditions.goals
     claims = [*conditions.invariants_by_name, *(p.name for p in conditions.steps)]
     assert sorted(set(recorded.claims) - {"defined"}) == sorted(claims)
