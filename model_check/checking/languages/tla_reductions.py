@@ -35,6 +35,10 @@ REPEATED_STEPS, REPEATED_DEPTH = 20_000, 1_000
 VIEW_FACTOR, VIEW_ALLOWANCE = 4, 10_000
 """A search that confirms one under a VIEW may find this many times the states, and this many
 more."""
+NATIVE_FACTOR, NATIVE_ALLOWANCE, SHALLOW = 50, 8_000_000, 100
+"""In native code it may also find that many times the states, up to the allowance, because the
+alternative is the evaluator, which is hundreds of times slower. That needs a first search of at
+most SHALLOW levels: a hidden history grows with the depth."""
 
 WORTH_RELEASING = 200_000
 """The states of a search whose memory is worth a garbage collection."""
@@ -114,6 +118,8 @@ def _confirm_view(searcher: ModuleSearcher, first: SearchOutcome) -> tuple[Searc
     _release_states(first)
     system = searcher.build_system(symmetry=is_sound, also_shown=hidden)
     budget = state_budget_without_view(found.states * (1 if is_sound else 1 + len(formulas.group)))
+    if found.depth <= SHALLOW and plan.resources.memory_bytes is None:
+        budget += min(NATIVE_FACTOR * found.states, NATIVE_ALLOWANCE)
     second = searcher.with_state_limit(budget).search(system, searcher.make_checker(system))
     again = second.found
     again.seconds = found.seconds = found.seconds + again.seconds

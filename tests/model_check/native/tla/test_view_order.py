@@ -33,7 +33,7 @@ GIVEN = "INIT Init NEXT Next INVARIANT Inv VIEW View CHECK_DEADLOCK FALSE CONSTA
 
 def check_as_large(tmp_path, guard, idle="FALSE", more=""):
     path = put(tmp_path, MODULE.replace("GUARD", guard).replace("IDLE", idle), GIVEN + more)
-    with patch.multiple(tla_reductions, REPEATED_STEPS=0, VIEW_ALLOWANCE=100):
+    with patch.multiple(tla_reductions, REPEATED_STEPS=0, VIEW_ALLOWANCE=100, NATIVE_FACTOR=0):
         return checked(path, "native")
 
 
@@ -215,7 +215,7 @@ def test_a_depth_first_search_keeps_its_result_if_tlcs_order_agrees(tmp_path):
 
 def test_tlcs_order_is_followed_however_many_more_states_it_has(tmp_path):
     model = model_with(tmp_path, "FALSE", "hidden = <<1, 0>>", invariant="count < 50")
-    with patch.object(tla_reductions, "VIEW_ALLOWANCE", 0):
+    with patch.multiple(tla_reductions, VIEW_ALLOWANCE=0, NATIVE_FACTOR=0):
         assert [*traces_of(check(model, engine=Engine.NATIVE))] == ["Inv"]
         assert check(model, engine=Engine.NATIVE, limits=Limits(states=30)).why is StopReason.STATES
 
@@ -280,3 +280,18 @@ def test_a_hidden_model_value_that_is_not_permuted_needs_no_second_search(tmp_pa
         verdict, search = checked(path, "native")
     assert search.kernel.formulas.rival_variables == ()
     assert "if VIEW is sound" in report_of(verdict)
+
+
+MANY_HIDDEN = r"""EXTENDS Naturals
+VARIABLES hidden, step
+Init == step = 0 /\ hidden = 0
+Next == step < 5 /\ hidden + step < 99 /\ step' = step + 1 /\ hidden' \in 0..20
+View == step"""
+
+
+@pytest.mark.parametrize("factor", [0, tla_reductions.NATIVE_FACTOR])
+def test_a_much_larger_native_search_is_preferred_to_the_evaluator(factor, tmp_path):
+    with patch.multiple(tla_reductions, REPEATED_STEPS=0, VIEW_ALLOWANCE=0, NATIVE_FACTOR=factor):
+        verdict, _ = checked(put(tmp_path, MANY_HIDDEN, HIDING), "native")
+    assert verdict.evidence.states == 6
+    assert ("if VIEW is sound" in report_of(verdict)) == (factor == 0)
