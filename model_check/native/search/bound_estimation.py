@@ -16,6 +16,7 @@ from ...backends.interpret import Interpreter
 from ...explore.system import State
 from ..lower.adaptive_bounds import Bounds, widen_bounds_to_fit
 from .intermediate_bounds import estimate_intermediate_bounds
+from .level_preparation import forecast_remaining_work_ratio
 
 __all__ = [
     "SAMPLE",
@@ -53,11 +54,16 @@ class BoundExceeded(Exception):
         self.number = number
 
 
-def choose_unroll_limit_to_raise(bounds: Bounds, levels: list[int], states: int) -> int | None:
+def choose_unroll_limit_to_raise(
+    bounds: Bounds, levels: list[int], states: int, most: int | None = None
+) -> int | None:
     """Return the number of the unrolling limit if the search is long enough to raise it."""
     number = bounds.unroll_limit_id_if_reached()
-    lasts = number is not None and states >= LONG and levels[-1] >= max(levels[-100:])
-    return number if lasts else None
+    if number is None or 4 * states < LONG or levels[-1] < max(levels[-100:]):
+        return None
+    # A search that will clearly be long does not wait, or it would optimise both programs.
+    coming = states * forecast_remaining_work_ratio(levels, states, most)
+    return number if states >= LONG or coming >= 4 * LONG else None
 
 
 def widen_bounds_by_sampling_near_state(system: Interpreter, bounds: Bounds, state: State) -> None:

@@ -140,7 +140,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
     def _prepare_level_or_raise_unroll_limit(self) -> None:
         self._capture_search_snapshot()
         number = bound_estimation.choose_unroll_limit_to_raise(
-            self.source.bounds, self.result.levels, self.result.states
+            self.source.bounds, self.result.levels, self.result.states, self.limits.states
         )
         if number is not None:
             raise BoundExceeded(number)
