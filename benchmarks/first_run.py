@@ -1,29 +1,41 @@
 """The first run of a model beside Spin and TLC: whole commands, one thread, CPU time.
 
-``python -m benchmarks first-run first-run-long empty-cache``. The real TLA+ models need the options
-that :mod:`.real_models` describes. Our cache holds the TLA+ kernel and nothing of the model. Spin's
-time leaves out the compilation of its verifier. All tools must find the same number of states.
+``python -m benchmarks first-run first-run-bounded first-run-long first-run-python twins empty-cache
+long-threads``. The real TLA+ models need the options that :mod:`.real_models` describes. Our cache
+holds the TLA+ kernel and nothing of the model. Spin's time leaves out the compilation of its
+verifier. All tools check the same invariants, and must find the same number of states.
 """
 
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import statistics
 import sys
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
+from ballotproof.model_check.explore.search import StopReason
+
 from . import real_models, spin, tlc
-from .models import SAME
+from .models import MODELS, paxos_for_tlc, raft_for_tlc, two_phase_for_tlc
 from .process import ROOT, Failed, Took, ours, run
 from .real_models import SEARCHED, RealModel
 from .row import Row, Settings
 
-__all__ = ["empty_cache", "long_searches", "searches"]
+__all__ = [
+    "bounded_searches",
+    "complete_searches",
+    "empty_cache",
+    "long_searches",
+    "long_threads",
+    "python_models",
+    "twins",
+]
 
 PROMELA: dict[str, tuple[str, dict[str, int]]] = {
     "paxos-2": ("paxos", {"BALLOTS": 2}),
@@ -33,7 +45,20 @@ PROMELA: dict[str, tuple[str, dict[str, int]]] = {
     "raft-2x3": ("raft", {"SERVERS": 2, "TERMS": 2}),
     "raft-3x2": ("raft", {"SERVERS": 3, "TERMS": 1}),
 }
-DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 19), (2, 18), (3, 12))]
+PYTHON = "Python, complete search, nothing cached"
+BESIDE_SPIN = {
+    "paxos-4": (24, "agreement"),
+    "two-phase-8": (22, "agreement commit_validity"),
+    "raft-3x2": (21, "one_leader_at_a_time committed_agree"),
+}
+"""The bits of Spin's table, and what its model asserts."""
+BESIDE_TLC = {
+    "paxos-3": paxos_for_tlc(3),
+    "two-phase-7": two_phase_for_tlc(7),
+    "raft-2x3": raft_for_tlc(2, 3, 1),
+}
+DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 17), (2, 23), (7, 21))]
+"""Their levels grow so slowly that some depth takes TLC about five to six minutes."""
 WARM_UP = """
 from ballotproof.model_check.native.program.batch_store import build_store_program
 from ballotproof.model_check.native.tla import kernel_loader
@@ -50,24 +75,38 @@ def cache_with_kernel() -> Iterator[str]:
         yield folder
 
 
-def check_once(file: Path, cache: str | None, *options: str) -> tuple[int, float]:
-    """Return the states and the CPU time of a check that starts with a copy of this cache."""
+def run_check(target: Path, cache: str | None, *options: str) -> tuple[int, Took]:
+    """Return the states and the cost of a check that starts with a copy of this cache."""
     with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as own:
         if cache is not None:
             shutil.copytree(cache, own, dirs_exist_ok=True)
         variables = {"BALLOTPROOF_CACHE": own, "PYTHONPATH": str(ROOT)}
-        given = "check", str(file), "--no-deadlock", "--threads=1", "--json", *options
+        given = "check", str(target), "--no-deadlock", "--json", *options
         took = ours(*given, variables=variables, accepted=real_models.NO_VIOLATION)
     report, _ = json.JSONDecoder().raw_decode(took.output, took.output.index("{\n"))
-    return report["models"][0]["states"], took.cpu_s
+    if report["models"][0].get("why") == StopReason.TIME.value:
+        raise Failed("ours takes longer than its peer")
+    return report["models"][0]["states"], took
 
 
-def check_python_model(name: str) -> tuple[int, float]:
+def check_once(target: Path, cache: str | None, *options: str) -> tuple[int, float]:
+    """Return the states and the CPU time of such a check on one thread."""
+    states, took = run_check(target, cache, "--threads=1", *options)
+    return states, took.cpu_s
+
+
+@contextmanager
+def file_of_python_model(name: str) -> Iterator[Path]:
     with tempfile.TemporaryDirectory() as folder:
         file = Path(folder, "measured.py")
         text = f"from benchmarks import models\nMODELS = [models.MODELS[{name!r}]]\n"
         file.write_text(text, encoding="utf-8")
-        return check_once(file, None, "--no-symmetry")
+        yield file
+
+
+def check_python_model(name: str, invariants: Iterable[str]) -> tuple[int, float]:
+    with file_of_python_model(name) as file:
+        return check_once(file, None, "--no-symmetry", *(f"--property={x}" for x in invariants))
 
 
 def states_and_time_of_tlc(took: Took) -> tuple[int, float]:
@@ -83,20 +122,24 @@ def compare(mine: tuple[int, float], peer: str, theirs: tuple[int, float]) -> tu
     return theirs[1] / mine[1], f"{mine[1]:.2f} s, {peer} {theirs[1]:.1f} s; {mine[0]:,} states"
 
 
-def python_models() -> Iterator[Row]:
-    for same in SAME:
-        mine, peers = check_python_model(same.large), dict[str, tuple[int, float]]()
-        if spin.found():
-            found = spin.verify(*PROMELA[same.large], table_bits=mine[0].bit_length() + 1)
-            peers["Spin"] = found.states, found.cpu_s
-        if tlc.found():
-            peers["TLC"] = states_and_time_of_tlc(tlc.searched(same.large_peer, 1, None))
-        for peer in ("Spin", "TLC"):
-            what = f"Python, complete search, nothing cached: {same.title} beside {peer}"
-            if peer in peers:
-                yield Row(what, "{:.1f} times: {}".format(*compare(mine, peer, peers[peer])))
-            else:
-                yield Row(what, f"not measured: needs {peer}")
+def python_models(_: Settings) -> Iterator[Row]:
+    def make_row(name: str, invariants: Iterable[str], peer: str, theirs: tuple[int, float]) -> Row:
+        ratio, details = compare(check_python_model(name, invariants), peer, theirs)
+        ratios.append(ratio)
+        return Row(f"{PYTHON}: {MODELS[name].name}", f"{ratio:.1f} times in CPU time: {details}")
+
+    if not (spin.found() and tlc.found()):
+        yield Row(PYTHON, "not measured: needs Spin and TLC")
+        return
+    ratios = list[float]()
+    for name, (bits, invariants) in BESIDE_SPIN.items():
+        found = spin.verify(*PROMELA[name], table_bits=bits)
+        yield make_row(name, invariants.split(), "Spin", (found.states, found.cpu_s))
+    median = f"{statistics.median(ratios):.1f} times in CPU time"
+    yield Row(f"{PYTHON}: beside Spin, median of {len(ratios)}", median, "7 times")
+    for name, peer in BESIDE_TLC.items():
+        names = [re.sub(r"\B([A-Z])", r"_\1", x).lower() for x in peer.invariants]
+        yield make_row(name, names, "TLC", states_and_time_of_tlc(tlc.searched(peer, 1, None)))
 
 
 def tla_models(
@@ -104,24 +147,26 @@ def tla_models(
 ) -> Iterator[Row]:
     def measure(module: Path, class_path: str) -> tuple[float, str]:
         theirs = real_models.run_tlc(module, class_path, "-lncheck", "final")
-        return compare(check_once(module, cache), "TLC", states_and_time_of_tlc(theirs))
+        mine = check_once(module, cache, f"--time={theirs.wall_s + 10:.0f}")
+        return compare(mine, "TLC", states_and_time_of_tlc(theirs))
 
     with cache_with_kernel() as cache:
         for row in real_models.measure("beside TLC", bar, models, measure, settings):
             yield replace(row, what=f"TLA+, {kind}, kernel cached: {row.what}")
 
 
-def searches(settings: Settings) -> Iterator[Row]:
-    """Complete searches come first, since they are the headline."""
+def complete_searches(settings: Settings) -> Iterator[Row]:
     complete = [x for x in (*SEARCHED, *real_models.LIVENESS) if x.depth is None]
+    return tla_models("complete search", "40 times; worst 20", complete, settings)
+
+
+def bounded_searches(settings: Settings) -> Iterator[Row]:
     bounded = [x for x in SEARCHED if x.depth is not None]
-    yield from python_models()
-    yield from tla_models("complete search", "40 times; worst 20", complete, settings)
-    yield from tla_models("depth bound", "40 times; worst 20", bounded, settings)
+    return tla_models("depth bound", "40 times; worst 20", bounded, settings)
 
 
 def long_searches(settings: Settings) -> Iterator[Row]:
-    return tla_models("depth bound", "60 times", DEEPER, settings)
+    return tla_models("larger depth bound", "60 times", DEEPER, settings)
 
 
 def empty_cache(settings: Settings) -> Iterator[Row]:
@@ -134,3 +179,30 @@ def empty_cache(settings: Settings) -> Iterator[Row]:
                 for _ in range(settings.repeats)
             )
             yield Row(f"{name}.cfg, extra CPU time with an empty cache", f"{extra_s:.2f} s")
+
+
+def twins(_: Settings) -> Iterator[Row]:
+    """The speed of naturally written Python, as a share of that of its tuned twin."""
+    for file in sorted(Path(__file__).with_name("twins").glob("[a-z]*.py")):
+        natural, tuned = (check_once(file / x, None, "--no-symmetry") for x in ("natural", "tuned"))
+        ratio, details = compare(natural, "twin", tuned)
+        yield Row(file.stem, f"{100 * ratio:.0f} %: {details}", "50 %")
+
+
+def long_threads(_: Settings) -> Iterator[Row]:
+    """Two threads over one in wall time, for first runs that take one thread half a minute."""
+    with cache_with_kernel() as cache, file_of_python_model("raft-3x4") as raft:
+        paxos = tlc.PEERS / "Paxos.tla", "--const=MaxBallot=3", "--max-states=4000000"
+        for what, (file, *options) in (
+            ("TLA+, Paxos", paxos),
+            ("Python, Raft", (raft, "--no-symmetry", "--max-states=20000000")),
+        ):
+            (states, one), (again, two) = (
+                run_check(file, cache, f"--threads={n}", *options) for n in (1, 2)
+            )
+            times = f"{one.wall_s:.1f} s for {states:,} states, {two.wall_s:.1f} s for {again:,}"
+            yield Row(
+                f"{what}, two threads over one",
+                f"{one.wall_s / two.wall_s:.2f} times: {times}",
+                "1.7",
+            )

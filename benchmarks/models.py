@@ -57,6 +57,7 @@ MODELS: dict[str, Model] = {
     "paxos-4": paxos(4),
     "paxos-4x4": paxos(4, 4),
     "two-phase-5": two_phase(5),
+    "two-phase-7": two_phase(7),
     "two-phase-8": two_phase(8),
     "two-phase-9": two_phase(9),
     "raft-2x3": raft(2, 3, 1),

@@ -11,7 +11,8 @@ of DistributedTransaction, and later versions of the Kafka and VSR specification
 The candidates are the files ``X.cfg`` beside an ``X.tla`` in the POOL, in the order of the SHA-256
 of their paths. One is left out if it is refused, has a violation or is the Toolbox's copy of
 another, or if a list has two of its repository already. Native code learned to take recursive
-actions because it had declined ``delta_lake``.
+actions because it had declined ``delta_lake``, and a VIEW is confirmed with a larger budget because
+``ceph`` had exceeded it.
 
 - SEARCHED: the first ten with an invariant and no liveness property that take TLC at least 20
   seconds. If that is over 70, a CONSTRAINT bounds the depth, so that it takes 20 to 70.

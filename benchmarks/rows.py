@@ -311,8 +311,12 @@ def profile(settings: Settings) -> list[Row]:
 
 ROWS: dict[str, Callable[[Settings], Iterable[Row]]] = {
     "counts": same_counts,
-    "first-run": first_run.searches,
+    "first-run": first_run.complete_searches,
+    "first-run-bounded": first_run.bounded_searches,
     "first-run-long": first_run.long_searches,
+    "first-run-python": first_run.python_models,
+    "twins": first_run.twins,
+    "long-threads": first_run.long_threads,
     "empty-cache": first_run.empty_cache,
     "tlc": against_tlc,
     "tla": tla.modules,

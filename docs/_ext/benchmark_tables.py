@@ -1,14 +1,15 @@
 """Show the figures that ``python -m benchmarks --write`` has stored in reference/measured.inc.
 
 ``{measured} NAME ...`` is the tables of these benchmarks; without a name, all that the page does
-not name. ``{speed-chart}`` plots the tables that its lines name, as ``NAME: label``.
+not name. ``A+B`` joins the first runs of several benchmarks, as far as they have been measured.
+``{speed-chart}`` plots the tables that its lines name, as ``NAME: label``.
 """
 
 from __future__ import annotations
 
 import math
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from html import escape
 from pathlib import Path
@@ -26,6 +27,12 @@ SPEEDUP = re.compile(r"(?m)^\| (.*) \| ([\d.]+) times(?: \([\d.-]+\))? in (?:wal
 COLUMNS = {
     "times as fast | CPU s | TLC's CPU s | states": (
         r"(\S+) times in CPU time: (\S+) s, TLC (\S+) s; (\S+) states"
+    ),
+    "times as fast | CPU s | peer | its CPU s | states": (
+        r"(\S+) times in CPU time: (\S+) s, (\w+) (\S+) s; (\S+) states"
+    ),
+    "% of the twin's speed | CPU s | twin's CPU s | states": (
+        r"(\S+) %: (\S+) s, twin (\S+) s; (\S+) states"
     ),
     "times as fast | steps/s | TLC's steps/s": (
         r"(\S+) times in CPU time: (\S+) steps a second, TLC (\S+)"
@@ -50,7 +57,7 @@ class Table:
         repeats = int(given[1]) if given else DEFAULT_REPEATS
         runs = "One run" if repeats == 1 else f"Median of {repeats} runs"
         rows = re.sub(r" \(([\d.,]+)-\1\)", "", self.markdown)  # a range of one value
-        rows = split_columns(re.sub(r"(?m)^(\| [\w-]+)\+(?=[\w-]+:)", r"\1/", rows))
+        rows = split_columns(re.sub(r"( [\w-]+)\+(?=[\w-]+:)", r"\1/", rows))
         return f"{{.facts}}\n{runs} of `{self.command}` on {self.machine}:\n\n{rows}"
 
     def list_speedups(self) -> dict[str, float]:
@@ -66,7 +73,9 @@ def split_columns(table: str) -> str:
     """Give each figure a column if all rows have one form. A median then follows as a sentence."""
     cells = [line.strip("| ").split(" | ", 1) for line in table.splitlines()[2:]]
     rows = [(what, text) for what, text in cells if "median of" not in what]
-    medians = [f"\n{what.capitalize()}: {text}." for what, text in cells if "median of" in what]
+    medians = [
+        f"\n{what[0].upper()}{what[1:]}: {text}." for what, text in cells if "median of" in what
+    ]
     for headings, form in COLUMNS.items():
         found = [(what, *x.groups()) for what, text in rows if (x := re.fullmatch(form, text))]
         if found and len(found) == len(rows):
@@ -78,6 +87,15 @@ def split_columns(table: str) -> str:
 def read_tables() -> dict[str, Table]:
     found = TABLE.findall(MEASURED.read_text(encoding="utf-8"))
     return {name: Table(command, machine, rows) for command, name, machine, rows in found}
+
+
+def join_tables(tables: Sequence[Table]) -> Table:
+    """Return one table with the rows of several, which were made with the same options."""
+    names = [table.command.split()[3] for table in tables]
+    command = tables[0].command.replace(f" {names[0]}", f" {' '.join(names)}", 1)
+    machines = "; ".join(dict.fromkeys(table.machine for table in tables))
+    rows = "".join(table.markdown.split("\n", 2)[2] for table in tables[1:])
+    return Table(command, machines, tables[0].markdown + rows)
 
 
 def render_chart(series: Mapping[str, Mapping[str, float]]) -> str:
@@ -110,9 +128,10 @@ def render_chart(series: Mapping[str, Mapping[str, float]]) -> str:
 class TableDirective(SphinxDirective):
     def find_table(self, name: str) -> Table:
         self.env.note_dependency(str(MEASURED))
-        if (table := read_tables().get(name)) is None:
+        stored = read_tables()
+        if not (tables := [stored[x] for x in name.split("+") if x in stored]):
             raise self.error(f"{MEASURED.name} has no table {name}")
-        return table
+        return join_tables(tables)
 
 
 class Measured(TableDirective):
@@ -121,7 +140,7 @@ class Measured(TableDirective):
 
     def run(self) -> list[nodes.Node]:
         page = self.env.doc2path(self.env.docname).read_text(encoding="utf-8")
-        named = " ".join(re.findall(r"\{measured\} (.*)", page)).split()
+        named = " ".join(re.findall(r"\{measured\} (.*)", page)).replace("+", " ").split()
         others = [name for name in read_tables() if name not in named]
         names = self.arguments[0].split() if self.arguments else others
         return self.parse_text_to_nodes("\n".join(self.find_table(x).render() for x in names))

@@ -11,7 +11,14 @@ from .pages import DOCS
 
 sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
-from benchmark_tables import DEFAULT_REPEATS, MEASURED, Table, read_tables, render_chart
+from benchmark_tables import (
+    DEFAULT_REPEATS,
+    MEASURED,
+    Table,
+    join_tables,
+    read_tables,
+    render_chart,
+)
 
 ROWS = """| what | measured |
 | --- | --- |
@@ -25,7 +32,7 @@ ROWS = """| what | measured |
 def test_no_table_is_lost_or_shown_twice():
     assert len(read_tables()) == MEASURED.read_text(encoding="utf-8").count("Made by")
     page = (DOCS / "reference" / "evidence.md").read_text(encoding="utf-8")
-    named = " ".join(re.findall(r"\{measured\} (.*)", page)).split()
+    named = " ".join(re.findall(r"\{measured\} (.*)", page)).replace("+", " ").split()
     assert len(named) == len(set(named))
     assert page.count("{measured}\n") == 1
 
@@ -48,3 +55,13 @@ def test_figures_of_one_form_get_a_column_each():
     row = "| owner+name: M | 8 times in CPU time: 1.74 s, TLC 15 s; 30,907 states |\n"
     rendered = Table("", "", f"| what | measured |\n| --- | --- |\n{row}").render()
     assert rendered.endswith("| owner/name: M | 8 | 1.74 | 15 | 30,907 |\n")
+
+
+def test_joined_tables_name_their_peers():
+    rows = (
+        "| what | measured |\n| --- | --- |\n| M | 8 times in CPU time: 1 s, {} 8 s; 9 states |\n"
+    )
+    tables = [Table(f"python -m benchmarks {x}", "Linux", rows.format(x)) for x in ("TLC", "Spin")]
+    rendered = join_tables(tables).render()
+    assert "`python -m benchmarks TLC Spin` on Linux:" in rendered
+    assert rendered.endswith("| M | 8 | 1 | TLC | 8 | 9 |\n| M | 8 | 1 | Spin | 8 | 9 |\n")
