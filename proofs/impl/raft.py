@@ -2,8 +2,9 @@
 
 **Theorem** The handlers and the recovery code of ``impl/raft`` keep the five properties of Figure 3
 of the Raft paper, and raise no error. A restored snapshot is intact, and a read sees all that
-was applied before it arrived. That holds for every ``Config``, with restarts, leadership transfer,
-snapshots, single and joint changes of membership, and leaders that send entries before they sync.
+was applied before it arrived. That holds for any one ``Config`` that all servers keep, with
+restarts, leadership transfer, snapshots, single and joint changes of membership, and leaders that
+send entries before they sync.
 
 **Not covered** Lost disks, sessions, liveness and the hosts. Reads under a lease are proved only
 for clocks that agree; the other properties need no clock. ``raft_core/instance.py`` has the

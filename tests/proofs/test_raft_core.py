@@ -34,6 +34,7 @@ def test_unread_code_keeps_its_contract(check, chance):
     [
         (placed, "rebased", lambda _, first, end: (first,), "configuration_table"),
         (step, "step", step.handle_input, "stages"),
+        (step, "deliver_committed", lambda *_: (), "stages"),
     ],
 )
 def test_a_broken_contract_stops_the_proof(monkeypatch, module, name, wrong, failing):

@@ -38,6 +38,7 @@ from ....spec.lang import (
     record,
 )
 from ....spec.lang.protocol import methods_of
+from .multi_contract_tests import CONTRACT_TESTS
 from .multi_servers import Command, Group, Id, MultiPaxosCore, ballot, core, wire
 
 # pyright: reportInvalidTypeForm=false
@@ -715,6 +716,7 @@ PROOFS = [
                 constants={**OPTIONS, "window": 2},
             )
         ],
+        contract_tests=CONTRACT_TESTS,
         triggers="reads",
         slow=True,
         lemmas={

@@ -298,7 +298,7 @@ trust(
     MultiPaxosCore,
     **contracts_of(Cluster),
     step="`step` calls `handle_input` and then `finish_step`, which only passes on the effects "
-    "that it is given",
+    "that it is given, and delivers the slots in order",
     by_slot="`dict()` of its table is the dict that it was given, and equal dicts stay equal",
     members_of="it returns servers; they only address messages",
 )

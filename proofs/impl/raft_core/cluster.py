@@ -178,6 +178,8 @@ class RaftCore(Protocol):
         assert not any(isinstance(e, core.Persist) for e in effects), "a handler makes a record"
         outputs = {e.value for e in effects if isinstance(e, core.Deliver)}
         assert all(isinstance(x, core.Accepted | core.Rejected) for x in outputs)
+        last = core.Accepted(server.log.last_index, server.term)
+        assert all(x == last for x in outputs if isinstance(x, core.Accepted))
         for to in Id:
             self.sent[node, to] |= {
                 e.message for e in effects if isinstance(e, core.Send) and e.to == to
@@ -258,6 +260,7 @@ class RaftCore(Protocol):
         """A timer marks the place of the step's earlier effects."""
         require(self.running == node)
         self.running = None
+        assert delivers_in_order(self.before, self.servers[node])
         marker: core.Effects = (core.heartbeat_timer(self.before),)
         self.store_and_deliver(node, core.finish_step(self.before, self.servers[node], marker))
 
@@ -265,47 +268,47 @@ class RaftCore(Protocol):
     @action
     def on_request_vote(self, node: Id, sender: Id, m: core.RequestVote) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_vote_reply(self, node: Id, sender: Id, m: core.VoteReply) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_pre_vote(self, node: Id, sender: Id, m: core.PreVote) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_pre_vote_reply(self, node: Id, sender: Id, m: core.PreVoteReply) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_timeout_now(self, node: Id, sender: Id, m: core.TimeoutNow) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_append_entries(self, node: Id, sender: Id, m: core.AppendEntries) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_append_reply(self, node: Id, sender: Id, m: core.AppendReply) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_install_snapshot(self, node: Id, sender: Id, m: core.InstallSnapshot) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def on_snapshot_reply(self, node: Id, sender: Id, m: core.SnapshotReply) -> None:
         require(m in self.sent[sender, node])
-        self.handle(node, core.Receive(sender, m))
+        self.handle(node, core.Receive(sender, m, self.now(node)))
 
     @action
     def election_timeout(self, node: Id) -> None:
@@ -442,13 +445,35 @@ trust(
     RaftCore,
     host="the host keeps the contract of impl.core and loses no disk, but a leader may send "
     "entries before it syncs them; hosts are tested, not proved",
-    step="`step` calls the handler and the later stages in turn, and passes on their effects",
+    step="`step` calls the handler and the later stages in turn, passes on their effects, and "
+    "delivers entries before reads",
     chunked_log="the chunked log behaves like a tuple of entries, and bisect_right like a search",
     configurations="a configuration is one or two sets of voters, and placed.py a table by index",
     median="a joint configuration takes the lower median of its two sets of voters",
     chunks="the bytes of a snapshot are split and joined at their offsets",
     selections="`members`, `may_stand` and `still_pending` return, the last only pending reads",
 )
+
+
+def delivers_in_order(before: core.Server, s: core.Server) -> bool:
+    """Whether a step delivers a newer snapshot first, and then each newly committed entry."""
+    effects, snapshot = core.deliver_committed(before, s), s.snapshot
+    start, applied = 0, before.commit
+    if snapshot is not None and snapshot.index > applied:
+        first = effects[0]
+        if not (isinstance(first, core.Deliver) and isinstance(first.value, core.Restored)):
+            return False
+        start, applied = 1, snapshot.index
+    return len(effects) - start == s.commit - applied and all(
+        applies(effects[start + k], applied + 1 + k) for k in range(s.commit - applied)
+    )
+
+
+def applies(e: core.Effect, index: int) -> bool:
+    if not isinstance(e, core.Deliver):
+        return False
+    x = e.value
+    return isinstance(x, core.Applied) and x.index == index
 
 
 def agree_up_to(a: Log, b: Log, n: int) -> bool:

@@ -6,23 +6,27 @@
 from __future__ import annotations
 
 import bisect
+import inspect
 from collections.abc import Iterable
+from functools import cache
 from random import Random
-from typing import Any
+from typing import Any, get_args
 
 from msgspec.structs import replace
 
-from ....impl.core import Persist, Receive, Send, TimerExpired
+from ....impl.core import Deliver, Persist, Receive, Send, TimerExpired
 from ....impl.raft import membership, placed, reads, requests, server, snapshots, step, transfer
 from ....impl.raft.config import Config
 from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE, Entry, Log, changed_after
+from ....impl.raft.messages import Message
 from ....impl.raft.placed import Placed
 from ....impl.raft.progress import Sending
 from ....impl.raft.records import Durable, Snapshot, written
 from ....impl.raft.restart import recovered
 from ....impl.raft.server import Effects, Incoming, Input, Pending, Reads, Role, Server, Timer
 from . import instance
+from .cluster import RaftCore
 from .instance import Choices, Shape
 
 __all__ = ["CONTRACT_TESTS"]
@@ -164,6 +168,40 @@ def selections(chance: Random) -> None:
     assert set(reads.still_pending(s)) <= set(pending)
 
 
+def settings(chance: Random) -> None:
+    """The model has every field and input, and assumes only what ``Config`` checks."""
+    assert not unmodelled_names(), unmodelled_names()
+    lease, keep = chance.randint(-1, 8), chance.randint(-1, 1)
+    try:
+        config: Any = Config(
+            1, 4, check_quorum=chance.random() < 0.7, lease_ticks=lease, keep_entries=keep
+        )
+    except ValueError:
+        return
+    assert RaftCore.valid_config(config)
+
+
+@cache
+def unmodelled_names() -> list[str]:
+    names = [f"core.{x.__name__}" for x in (*get_args(Input), *get_args(Message))]
+    names += [*map(str, Timer), *(f"self.{x}" for x in Config.__struct_fields__)]
+    source = inspect.getsource(RaftCore)
+    return [x for x in names if x not in source]
+
+
+def assert_delivered_in_order(applied: int, after: Server, effects: Effects) -> None:
+    for x in (e.value for e in effects if isinstance(e, Deliver)):
+        if isinstance(x, requests.Restored):
+            assert x.snapshot.index > applied
+            applied = x.snapshot.index
+        elif isinstance(x, requests.Applied):
+            assert x.index == applied + 1
+            applied = x.index
+        elif isinstance(x, requests.ReadReady):
+            assert x.index <= applied
+    assert applied == after.commit
+
+
 def by_stages(before: Server, given: Input) -> tuple[Server, Effects]:
     """Take a step by actions of the cluster model, each under its guard there."""
     s, effects = step.handle_input(before, given)
@@ -194,7 +232,8 @@ def stages(chance: Random) -> None:
         if network and chance.random() < 0.7:
             a, given = network.pop(chance.randrange(len(network)))
         elif chance.random() < 0.02:
-            servers[a] = recovered(a, founders, disks[a], config)[0]
+            servers[a], effects = recovered(a, founders, disks[a], config)
+            assert_delivered_in_order(0, servers[a], effects)
             continue
         elif servers[a].role is not Role.LEADER:
             given = TimerExpired(Timer.ELECTION, now)
@@ -211,6 +250,7 @@ def stages(chance: Random) -> None:
             given = chance.choice(inputs)
         after, effects = step.step(servers[a], given)
         assert (after, effects) == by_stages(servers[a], given)
+        assert_delivered_in_order(servers[a].commit, after, effects)
         servers[a] = after
         for e in effects:
             if isinstance(e, Persist):
@@ -226,5 +266,6 @@ CONTRACT_TESTS = (
     median,
     chunks,
     selections,
+    settings,
     stages,
 )

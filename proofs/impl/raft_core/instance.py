@@ -84,7 +84,7 @@ class Choices(Struct, frozen=True):
     now: int = 0
     """Its clock."""
     hint: int = 0
-    """The index to which it backtracks."""
+    """The index to which it backtracks, or the offset up to which it has sent chunks."""
 
 
 # ------------------------------------------------------------------------------ configurations
@@ -321,15 +321,16 @@ def next_chunks(
     """Any parts of the snapshot, each with its offset."""
     data, choices = sending.snapshot.data, s.log.choices
     parts = tuple((at, Data(data.image, at, min(at + n, data.end))) for at, n in choices.chunks)
-    return parts, sending.sent
+    return parts, choices.hint
 
 
 def add_snapshot_chunk(x: core.Incoming, offset: int, data: Data) -> core.Incoming:
     """A chunk extends the prefix. One that is kept for later is like one that arrives again."""
     assert offset == data.start
     assert not x.parts or x.parts[0].image == data.image, "chunks of two snapshots are mixed"
+    assert not x.ahead or x.ahead[0][1].image == data.image, "chunks of two snapshots are mixed"
     end = max(x.received, data.end) if offset <= x.received else x.received
-    return replace(x, received=end, parts=(Data(data.image, 0, end),))
+    return replace(x, received=end, parts=(Data(data.image, 0, end),), ahead=((offset, data),))
 
 
 def join_chunks(incoming: core.Incoming) -> Data:

@@ -37,7 +37,7 @@ def are_equal(a: Log, b: Log) -> bool:
 
 def is_stored(s: core.Server, disk: core.Durable) -> bool:
     own, stored = (s.term, s.voted_for, s.snapshot), (disk.term, disk.voted_for, disk.snapshot)
-    return own == stored and are_equal(s.log, disk.log)
+    return own == stored and s.counts == disk.counts and are_equal(s.log, disk.log)
 
 
 def fits_one_record(before: core.Server, s: core.Server) -> bool:
@@ -142,7 +142,9 @@ class ServerLemmas(HistoryLemmas):
         `well_formed` and `indices_ordered`.
         """
         return all(
-            self.before.commit <= self.commit(a) and fits_one_record(self.before, self.servers[a])
+            self.before.commit <= self.commit(a)
+            and self.before.counts == self.servers[a].counts
+            and fits_one_record(self.before, self.servers[a])
             for a in Id
             if self.running == a
         )

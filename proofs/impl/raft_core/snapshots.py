@@ -94,7 +94,8 @@ class SnapshotLemmas(ServerLemmas):
             (x.term, a) in self.elected
             and y.index <= x.last_index <= y.index
             and x.received <= y.data.end
-            and len(x.parts) == 1
+            and len(x.parts) == len(x.ahead) == 1
+            and x.parts[0].image == x.ahead[0][1].image
             and y.data.image <= x.parts[0].image <= y.data.image
             for a, y in self.held
         )
