@@ -96,10 +96,10 @@ mypy: $(READY_DEV)
 pyright: $(READY_DEV)
 	nice $(BIN)/basedpyright
 
-conform: $(READY)  ## validate the implementations against their specifications, three ways (three to four minutes)
+conform: $(READY)  ## validate the implementations against their specifications, three ways (ten minutes)
 	$(BIN)/ballotproof impl conform
 
-conform-deep: $(READY)  ## every interleaving, as deep as memory allows, of three Raft servers, two terms and a crash (five minutes, 4 GB; WORLDS=)
+conform-deep: $(READY)  ## every interleaving, as deep as memory allows, of three Raft servers, two terms and a crash (a minute; WORLDS=)
 	$(BIN)/ballotproof impl conform --deep $(or $(WORLDS),20000000)
 
 mutants: $(READY_DEV)  ## known bugs planted in the implementations, and the check that finds each (a minute)

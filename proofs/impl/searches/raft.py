@@ -230,7 +230,8 @@ class RaftCluster(Protocol):
             after.log(a).last_index >= self.log(a).last_index
             and agree_up_to(self.log(a), after.log(a), self.log(a).last_index)
             for a in Id
-            if after.log(a) != self.log(a) and self.leads(a) and after.leads(a)
+            if after.hosts[a] != self.hosts[a] and after.log(a) != self.log(a)
+            if self.leads(a) and after.leads(a)
         )
 
     @invariant
@@ -348,7 +349,6 @@ MODELS = [
         sizes={Id: 3},
         constants=FIGURE_2 | BOUNDS | {"max_restarts": 0},
         expect=Holds(),
-        slow=True,
     ),
     Model(
         name="requests, 3 servers, 1 term",
