@@ -267,6 +267,7 @@ MUTANTS = (
         "replication",
         "match = m.prev_index + len(m.entries)",
         "match = s.log.last_index",
+        "stepwise",
     ),
     raft(
         "raft-stale-acks-counted",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
@@ -11,7 +11,9 @@ from ..lower.adaptive_bounds import Bounds
 from ..lower.interned.layout import InternedLayout
 from ..lower.layout import Layout
 from ..lower.packing import Packing
-from ..machine.runtime import Code
+
+if TYPE_CHECKING:
+    from ..machine.runtime import Code
 
 __all__ = ["Source"]
 

@@ -8,11 +8,13 @@ import weakref
 from collections.abc import Callable, Hashable, Iterable
 from functools import partial
 from threading import Lock, current_thread, main_thread
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ....backends.codec import Value
-from ...machine.runtime import Code, Function, NativeMemory
 from ..static_evaluation import EVALUATION_ERRORS
+
+if TYPE_CHECKING:
+    from ...machine.runtime import Code, Function, NativeMemory
 
 __all__ = [
     "EMPTY_SET",
@@ -46,6 +48,9 @@ class MemoTable:
     """Values by identifier, and the results of *sites*: numbered functions of two values."""
 
     def __init__(self) -> None:
+        from ...machine import runtime  # noqa: PLC0415  # it needs LLVM, which a browser lacks
+
+        self._memory = runtime.NativeMemory
         self.values: list[Value] = [*range(SMALL_INTS), frozenset(), (), ...]
         self._ids = {x: i for i, x in enumerate(self.values)}
         self._functions: list[Callable[[Value, Value], Value]] = []
@@ -53,8 +58,8 @@ class MemoTable:
         self._lock = Lock()
         self._interruption: BaseException | None = None
         self._tables: list[NativeMemory] = []  # another thread may still be reading an old one
-        self._context = NativeMemory(5)
-        self._direct = NativeMemory(DIRECT_ENTRIES, half=True, sparse=True)
+        self._context = self._memory(5)
+        self._direct = self._memory(DIRECT_ENTRIES, half=True, sparse=True)
         table = weakref.proxy(self)
         self._callbacks = (
             Callback(lambda site, operands: table._evaluate(site, operands)),  # noqa: PLW0108  # no cycle
@@ -108,7 +113,7 @@ class MemoTable:
     def _allocate(self, entries: int) -> int:
         """Put the address of an empty hash table into the context."""
         try:
-            table = NativeMemory(2 * entries + 2)
+            table = self._memory(2 * entries + 2)
         except (OSError, MemoryError):
             self._interruption = MemoryError()
             return 0
