@@ -8,7 +8,7 @@ import weakref
 from collections.abc import Callable, Hashable, Iterable
 from functools import partial
 from threading import Lock, current_thread, main_thread
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from ....backends.codec import Value
 from ..static_evaluation import EVALUATION_ERRORS
@@ -127,7 +127,7 @@ class MemoTable:
         code = compile_program(
             text, parameters={"MEMO": self._context.address, "DIRECT": self._direct.address}
         )
-        return _LinkedCode(code, self)
+        return cast("Code", _LinkedCode(code, self))
 
     def call(self, function: Function, *args: Any) -> int:
         """Call native code, and raise what could not be raised through it. A signal handler may
