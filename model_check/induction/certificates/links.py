@@ -41,8 +41,11 @@ def add_links(
     system.known = {sign * number: sign * term for term, number in numbers for sign in (1, -1)}
     instantiator = QuantifierInstantiator(statement.translate)
 
+    # On the large formulas of a core, building models can take minutes within that limit.
+    attempts = ATTEMPTS[:-1] if statement.style.by_reads else ATTEMPTS
+
     def prove(place: str, name: str, converse: bool, premises: Premises) -> dict[str, Any] | None:
-        for seed, (guarded, models, resources) in enumerate(ATTEMPTS):
+        for seed, (guarded, models, resources) in enumerate(attempts):
             query = statement.link_query(place, name, converse=converse, guarded=guarded)
             instances = instantiator.find_refuting_instantiations(
                 query, statement.style, resources=resources, seed=seed, models=models

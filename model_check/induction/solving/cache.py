@@ -162,7 +162,8 @@ def _serialise_tree(root: object) -> str:
 
     def number_of(x: object) -> int:
         if id(x) not in known:
-            names = _shown_fields(type(x))
+            cls: type = type(x)
+            names = _shown_fields(cls)
             if names is None and type(x) is not tuple:
                 row = repr(x)
             else:
