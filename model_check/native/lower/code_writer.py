@@ -458,6 +458,7 @@ def _convert_branches_to_flags(lines: Lines, flag: str, numbers: Iterator[int]) 
                 *_convert_branches_to_flags(block, inner, numbers),
             ]
         else:
+            assert x.startswith("if "), x
             inner = f"z{next(numbers)}"
             made += [f"{inner} = 0", f"if {flag}:", [x, [f"{inner} = 1"]]]
             made += _convert_branches_to_flags(block, inner, numbers)

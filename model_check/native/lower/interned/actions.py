@@ -96,9 +96,10 @@ class ActionWriter(LookupWriter):
             slot = self.slot(field, self.lower_key(field, e.key))
             self.add_line(f"sto32({slot}, {self.lower(e.value)})")
         else:
-            whole, i = self.lower(e), self.fresh_name().text
-            with self.indented_block(f"for {i} in range({len(self.slots.places[field.name])}):"):
+            whole, i = self.lower(e), self.local(0)
+            with self.indented_block(f"while {i} < {len(self.slots.places[field.name])}:"):
                 self.add_line(f"sto32({self.slot(field, i)}, {self.lower_item(whole, i)})")
+                self.add_line(f"{i} += 1")
 
 
 def _assigned_locals(x: n.Stmt) -> dict[str, None]:

@@ -90,6 +90,10 @@ def test_random_specifications_agree(seed):
     compare(seed, states=40, expanded=seed % 3 == 0)
 
 
+def test_a_whole_map_is_assigned_in_flattened_blocks():
+    compare(70054, states=40)
+
+
 @pytest.mark.parametrize("symmetric", [False, True])
 def test_partitioned_sets_with_threads_and_checked_code(symmetric):
     system = load(Gossip, {Id: 3})
