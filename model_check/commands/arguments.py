@@ -235,7 +235,8 @@ PROPERTIES = combine_option_decorators(
         "invariants",
         metavar="NAME",
         multiple=True,
-        help="The same; in TLA+, a state predicate under PROPERTY is checked in every state.",
+        help="Like --property; in TLA+, a state predicate under PROPERTY is checked in every "
+        "state.",
     ),
 )
 

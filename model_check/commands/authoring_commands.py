@@ -260,7 +260,7 @@ def example(name: str | None, save: bool) -> int:
     \b
     Examples:
       ballotproof example
-      ballotproof example lease --save
+      ballotproof example lease
       ballotproof example lease --save
       ballotproof check examples.lease
     """

@@ -62,7 +62,7 @@ from .main_command import EXIT_CODES, main
 @click.option(
     "--steps", type=click.IntRange(min=0), metavar="K", help="Check behaviours of at most K steps."
 )
-@click.option("--depth", type=POSITIVE, metavar="N", help="The same in states: --steps N-1.")
+@click.option("--depth", type=POSITIVE, metavar="N", help="The same as --steps N-1.")
 @LIMITS
 @MACHINE
 @click.option(

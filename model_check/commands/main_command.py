@@ -63,7 +63,8 @@ class SectionedCommand(click.Command):
     """A command whose help lists the common options first, if it has many."""
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        options = ((p, p.get_help_record(ctx)) for p in self.get_params(ctx))
+        flags = [p for p in self.get_params(ctx) if isinstance(p, click.Option)]
+        options = ((p, p.get_help_record(ctx)) for p in flags)
         rows = {max(p.opts, key=len).lstrip("-"): row for p, row in options if row is not None}
         if len(rows) <= FEW_OPTIONS:
             super().format_options(ctx, formatter)
