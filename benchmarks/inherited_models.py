@@ -52,7 +52,12 @@ NO_CHANGE_OF_A_RULE = (
     "caspaxos_unfenced_delete",  # needs a constant that the base's models lack
     "raft_direct_config_switch",  # its base has no models
 )
-NOT_MIXABLE = ("raft_snapshot_replaces_log", "raft_snapshot_uncommitted")
+NOT_MIXABLE = (
+    "raft_snapshot_replaces_log",
+    "raft_snapshot_uncommitted",
+    "raft_snapshot_stale_config",
+    "raft_config_not_rolled_back",
+)
 """Their classes have history variables, which a variant of `raft.deployed` gets only later."""
 MUTATED = (
     "raft.replication::Raft",

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ballotproof.model_check.commands.new import generate_variant_source
 from ballotproof.spec.lang.protocol import Protocol, methods_of
+from ballotproof.spec.raft.deployed import Deployed
 
 __all__ = ["bug_source", "mutant_sources"]
 
@@ -48,7 +49,7 @@ def bug_source(bug: type[Protocol], folder: Path) -> str:
     ancestors = getattr(importlib.import_module(module), name).__mro__
     listed = [m for x in ancestors for m in getattr(sys.modules[x.__module__], "MODELS", ())]
     base = next(x for x in ancestors if any(m.protocol is x for m in listed))
-    text = generate_variant_source("Mine", base, "init")
+    text = generate_variant_source("Mine", Deployed if Deployed in ancestors else base, "init")
     own = f"from {module} import {name}\n\n\nclass Mine({name}): ...\n\n\n"
     return re.sub(r"class Mine\(.*?\n\n\n", own, text, count=1, flags=re.DOTALL)
 
