@@ -69,6 +69,7 @@ def proof_modules() -> list[ProofModule]:
             tuple(shipped_proofs([name])),
         )
         for name in shipped_modules(PACKAGE.rstrip("."))
+        if not name.startswith("impl.searches.")  # models, which no proof uses
     ]
     return sorted(found, key=lambda m: m.place)
 
