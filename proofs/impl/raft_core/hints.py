@@ -67,6 +67,10 @@ MORE = {
 """What single obligations need beside the lemmas that their property's docstring cites."""
 
 INSTEAD = {
+    **dict.fromkeys(
+        ("on_append_reply/chosen_own", "on_append_reply/commit_true"),
+        "well_formed indices_ordered reached_known leader_current progress_true",
+    ),
     "any state/median_correct": "",
     "any state/election_safety": "leaders_elected one_winner",
     "any state/leader_completeness": (

@@ -302,6 +302,18 @@ class ServerLemmas(HistoryLemmas):
         )
 
     @invariant
+    def reached_known(self) -> bool:
+        """The entry that a server would commit next is in the log of the leader of its last term.
+
+        Holds because other lemmas imply it: every entry of its log is. This uses `log_backed`.
+        """
+        return all(self.is_backed(a, self.log(a).choices.reached) for a in Id)
+
+    def is_backed(self, a: Id, i: int) -> bool:
+        is_kept = self.log(a).base <= i <= self.last_index(a)
+        return not is_kept or self.has(self.last_term(a), i, self.term_at(a, i))
+
+    @invariant
     def log_complete(self) -> bool:
         """A log has every entry of the leader of its last term, from its base up to its own end.
 
