@@ -53,9 +53,9 @@ BESIDE_SPIN = {
 }
 """The bits of Spin's table, and what its model asserts."""
 BESIDE_TLC = {
-    "paxos-3": paxos_for_tlc(3),
     "two-phase-7": two_phase_for_tlc(7),
     "raft-2x3": raft_for_tlc(2, 3, 1),
+    "paxos-3": paxos_for_tlc(3),
 }
 DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 17), (2, 23), (7, 21))]
 """Their levels grow so slowly that some depth takes TLC about five to six minutes."""

@@ -1,3 +1,27 @@
+Made by `python -m benchmarks first-run-python --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| Python, complete search, nothing cached: Paxos, 4 ballots | 3.5 times in CPU time: 6.74 s, Spin 23.6 s; 8,220,065 states |
+| Python, complete search, nothing cached: two-phase commit, 8 managers | 2.5 times in CPU time: 2.46 s, Spin 6.1 s; 1,745,408 states |
+| Python, complete search, nothing cached: Raft, 3 servers, 2 terms | 0.7 times in CPU time: 4.23 s, Spin 2.8 s; 749,785 states |
+| Python, complete search, nothing cached: beside Spin, median of 3 | 2.5 times in CPU time |
+
+Made by `python -m benchmarks twins --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| paxos | 59 %: 9.02 s, twin 5.3 s; 8,220,065 states |
+| pull_raft | 82 %: 4.16 s, twin 3.4 s; 2,155,474 states |
+| two_phase | 83 %: 10.32 s, twin 8.6 s; 10,340,352 states |
+
+Made by `python -m benchmarks empty-cache --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| PaxosSmall.cfg, extra CPU time with an empty cache | 1.43 s |
+| Paxos.cfg, extra CPU time with an empty cache | 1.93 s |
+
 Made by `python -m benchmarks real-search --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
