@@ -27,6 +27,12 @@ A read is *stale* if its index is below one that was applied before it arrived. 
 a *successor*: the winner of a later term, whose log had no entry of a later term. The successor's
 electors answer no new round of confirmation, and every quorum of the old leader includes one of
 them. Under a lease, such an elector has promised to wait, so there is no successor yet.
+
+**The lemmas** are in :mod:`ballotproof.proofs.impl.raft_core.history`,
+:mod:`ballotproof.proofs.impl.raft_core.servers`,
+:mod:`ballotproof.proofs.impl.raft_core.snapshots`,
+:mod:`ballotproof.proofs.impl.raft_core.reads` and
+:mod:`ballotproof.proofs.impl.raft_core.leases`.
 """
 
 from __future__ import annotations
