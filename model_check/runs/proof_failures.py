@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -77,8 +78,9 @@ def find_handler(conditions: VerificationConditions, action: str) -> n.Function 
         return None
     functions = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
     names = (action, f"on_{action}", f"{action}_step", *["recovered"] * (action == "restart"))
-    own = (f for f in functions if f.name.rpartition(".")[2] in names and f.result is not None)
-    return next((replace(f, name=f.name.rpartition(".")[2]) for f in own), None)
+    # A function gets a number if an action has taken its name.
+    plain = (replace(f, name=re.sub(r"_\d+$", "", f.name)) for f in functions if f.result)
+    return next((f for f in plain if f.name in names), None)
 
 
 def _format_cti(
