@@ -65,7 +65,9 @@ def prover_for(mutants, monkeypatch, folder):
         file.write_text(loader.text, encoding="utf-8")
         monkeypatch.setattr(importlib.import_module(loader.module), "__file__", str(file))
     classes = [x for x in proof.RaftCoreProof.__mro__ if ".proofs." in x.__module__]
-    again = instantiate(instance, *map(inspect.getmodule, reversed(classes)))[-1]
+    (new,) = instantiate(instance)
+    names = {x: getattr(new, x) for x in (*new.__all__, "configuration_in", "latest_up_to")}
+    again = instantiate(*map(inspect.getmodule, reversed(classes)), Role=new.core.Role, **names)[-1]
     return Prover(generate_obligations(again.PROOFS[0]), ProverSettings(thorough=False))
 
 
