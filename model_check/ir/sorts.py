@@ -91,10 +91,33 @@ class EnumSort:
         return self.name
 
 
+_EQUAL_RECORDS: dict[tuple[int, int], tuple[RecordSort, RecordSort]] = {}
+"""Recent pairs of equal sorts by their ids, which the entry keeps valid. Comparing two translations
+of node code compares the long sort of a server at almost every expression."""
+
+
 @dataclass(frozen=True, slots=True)
 class RecordSort:
     name: str
     fields: tuple[tuple[str, Sort], ...] = dataclasses.field(hash=False)  # they may nest deeply
+
+    def __eq__(self, other: object) -> bool:
+        if self is other:
+            return True
+        if not isinstance(other, RecordSort) or type(other) is not type(self):
+            return NotImplemented
+        if self.name != other.name:
+            return False
+        if (pair := (id(self), id(other))) not in _EQUAL_RECORDS:
+            if self.fields != other.fields:
+                return False
+            if len(_EQUAL_RECORDS) >= 4096:
+                _EQUAL_RECORDS.clear()
+            _EQUAL_RECORDS[pair] = self, other
+        return True
+
+    def __hash__(self) -> int:
+        return hash((self.name,))
 
     def __str__(self) -> str:
         return self.name

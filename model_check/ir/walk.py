@@ -7,10 +7,11 @@ nodes it changes.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import fields, replace
+from dataclasses import fields
 from operator import is_not
 from typing import Any, TypeVar, get_args
 
+from ...spec.lang.classes import replace
 from . import nodes as n
 from .sorts import OptionSort, SetSort
 
@@ -46,6 +47,7 @@ _PARTS: dict[Any, tuple[str, ...]] = {
     cls: _expression_attribute_names(cls) for cls in get_args(n.AnyExpr)
 }
 """For each class of expressions, the attributes that can hold expressions."""
+_REVERSED_PARTS = {cls: names[::-1] for cls, names in _PARTS.items()}
 
 
 def children(e: n.Expr) -> list[n.Expr]:
@@ -220,8 +222,15 @@ def subexpressions(root: n.Expr | Iterable[n.Stmt]) -> Iterator[n.Expr]:
     while work:
         e = work.pop()
         yield e
-        if _PARTS[type(e)]:
+        if type(e) is n.Fold:
             work += children(e)[::-1]
+            continue
+        for name in _REVERSED_PARTS[type(e)]:  # `children`, without its call and its list
+            value = getattr(e, name)
+            if type(value) is tuple:
+                work += value[::-1]
+            elif value is not None:
+                work.append(value)
 
 
 def is_partial_operation(e: n.Expr) -> bool:
@@ -260,15 +269,12 @@ def bound_names(root: n.Expr | Iterable[n.Stmt]) -> dict[str, None]:
         root = tuple(root)
         found += [s.name for s in statements_in(root) if isinstance(s, n.Let | n.Loop)]
     for e in subexpressions(root):
-        match e:
-            case n.Fold():
-                found += [g.name for g in e.generators]
-            case n.MapComprehension():
-                found += e.names
-            case n.LetIn():
-                found.append(e.name)
-            case _:
-                pass
+        if type(e) is n.Fold:
+            found += [g.name for g in e.generators]
+        elif type(e) is n.MapComprehension:
+            found += e.names
+        elif type(e) is n.LetIn:
+            found.append(e.name)
     return dict.fromkeys(found)
 
 

@@ -17,13 +17,15 @@ class FreshNames:
 
     def __init__(self, used: Iterable[str]) -> None:
         self._used = set(used)
+        self._last_suffix: dict[str, int] = {}
 
     def fresh(self, name: str) -> str:
         """Return ``name`` if it is unused, and otherwise add the least suffix that makes it
         unique."""
-        result, count = name, 0
+        result, count = name, self._last_suffix.get(name, 0)
         while result in self._used:
             count += 1
             result = f"{name}_{count}"
         self._used.add(result)
+        self._last_suffix[name] = count
         return result

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
 from functools import partial
 
+from ...spec.lang.classes import replace
 from ...spec.lang.errors import InternalError
 from ..ir import nodes as n
 from ..ir import walk

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 from typing import assert_never
 
+from ...spec.lang.classes import replace
 from ..ir import nodes as n
 from ..ir import walk
 from ..ir.early_choice import EarlyChoose

@@ -17,7 +17,7 @@ from reprlib import recursive_repr
 from types import CodeType, FunctionType, MemberDescriptorType
 from typing import TYPE_CHECKING, Any
 
-__all__ = ["dataclass"]
+__all__ = ["dataclass", "replace"]
 
 
 def _lazy_dataclass(cls: Any = None, /, **options: bool) -> Any:
@@ -68,10 +68,15 @@ def _process_class(
     return cls
 
 
+def _replace(original: Any, /, **changes: Any) -> Any:
+    """``dataclasses.replace`` with generated code, for the passes that rebuild every IR node."""
+    return _generate_replace(original.__class__)(original, **changes)
+
+
 if TYPE_CHECKING:
-    from dataclasses import dataclass
+    from dataclasses import dataclass, replace
 else:
-    dataclass = _lazy_dataclass
+    dataclass, replace = _lazy_dataclass, _replace
 
 
 class _LazyMethod:
@@ -143,6 +148,17 @@ def _generate_init(cls: Any, *, frozen: bool) -> FunctionType:
     result.__defaults__ = tuple(defaults[x] for x in placed.values() if x in defaults)
     result.__kwdefaults__ = {x: defaults[x] for x in named.values() if x in defaults}
     result.__annotations__ = {f.name: f.type for f in every if f.init} | {"return": None}
+    return result
+
+
+@cache
+def _generate_replace(cls: Any) -> Callable[..., Any]:
+    names = [f.name for f in fields(cls) if f.init]
+    values = (f"{x}=self.{x} if {x} is _same else {x}" for x in names)
+    head = ", ".join(["self", *(f"{x}=_same" for x in names)])
+    result: Callable[..., Any] = eval(
+        f"lambda {head}: _class({', '.join(values)})", {"_class": cls, "_same": object()}
+    )
     return result
 
 

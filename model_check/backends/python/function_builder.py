@@ -173,7 +173,7 @@ class FunctionBuilder:
     def fresh_name(self, wanted: str) -> str:
         """Return a Python name that neither the function nor the module uses yet. No later name
         of the module can be the same, which this one would hide."""
-        result = unique_name(to_identifier(wanted), self.names | self.module.names)
+        result = unique_name(to_identifier(wanted), self.names, self.module.names)
         self.names.add(result)
         self.module.in_text.add(result)
         return result

@@ -25,10 +25,10 @@ def to_identifier(text: str) -> str:
     return re.sub(r"\W", "_", text.replace("'", "_after").replace("\u2032", "_after"))
 
 
-def unique_name(name: str, used: set[str]) -> str:
+def unique_name(name: str, used: set[str], also_used: set[str]) -> str:
     """Return the name, with a number appended if it is taken."""
     result, count = name, 1
-    while result in used:
+    while result in used or result in also_used:
         count += 1
         result = f"{name}_{count}"
     return result

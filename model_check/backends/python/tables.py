@@ -85,7 +85,7 @@ class ModuleSourceAndConstants(ABC):
 
     def fresh_global_name(self, wanted: str) -> str:
         """Allocate a fresh module-level name."""
-        result = unique_name(to_identifier(wanted), self.names | self.in_text)
+        result = unique_name(to_identifier(wanted), self.names, self.in_text)
         self.names.add(result)
         return result
 

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping
-from dataclasses import replace
 
+from ....spec.lang.classes import replace
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ....spec.lang.proof import Proof

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from typing import get_args
 
+from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir import walk
 from ballotproof.model_check.ir.sorts import BOOL, INT, SetSort
+from ballotproof.spec.raft.deployed import MODELS
 
 from .. import build as b
 
@@ -17,6 +19,17 @@ def test_generators_come_before_the_body() -> None:
     domain = n.ClassFilter(b.SENT, b.ASK, SetSort(b.ASK))
     fold = b.every("m", domain, n.Lt(X, Y), n.Lt(Y, X))
     assert list(walk.children(fold)) == [domain, n.Lt(Y, X), n.Lt(X, Y)]
+
+
+def test_subexpressions_are_the_children_in_preorder() -> None:
+    def preorder(e):
+        return [id(e), *(x for child in walk.children(e) for x in preorder(child))]
+
+    def compare(e):
+        assert [*map(id, walk.subexpressions(e))] == preorder(e)
+        return e
+
+    walk.map_spec_expressions(compare, read(MODELS[0].protocol, MODELS[0]))
 
 
 def test_missing_parts_are_none_of_the_children() -> None:

@@ -10,7 +10,7 @@ from typing import ClassVar
 import msgspec
 import pytest
 
-from ballotproof.spec.lang.classes import dataclass
+from ballotproof.spec.lang.classes import dataclass, replace
 
 
 def behaviour(decorator, options):
@@ -47,6 +47,7 @@ def behaviour(decorator, options):
             return "own"
 
     one = Pair(other=1, place=2)
+    change = replace if decorator is dataclass else dataclasses.replace
     for do in (
         lambda: (one, one.place, Pair.__match_args__, hasattr(one, "__dict__")),
         lambda: inspect.signature(Pair),
@@ -58,6 +59,8 @@ def behaviour(decorator, options):
         lambda: hash(one) == hash((1, "x", (), 7)),
         lambda: (Own(other=1), hash(Own(other=1)), Own(other=1) == 2),
         lambda: (copy.deepcopy(one), dataclasses.replace(one, hash="z")),
+        lambda: (change(one), change(one, rest=None).place, change(Theirs(other=1), more=None)),
+        lambda: change(one, other=4),
         lambda: msgspec.json.decode(msgspec.json.encode(one), type=Pair),
         lambda: setattr(one, "other", 2),
         lambda: delattr(one, "other"),
