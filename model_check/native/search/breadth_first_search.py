@@ -71,10 +71,13 @@ def explore_natively(
     **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
     this engine cannot do; BoundsViolation for a wrong program.
     """
-    programs = ProgramCache(system, kept)
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     # Identifiers mean nothing to another process.
-    if resources.checkpoint is None and make is None and suits_interning(system.spec, symmetry):
+    interns = (
+        resources.checkpoint is None and make is None and suits_interning(system.spec, symmetry)
+    )
+    programs = ProgramCache(system) if interns else ProgramCache(system, kept)
+    if interns:
         bounds.capacity(INTERNED)
     elif not programs.load_sampled_bounds(bounds):
         estimate_bounds(system, bounds)
