@@ -55,6 +55,7 @@ class MistakePage(Page):
                 "candidates of each term, and `talks` which server may call which. `asked` and "
                 "`places` list the commands for each term and index. An empty set allows all."
             )
+        yield from self.constants()
         for model in module.models:
             yield f"### {sentence(model.name)}"
             yield table(
@@ -71,6 +72,26 @@ class MistakePage(Page):
             elif not isinstance(model.expect, Holds):
                 name = f"{module.name}/{slug_of(model.name)}"
                 yield f"The run takes a while to find: `ballotproof check {name}` prints it."
+
+    def constants(self) -> Iterator[str]:
+        """What the constants in the instances mean, inherited ones included."""
+        texts = self.library.text
+        classes = [c for model in self.module.models for c in model.protocol.__mro__ if c in texts]
+        meanings = {
+            f.name: self.library.prose(f.comment, self.library.home[c])
+            for c in reversed(classes)
+            for f in texts[c].fields
+            if f.constant and f.comment
+        }
+        if meanings:
+            rows = [[f"`{name}`", meaning] for name, meaning in meanings.items()]
+            body = f":::{{div}} no-search\n{table(['constant', 'meaning'], rows)}\n:::"
+            yield fold("The constants of the instances", body)
+        if any("any set of" in x for model in self.module.models for x in instance(model)):
+            yield (
+                "Below, `any set of N` means that a sort contains every subset of the N nodes. "
+                "The protocol's own rules then decide which subsets count as quorums."
+            )
 
     def background(self) -> Iterator[str]:
         """The ideas of the protocols that the bug extends, which introduce the page's terms."""

@@ -217,7 +217,7 @@ class Counterexample:
                 head += ", which got this far" * (self.behaviour is not None)
             case PropertyKind.REFINEMENT:
                 head = (
-                    f"step {steps} is neither a step nor a stuttering under {claim.name}"
+                    f"step {steps} has no abstract counterpart under {claim.name}"
                     if steps
                     else f"the initial state is mapped to none by {claim.name}"
                 )

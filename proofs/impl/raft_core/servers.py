@@ -476,12 +476,13 @@ class ServerLemmas(HistoryLemmas):
     # -------------------------------------------------------------------------------- commits
     @invariant
     def leader_commits(self) -> bool:
-        """Once a leader has committed the first entry of its term, its commit index is its latest
-        decision. It counts as having acknowledged nothing beyond that index.
+        """Once a leader has committed the first entry of its term, its commit index is the highest
+        index at which it has counted a quorum. The ghost field ``acknowledged``, which records the
+        copies that may be counted, has no later entry of that term for the leader itself.
 
-        Holds because only the leader decides in its term, and its own copy counts only when it does
-        so. This uses `indices_ordered`, `won_once`, `one_leader`, `chosen_own`, `entries_originate`
-        and `acknowledged_exists`.
+        Holds because only the leader counts in its term, and its own copy is recorded only when it
+        commits. This uses `indices_ordered`, `won_once`, `one_leader`, `chosen_own`,
+        `entries_originate` and `acknowledged_exists`.
         """
         return all(
             self.has(self.term(a), self.servers[a].reads.first, self.term(a))

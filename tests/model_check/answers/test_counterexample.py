@@ -102,10 +102,7 @@ def test_each_kind_of_claim_says_what_is_wrong() -> None:
     assert head(PropertyKind.INVARIANT, one) == "claim is false after 1 step"
     assert head(PropertyKind.INVARIANT, short) == "claim is false in the initial state"
     assert head(PropertyKind.STEP_INVARIANT, long) == "claim is false of step 8"
-    assert (
-        head(PropertyKind.REFINEMENT, long)
-        == "step 8 is neither a step nor a stuttering under claim"
-    )
+    assert head(PropertyKind.REFINEMENT, long) == "step 8 has no abstract counterpart under claim"
     assert head(PropertyKind.REFINEMENT, short) == "the initial state is mapped to none by claim"
     assert head(PropertyKind.DEADLOCK, long) == "nothing can happen any more after 8 steps"
     assert head(PropertyKind.REACHABLE, None) == "claim is never true"

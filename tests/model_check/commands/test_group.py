@@ -222,7 +222,7 @@ def test_exit_codes(
 def test_a_broken_refinement_has_its_own_code() -> None:
     result = run("check", "paxos_own_value", "--property", "voting", "--no-diagram")
     assert result.exit_code == 13
-    assert "step 10 is neither a step nor a stuttering under voting\n" in result.stdout
+    assert "step 10 has no abstract counterpart under voting\n" in result.stdout
     assert "  the mapping makes of it\n    votes[a1]: + Vote(b1, v2)\n" in result.stdout
 
 
