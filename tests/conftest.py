@@ -9,6 +9,7 @@ Ctrl-C is noticed, also where a shell has started the run in the background, whi
 import gc
 import os
 import signal
+import sys
 import zlib
 from collections import defaultdict
 from functools import partial
@@ -17,6 +18,7 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
+from ballotproof.model_check.discovery import import_effects, importing
 from ballotproof.spec.lang.stack import with_deep_stack
 
 settings.register_profile("same", derandomize=True, database=None, deadline=None)
@@ -45,6 +47,19 @@ def pytest_addoption(parser):
 def sample(pytestconfig):
     """Whether a random test should draw only a sample of its inputs."""
     return pytestconfig.getoption("sample", False)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def forget_temporary_targets(tmp_path_factory):
+    """Commands run in this process, and each would search the folders of all earlier ones."""
+    yield
+    folders = importing._LocalImportFinder.folders
+    root = tmp_path_factory.getbasetemp()
+    gone = {x for x in folders if x.is_relative_to(root) or not x.exists()}
+    folders -= gone
+    sys.path[:] = [x for x in sys.path if Path(x) not in gone]
+    import_effects._ImportEffectRecorder._earlier_folders.difference_update(map(str, gone))
+    importing._targets.clear()
 
 
 def cases_outside_the_sample(items):

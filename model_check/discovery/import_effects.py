@@ -167,7 +167,8 @@ class _ImportEffectRecorder:
                 self._bindings[x] = dict(_assignable_values_by_path(x))
         added = Counter(sys.path) - self._other_folders
         file = _find_source_file(parts, (x for x in sys.path if x in added))
-        if file is None and _find_source_file(parts, self._earlier_folders):
+        is_ours = parts[0] == __name__.partition(".")[0]  # loaded before any target
+        if file is None and not is_ours and _find_source_file(parts, self._earlier_folders):
             file = _find_source_file(parts, (x for x in sys.path if x not in self._earlier_folders))
         if file:
             effects.expected_files.setdefault(name, file)

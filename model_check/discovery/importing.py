@@ -181,7 +181,7 @@ class _LocalImportFinder(PathFinder):
         if spec is None or type(spec.loader) is not SourceFileLoader or spec.origin is None:
             return None
         file = Path(spec.origin).resolve()
-        ways = (file.relative_to(x).parts for x in cls.folders if file.is_relative_to(x))
+        ways = (file.relative_to(x).parts for x in file.parents if x in cls.folders)
         if not any(map(_INSTALLED.isdisjoint, ways)):
             return None
         spec.loader = _UncachedLoader(fullname, spec.origin)

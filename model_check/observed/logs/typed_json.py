@@ -105,7 +105,13 @@ class TypedJson:
 
     def __init__(self, names: Mapping[Any, str]) -> None:
         self.names = names
-        self.elements = {(type(x), y): x for x, name in names.items() for y in (repr(x), name)}
+        self._elements: dict[type, dict[str, Any]] = {}
+
+    def _elements_by_name(self, cls: type) -> dict[str, Any]:
+        if cls not in self._elements:
+            own = ((x, name) for x, name in self.names.items() if type(x) is cls)
+            self._elements[cls] = {y: x for x, name in own for y in (repr(x), name)}
+        return self._elements[cls]
 
     def encode(self, value: Any, kind: Any = Any) -> Any:
         """Return the JSON form. For the type ``Any``, the value's own classes decide."""
@@ -177,7 +183,7 @@ class TypedJson:
         if cls in (*SETS, *SEQUENCES) and isinstance(data, list):
             return cls([*map(self.decode, data, _item_types(kind, data))])
         if _is_named(cls) and isinstance(data, str):
-            known = getattr(cls, "__members__", {}).get(data, self.elements.get((cls, data)))
+            known = getattr(cls, "__members__", {}).get(data, self._elements_by_name(cls).get(data))
             if known is not None:
                 return known
         if cls is bytes and isinstance(data, str):
