@@ -24,11 +24,11 @@ def test_every_public_name_is_described(page):
     assert set(sys.modules[module].__all__) - described == set()
 
 
-@pytest.mark.parametrize("name", ["check", "prove", "Model", "Proof", "Ranking", "Recorder"])
-def test_a_signature_has_every_parameter(name):
-    (entry,) = (x for x in list_entries("ballotproof") if x.name == name)
-    parameters = set(inspect.signature(getattr(ballotproof, name)).parameters) - {"span"}
-    assert parameters <= set(re.findall(r"(\w+):", entry.render()))
+def test_a_signature_has_every_parameter():
+    entries = {x.name: x for x in list_entries("ballotproof")}
+    for name in ("check", "prove", "Model", "Proof", "Ranking", "Recorder"):
+        parameters = set(inspect.signature(getattr(ballotproof, name)).parameters) - {"span"}
+        assert parameters <= set(re.findall(r"(\w+):", entries[name].render())), name
 
 
 def test_examples_become_code():

@@ -41,6 +41,7 @@ HARMLESS = frozenset({
     "__firstlineno__", "__format__", "__init_subclass__", "__match_args__", "__module__",
     "__orig_bases__", "__parameters__", "__qualname__", "__repr__", "__slotnames__", "__slots__",
     "__static_attributes__", "__str__", "__type_params__", "__weakref__",
+    "__callable_proto_members_only__", "__non_callable_proto_members__", "__protocol_attrs__",
 })  # fmt: skip
 """Special names that only describe or print a class, or whose effect is inspected elsewhere."""
 
@@ -296,6 +297,8 @@ def _find_enum_problems(cls: type[Enum]) -> Iterator[str]:
     }
     if cls.__hash__ is object.__hash__ and cls.__eq__ is object.__eq__:
         generated.add("__hash__")  # members are compared by identity
+    if getattr(getattr(cls, "__replace__", None), "__module__", "") == "dataclasses":
+        generated.add("__replace__")  # since Python 3.13
     yield from _find_disallowed_special_methods(cls, NEVER_APPLIED | ON_ENUMS | generated)
     if _attributes_with_defining_class(cls)["__hash__"][1] is None:
         yield "a base class whose values cannot be hashed"

@@ -343,7 +343,7 @@ def test_a_missing_field_and_no_states_are_refused() -> None:
         ('{"vars": []}', "this is no ITF trace: Object missing required field `states`"),
         ('{"vars": [], "states": 3}', "Expected `array`, got `int` - at `$.states`"),
         (
-            '{"vars": [], "states": [{"x": ' + "[" * 100_000,
+            '{"vars": [], "states": [{"x": ' + "[" * 5_000_000,
             "this is no ITF trace: nested too deeply",
         ),
     ],

@@ -31,7 +31,8 @@ def told(*arguments):
 def test_a_node_class_survives_kill_9_and_its_run_conforms(tmp_path):
     with LocalCluster(f"{NODES}::Voting", 3, tmp_path, trace=True, timeout=120) as cluster:
         assert cluster.request("v7") == "v7"
-        cluster.submit("v7", to="s3")
+        for node in ("s2", "s3"):  # a node that has taken no step logs no restart
+            cluster.submit("v7", to=node)
         cluster.kill("s1", "s2", "s3")
         cluster.start("s1", "s2", "s3")
         assert cluster.outputs("s2") == []
