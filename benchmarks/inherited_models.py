@@ -13,6 +13,7 @@ in a new process, with no native code kept from before, until the first countere
 from __future__ import annotations
 
 import argparse
+import gc
 import json
 import os
 import random
@@ -30,6 +31,7 @@ from typing import Any
 from ballotproof.model_check.answers.instance_bounds import liveness_property_names
 from ballotproof.model_check.answers.text_report import ModelResult
 from ballotproof.model_check.answers.verdict import Violated, headline
+from ballotproof.model_check.commands.main_command import YOUNG
 from ballotproof.model_check.commands.run_models import select_python_models
 from ballotproof.model_check.discovery.discover import find_models, find_protocol
 from ballotproof.model_check.runs.models import ModelRun
@@ -122,6 +124,7 @@ def generate_results(file: str) -> Iterator[ModelResult]:
 def check_until_failure(file: str, *, needs_guarantee: bool) -> None:
     """Print each result that is no worse than those before, with CPU time as the clock."""
     time.monotonic = time.process_time
+    gc.set_threshold(YOUNG)  # as the command does
     signal.setitimer(signal.ITIMER_PROF, LIMIT_S - time.process_time())  # ends the process
     was_found = False
     for result in generate_results(file):

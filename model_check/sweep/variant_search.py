@@ -23,6 +23,8 @@ __all__ = ["VariantSearch", "is_counterexample_of_base"]
 
 BUDGET_S = 15.0
 """No turn starts after this much CPU time. Other load on the machine changes the result little."""
+FOLLOW_UP_S = 6.0
+"""The budget once a violation is known, since its report has to wait for the search."""
 
 
 class VariantSearch:
@@ -35,6 +37,7 @@ class VariantSearch:
     def __init__(self, bases: dict[type[Protocol], type[Protocol]], deadline: Deadline) -> None:
         self._bases, self._deadline = bases, deadline
         self._until_cpu_s = time.process_time() + BUDGET_S
+        self._turn_s = BUDGET_S
         self.searched: set[str] = set()
         self.error: tuple[EnlargedInstance, RuntimeErrorWithTrace] | None = None
 
@@ -48,7 +51,7 @@ class VariantSearch:
                 model = replace(x.model, properties=names, deadlock=False)
                 waiting.append((x, ResumableSwarmSearch(model, seed=0)))
         for instance, swarm in waiting:  # grows while it is read
-            seconds = self._deadline.cap(BUDGET_S)
+            seconds = self._deadline.cap(self._turn_s)
             if not seconds or time.process_time() > self._until_cpu_s:
                 break
             model, is_exhaustive = swarm.model, instance.exhaustive
@@ -65,6 +68,8 @@ class VariantSearch:
             if violations := violations_of(raise_if_interrupted(verdict)):
                 if is_counterexample_of_base(violations[0], model, self._bases[model.protocol]):
                     continue
+                self._turn_s = FOLLOW_UP_S
+                self._until_cpu_s = min(self._until_cpu_s, time.process_time() + FOLLOW_UP_S)
                 strategy = "exhaustive" if is_exhaustive else "random"
                 origin, overrides = instance.origin, instance.overrides
                 return SearchAttempt(strategy, origin, overrides, model, verdict, True)
