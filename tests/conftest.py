@@ -69,8 +69,14 @@ def cases_outside_the_sample(items):
         if not item.get_closest_marker("slow"):
             cases[item.nodeid.partition("[")[0]].append(item)
     lines = Path(__file__).with_name("sampled.txt").read_text(encoding="utf-8").splitlines()
-    entries = (line.split() for line in lines if line and not line.startswith("#"))
-    return {item for count, test in entries for item in cases[test][int(count) :]}
+    left_out, test = {}, ""
+    for line in lines:
+        if line.startswith(" "):
+            left_out.pop(test + line.strip(), None)
+        elif line and not line.startswith("#"):
+            count, test = line.split()
+            left_out |= {item.nodeid: item for item in cases[test][int(count) :]}
+    return set(left_out.values())
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects

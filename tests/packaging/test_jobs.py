@@ -70,12 +70,13 @@ def test_the_jobs_partition_the_tests(tmp_path: Path) -> None:
 def test_a_sample_has_the_listed_number_of_cases(tmp_path: Path) -> None:
     case = "@pytest.mark.parametrize('n', range(5))\ndef test_{}(n): pass\n"
     (tmp_path / "test_x.py").write_text("import pytest\n" + "".join(map(case.format, "abc")))
-    (tmp_path / "sampled.txt").write_text("2 test_x.py::test_a\n0 test_x.py::test_b\n")
+    (tmp_path / "sampled.txt").write_text("2 test_x.py::test_a\n0 test_x.py::test_b\n    [3]\n")
     (tmp_path / "longest.txt").touch()
     shutil.copy(ROOT / "tests" / "conftest.py", tmp_path)
     command = [sys.executable, "-m", "pytest", "--collect-only", "--quiet", "--sample"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert "".join(re.findall(r"::test_(\w)", done.stdout)) == "aaccccc"
+    assert "".join(re.findall(r"::test_(\w)", done.stdout)) == "aabccccc"
+    assert "test_b[3]" in done.stdout
 
 
 @pytest.mark.slow
