@@ -477,8 +477,8 @@ class ServerLemmas(HistoryLemmas):
     @invariant
     def leader_commits(self) -> bool:
         """Once a leader has committed the first entry of its term, its commit index is the highest
-        index at which it has counted a quorum. The ghost field ``acknowledged``, which records the
-        copies that may be counted, has no later entry of that term for the leader itself.
+        index at which it has counted a quorum. The proof records each copy that may be counted as
+        an acknowledgement, and the leader has none of its own term beyond that index.
 
         Holds because only the leader counts in its term, and its own copy is recorded only when it
         commits. This uses `indices_ordered`, `won_once`, `one_leader`, `chosen_own`,
