@@ -172,7 +172,7 @@ pytest: $(READY_DEV)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet $(TESTS)
 
 test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour on two cores)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -m "slow and not nightly"
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 -m "slow and not nightly"
 
 test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly"

@@ -190,12 +190,13 @@ def twins(_: Settings) -> Iterator[Row]:
 
 
 def long_threads(_: Settings) -> Iterator[Row]:
-    """Two threads over one in wall time, for first runs that take one thread half a minute."""
-    with cache_with_kernel() as cache, file_of_python_model("raft-3x4") as raft:
-        paxos = tlc.PEERS / "Paxos.tla", "--const=MaxBallot=3", "--max-states=4000000"
+    """Two threads over one in wall time, for first runs that take one thread 15 to 40 s.
+    They have no state limit, near which shards take turns."""
+    with cache_with_kernel() as cache, file_of_python_model("paxos-4x3") as python:
+        paxos = tlc.PEERS / "Paxos.tla", "--const=MaxBallot=3", "--depth=20"
         for what, (file, *options) in (
             ("TLA+, Paxos", paxos),
-            ("Python, Raft", (raft, "--no-symmetry", "--max-states=20000000")),
+            ("Python, Paxos", (python, "--no-symmetry")),
         ):
             (states, one), (again, two) = (
                 run_check(file, cache, f"--threads={n}", *options) for n in (1, 2)

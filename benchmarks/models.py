@@ -55,6 +55,7 @@ MODELS: dict[str, Model] = {
     "paxos-2": paxos(2),
     "paxos-3": paxos(3),
     "paxos-4": paxos(4),
+    "paxos-4x3": paxos(4, 3),
     "paxos-4x4": paxos(4, 4),
     "two-phase-5": two_phase(5),
     "two-phase-7": two_phase(7),
