@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 import functools
 import re
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from typing import ClassVar
 
 __all__ = [
@@ -25,7 +25,7 @@ def to_identifier(text: str) -> str:
     return re.sub(r"\W", "_", text.replace("'", "_after").replace("\u2032", "_after"))
 
 
-def unique_name(name: str, used: set[str], also_used: set[str]) -> str:
+def unique_name(name: str, used: set[str], also_used: Container[str] = ()) -> str:
     """Return the name, with a number appended if it is taken."""
     result, count = name, 1
     while result in used or result in also_used:
