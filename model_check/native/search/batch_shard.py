@@ -18,8 +18,8 @@ from __future__ import annotations
 
 import time
 from array import array
-from collections.abc import Callable, Sequence
-from ctypes import memmove, memset
+from collections.abc import Callable, Iterator, Sequence
+from ctypes import Array, addressof, c_char, create_string_buffer, memmove, memset
 from threading import Condition
 from typing import Any, NamedTuple, Protocol
 
@@ -45,7 +45,8 @@ __all__ = [
 ]
 
 ROUND_S = 0.05
-"""A round ends after this time, so that limits, progress reports and checkpoints stay timely."""
+"""A round ends after this time for each thread, so that limits, progress reports and checkpoints
+stay timely."""
 ROUND_CANDIDATES = MOST_VERDICTS
 """It also ends after this many new states, which are then still in the processor's cache."""
 BATCH_RECORDS = 1 << 13
@@ -55,6 +56,8 @@ LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 RECENT = 1 << 15
 """The newest states are not compressed: most duplicates equal one, and thin levels are among
 them."""
+VECTOR_BYTES = 64
+"""Vector instructions may read this far beyond the last record."""
 
 
 class Batch(NamedTuple):
@@ -375,12 +378,11 @@ class BatchShard(BatchStore):
         if self.marks is not None:
             rows = self.reached.address + (first - self.meta[Meta.FRESH]) * size
         threads = generator.choose_thread_count(count)
-        share = count if threads == 1 else min(-(-count // threads), MOST_BATCH // 2)
-        starts = iter(range(0, count, share))
+        chunks = iter([*divide_into_shrinking_chunks(count, threads)])  # threads share no generator
 
         def check(thread: int) -> None:
-            for i in starts:
-                generator.check(thread, rows + i * size, min(share, count - i), verdicts + i)
+            for x in chunks:
+                generator.check(thread, rows + x.start * size, len(x), verdicts + x.start)
 
         generator.run_on_threads(check, threads)
 
@@ -416,11 +418,34 @@ class BatchShard(BatchStore):
         meta[Meta.SETTLED] -= 1
 
 
-class _ParallelExpansionRound:
-    """Threads expand consecutive batches of the frontier, and take turns to insert them in order.
+def divide_into_shrinking_chunks(count: int, threads: int) -> Iterator[range]:
+    """Divide some states so that threads finish together (guided self-scheduling).
 
-    The round stops at the first batch that ends early or does not fit. Later batches are discarded,
-    and the next round computes them again.
+    >>> [len(chunk) for chunk in divide_into_shrinking_chunks(13_000, 2)]
+    [3072, 2048, 1024, 1024, 1024, 1024, 1024, 1024, 1024, 712]
+    """
+    first, least = 0, min(LEAST_BATCH, -(-count // threads))
+    while first < count:
+        share = (count - first) // (2 * threads) // LEAST_BATCH * LEAST_BATCH
+        end = count if threads == 1 else min(count, first + max(least, share))
+        yield range(first, end)
+        first = end
+
+
+class _WaitingBatch(NamedTuple):
+    """A batch that was to end at ``end``, with the memory that it needs to stay valid."""
+
+    batch: Batch
+    end: int
+    memory: tuple[Array[c_char], ...] = ()
+
+
+class _ParallelExpansionRound:
+    """Threads expand consecutive batches of the frontier, which are inserted in order.
+
+    A thread that finishes out of turn leaves a copy of its batch in a reorder buffer, and expands
+    the next. The round stops at the first batch that ends early or does not fit. Later batches are
+    discarded, and the next round computes them again.
     """
 
     def __init__(self, shard: BatchShard, rows: int, parents: int) -> None:
@@ -431,9 +456,11 @@ class _ParallelExpansionRound:
         self.threads = 1 if narrowed else shard.generator.choose_thread_count(states)
         self.most_states = -(-states // self.threads)
         self.most_held = shard.resident_count + ROUND_CANDIDATES
-        self.deadline_s = shard.clock() + ROUND_S
+        # Threads wait for each other at the end, which matters less in a longer round.
+        self.deadline_s = shard.clock() + ROUND_S * self.threads
         self.stopped = False
         self.turn = Condition()
+        self.waiting: dict[int, _WaitingBatch] = {}  # by the position of its first state
 
     def run(self) -> None:
         self.shard.generator.run_on_threads(self._expand_and_insert_batches, self.threads)
@@ -448,16 +475,33 @@ class _ParallelExpansionRound:
                 if self.threads > 1:  # one thread hashes while it inserts, in one pass
                     shard.hash_records(batch.records, batch.size, shard.scratch)
                 with turn:
-                    while shard.meta[Meta.NEXT] != first and not self.stopped:
-                        turn.wait()
-                    self.stopped = self.stopped or not self._insert(batch, first, end)
-                    first, end = self._claim_next_batch() if self._should_continue() else (end, end)
+                    self._insert_or_leave_waiting(batch, first, end)
                     turn.notify_all()
+                    while len(self.waiting) > self.threads and not self.stopped:
+                        turn.wait()
+                    first, end = self._claim_next_batch() if self._should_continue() else (end, end)
         except BaseException:
             with turn:
                 self.stopped = True
                 turn.notify_all()
             raise
+
+    def _insert_or_leave_waiting(self, batch: Batch, first: int, end: int) -> None:
+        """If it is this batch's turn, insert it and those that have waited for it."""
+        shard = self.shard
+        is_next = shard.meta[Meta.NEXT] == first
+        self.waiting[first] = _WaitingBatch(batch, end) if is_next else self._copy(batch, end)
+        while not self.stopped and (first := shard.meta[Meta.NEXT]) in self.waiting:
+            ready = self.waiting.pop(first)
+            self.stopped = not self._insert(ready.batch, first, ready.end)
+
+    def _copy(self, batch: Batch, end: int) -> _WaitingBatch:
+        records, counts = memory = (
+            _copy_words(batch.records, batch.size * self.shard.source.record_words),
+            _copy_words(batch.counts, 3 * self.shard.generator.action_count),
+        )
+        moved = batch._replace(records=addressof(records), counts=addressof(counts))
+        return _WaitingBatch(moved, end, memory)
 
     def _claim_next_batch(self) -> tuple[int, int]:
         """Return the range of the next batch, which is empty if nothing is left."""
@@ -489,3 +533,9 @@ class _ParallelExpansionRound:
         fitting = BATCH_RECORDS * (end - first) // (batch.size + 1) // LEAST_BATCH * LEAST_BATCH
         shard.batch_states = min(2 * shard.batch_states, max(LEAST_BATCH, fitting), MOST_BATCH)
         return True
+
+
+def _copy_words(address: int, words: int) -> Array[c_char]:
+    copy = create_string_buffer(8 * words + VECTOR_BYTES)
+    memmove(copy, address, 8 * words)
+    return copy

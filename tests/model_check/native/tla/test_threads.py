@@ -111,6 +111,39 @@ def test_one_thread_searches_if_a_constant_breaks_the_symmetry(leader, threads, 
     assert len(done.kernel.runner.threads) == threads
 
 
+def test_batches_that_finish_out_of_turn_are_inserted_in_order(tmp_path):
+    """The first batch of each round is held back until a later one has been set aside."""
+    path = counter(tmp_path, GROWING.format(9), start="x = {}")
+    Round, copied, held = batch_shard._ParallelExpansionRound, threading.Event(), []
+    start, copy, expand = Round.run, Round._copy, model_kernel.ModelKernel.expand
+
+    def starting(self):
+        copied.clear()
+        held.append(self.assigned if self.threads > 1 and self.end > self.assigned + 6 else None)
+        start(self)
+
+    def copying(self, batch, end):
+        waiting = copy(self, batch, end)
+        copied.set()
+        return waiting
+
+    def expanding(self, thread, rows, parents, first, end):
+        if first == held[-1]:
+            copied.wait()
+        return expand(self, thread, rows, parents, first, end)
+
+    _, one = checked(path, "native", threads=1)
+    with (
+        eager(),
+        patch.multiple(Round, run=starting, _copy=copying),
+        patch.object(model_kernel.ModelKernel, "expand", expanding),
+    ):
+        _, many = checked(path, "native", threads=2)
+    assert held.count(0) == 8  # the levels of 9 to 126 states
+    assert (many.result.levels, many.result.actions) == (one.result.levels, one.result.actions)
+    assert [many.shard.parent(n) for n in range(512)] == [one.shard.parent(n) for n in range(512)]
+
+
 GROWING = r"\E i \in 1..{} : x' = x \cup {{<<i, -i>>}}"
 
 
