@@ -21,7 +21,7 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import Exploration, Limits, StopReason
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.machine.runtime import Code, CompiledProgram, InterpretedProgram
-from ballotproof.model_check.native.search import program_search
+from ballotproof.model_check.native.search import program_search, rounds
 from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.model_check.native.search.memory_budget import resident_memory_bytes
 from ballotproof.model_check.support.resources import Resources
@@ -126,6 +126,28 @@ def test_limits_are_exact(threads: int) -> None:
     found = explored(model, threads, Limits(depth=4))
     assert (found.depth, found.stopped, found.levels) == (4, StopReason.DEPTH, [1, 7, 21, 38])
     assert explored(model, threads, Limits(depth=11, states=288)).complete
+
+
+@pytest.mark.parametrize("threads", [2, 3])
+def test_shards_work_together_until_shortly_before_a_limit(threads, monkeypatch) -> None:
+    monkeypatch.setattr(program_search, "BOX", 1)
+    monkeypatch.setattr(rounds, "FEWEST_SHARED", 0)
+    exchange, reached = rounds._expand_and_exchange, []
+
+    def recording(shards, team):
+        stopped = exchange(shards, team)
+        reached.append(sum(s.count for s in shards))
+        return stopped
+
+    monkeypatch.setattr(rounds, "_expand_and_exchange", recording)
+    model = Model(name="", protocol=TwoPhase, sizes={ResourceManager: 6})
+    for most in (30_000, 40_001, 50_815):
+        reached.clear()
+        found = explored(model, threads, Limits(states=most), code=CompiledProgram)
+        assert (found.states, found.stopped) == (most, StopReason.STATES)
+        assert most - 20_000 < max(reached) <= most
+    whole = explored(model, threads, Limits(states=50_816), code=CompiledProgram)
+    assert figures(whole) == figures(explored(model, 1, code=CompiledProgram))
 
 
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import ExitStack
 from operator import add
 
 from ...explore.search import (
@@ -26,6 +27,8 @@ __all__ = [
 
 FEW = 500
 """A round with fewer states runs on one thread."""
+FEWEST_SHARED = 1 << 12
+"""If a state limit leaves each shard fewer new states, the shards take turns."""
 FULL = 0.99
 MOST_SENT = 1 << 20
 """The most records that a shard sends in one round."""
@@ -58,11 +61,15 @@ def expand_round(
     """Run one round within the state limit, and return the first shard that stopped, if any."""
     if sum(s.unexpanded_count for s in shards) < FEW:
         team = ShardThreads(1)
-    return (
-        _expand_and_exchange(shards, team)
-        if _is_far_from_state_limit(shards, limit)
-        else _expand_sequentially(shards, limit)
-    )
+    if limit is None:
+        return _expand_and_exchange(shards, team)
+    quota = _share_of_remaining_states(shards, limit)
+    if len(shards) == 1 or quota < max(FEWEST_SHARED, 2 * shards[0].most_new):
+        return _expand_sequentially(shards, limit)
+    with ExitStack() as stack:
+        for shard in shards:
+            stack.enter_context(shard.pausing_after(quota))
+        return _expand_and_exchange(shards, team)
 
 
 def _expand_and_exchange(
@@ -126,15 +133,11 @@ def _set_state_quota(shard: Shard, shards: Sequence[Shard], limit: int | None) -
     shard.meta[Meta.LIMIT] = shard.within_constraint_count + left
 
 
-def _is_far_from_state_limit(shards: Sequence[Shard], limit: int | None) -> bool:
-    if limit is None:
-        return True
-    number = len(shards)
-    if number == 1:
-        return False
-    # Each shard may find as many states itself as it can be sent.
-    reach = sum(int(s.meta[Meta.ROOM]) - s.count + number * s.box for s in shards)
-    return limit - sum(s.within_constraint_count for s in shards) > reach
+def _share_of_remaining_states(shards: Sequence[Shard], limit: int) -> int:
+    """Return how many states each shard may find itself, so that the limit holds even if every
+    record that it is sent is a new state."""
+    left = limit - sum(s.within_constraint_count for s in shards)
+    return left // len(shards) - (len(shards) - 1) * shards[0].box
 
 
 def try_reserve_memory_for_batch(

@@ -13,6 +13,7 @@ from __future__ import annotations
 import sys
 from array import array
 from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
@@ -381,6 +382,15 @@ class Shard:
             min(self.room, self.past + int(BRIM * self.places), OUTSIDE - 1) - self._inbox_capacity
         )
         meta[Meta.ROOM] = min(most, self.past + int(FULL * self.places))
+
+    @contextmanager
+    def pausing_after(self, states: int) -> Iterator[None]:
+        """Let :meth:`expand` return before it has stored more than this many new states."""
+        self.meta[Meta.ROOM] = min(self.meta[Meta.ROOM], self.resident_count + states)
+        try:
+            yield
+        finally:
+            self._write_capacity_to_meta()
 
     def _words_for_keys(self, states: int) -> int:
         """Return the words for this many keys, with slack for a word written at the last byte."""
