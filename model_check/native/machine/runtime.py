@@ -14,10 +14,10 @@ import threading
 import time
 from array import array
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from functools import lru_cache, partial
 from types import CodeType
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from ....spec.lang.errors import InternalError
 from ..kernels import address_intrinsics, intrinsics
@@ -28,6 +28,9 @@ from .compiler import CompileRequest, compile_to_object
 from .interface import EXPORTED, FIRST, SHARED
 from .object_code import Tier
 from .resident_memory import release_library_pages
+
+if TYPE_CHECKING:
+    from concurrent.futures import Future
 
 __all__ = ["Code", "CompiledProgram", "InterpretedProgram", "Memory", "bind_function"]
 
@@ -59,6 +62,7 @@ class Code(Protocol):
     def release(self, memory: Any, first: int, before: int, end: int) -> None: ...
     def free_compiler_memory(self) -> bool: ...
     def set_remaining_work_estimate(self, times: float) -> None: ...
+    def optimising_in_background(self) -> AbstractContextManager[None]: ...
 
 
 # --------------------------------------------------------------------------------- by CPython
@@ -107,6 +111,9 @@ class InterpretedProgram:
 
     def set_remaining_work_estimate(self, times: float) -> None:
         pass
+
+    def optimising_in_background(self) -> AbstractContextManager[None]:
+        return nullcontext()
 
 
 UNINDENTED = re.compile(r"\n\w")
@@ -240,6 +247,15 @@ def bind_function(address: int) -> Function:
     return call
 
 
+def _start_thread(task: Callable[[], bytes]) -> Future[bytes]:
+    from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # brings logging
+
+    pool = ThreadPoolExecutor(1)
+    result = pool.submit(task)
+    pool.shutdown(wait=False)
+    return result
+
+
 DEFINED = re.compile(r"\ndef (\w+)")
 PATIENCE_S = 8e-6
 """Per character of a program, the expected remaining run time at which the fair tier pays off.
@@ -286,6 +302,8 @@ class CompiledProgram:
         self._engines: list[Any] = []  # another thread may still be running the one before
         self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
         self._shed_at = 0
+        self._may_use_background = False
+        self._best_code: Future[bytes] | None = None  # while it is compiled in the background
         self._lock = threading.Lock()
         self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
         self.tier, self._again = Tier.QUICK, False
@@ -311,8 +329,15 @@ class CompiledProgram:
         return hash_key_parts([self._name, order.tier.name, *order.functions])
 
     def _load_or_compile(self, order: CompileRequest) -> None:
-        code = self._cache.get_or_make(self._cache_key(order), partial(compile_to_object, order))
-        self._install_object_code(order, code)
+        self._install_object_code(order, self._get_object_code(order))
+
+    def _get_object_code(self, order: CompileRequest) -> bytes:
+        return self._cache.get_or_make(self._cache_key(order), partial(compile_to_object, order))
+
+    def _await_background_compilation(self) -> None:
+        coming, self._best_code = self._best_code, None
+        if coming is not None:
+            self._install_object_code(self._make_compile_request(Tier.BEST), coming.result())
 
     def _install_object_code(self, order: CompileRequest, code: bytes) -> None:
         imports = {name: ctypes.addressof(x) for name, x in self._parameters.items()}
@@ -331,14 +356,20 @@ class CompiledProgram:
         quick = self.tier is Tier.QUICK
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
-            self._load_or_compile(self._make_compile_request(Tier.BEST))
+            order = self._make_compile_request(Tier.BEST)
+            if self._may_use_background and not quick:  # quick code is too slow to go on with
+                self._best_code = _start_thread(partial(self._get_object_code, order))
+            else:
+                self._load_or_compile(order)
         elif quick and coming_s > fair_s:
             self._load_or_compile(self._make_compile_request(Tier.FAIR))
 
     def _ensure_compiled(self, name: str) -> None:
         with self._lock:
-            if self.tier is not Tier.BEST:
+            if self.tier is not Tier.BEST and self._best_code is None:
                 self._tier_up_if_worthwhile()
+            if self._best_code is not None and (self._best_code.done() or name not in self._calls):
+                self._await_background_compilation()
             if name not in self._calls:
                 self._load_or_compile(self._make_compile_request(self.tier, name))
 
@@ -372,13 +403,28 @@ class CompiledProgram:
     def switch_to_best_tier(self) -> None:
         """Switch to the best tier now."""
         with self._lock:
+            self._await_background_compilation()
             if self.tier is not Tier.BEST:
                 self._load_or_compile(self._make_compile_request(Tier.BEST))
+
+    @contextmanager
+    def optimising_in_background(self) -> Iterator[None]:
+        """Within the block, fair code keeps running while another thread compiles the best tier.
+        Leaving the block waits for that thread."""
+        self._may_use_background = True
+        try:
+            yield
+        finally:
+            self._may_use_background = False
+            with self._lock:
+                self._await_background_compilation()
 
     def set_remaining_work_estimate(self, times: float) -> None:
         self._ahead = min(times, MOST_AHEAD)
 
     def free_compiler_memory(self) -> bool:
+        if self._best_code is not None:
+            return False
         loaded, self._shed_at = self._shed_at, len(self._engines)
         if loaded < self._shed_at:
             if f"{__package__}.emit" in sys.modules:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import weakref
 from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from typing import Any
 
 from ...backends.interpret import Interpreter
@@ -106,6 +107,11 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         self.confirmation.widen_for_last_states()
 
     # --------------------------------------------------------------------------- the search
+    def explore(self) -> None:
+        has_threads = (self.resources.threads or count_processors()) > 1
+        with self.code.optimising_in_background() if has_threads else nullcontext():
+            super().explore()
+
     def _store_initial_states(self) -> None:
         (shard,) = self.shards
         met = self.confirmation.store_initial_states()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 import re
+import threading
 from pathlib import Path
 
 import pytest
@@ -181,6 +182,27 @@ def test_code_with_little_before_it_stays_quick_and_is_not_tuned(monkeypatch) ->
         code.set_remaining_work_estimate(ahead)
         seen = [(code.function("run")(0), code.tier) for _ in range(60)]
         assert [seen.count((x is object_code.Tier.BEST, x)) for x in object_code.Tier] == calls
+
+
+def test_fair_code_runs_while_the_best_is_compiled_in_the_background(monkeypatch) -> None:
+    text = "N = 1\nTUNED = 1\ndef run(x):\n    return x + TUNED\n"
+    monkeypatch.setattr(runtime, "PATIENCE_S", 3.2 / len(text))
+    monkeypatch.setattr(runtime.time, "thread_time", iter(range(999)).__next__)
+    compile_now, may_finish = runtime.compile_to_object, threading.Event()
+
+    def compile_when_allowed(order):
+        if order.tier is object_code.Tier.BEST:
+            may_finish.wait()
+        return compile_now(order)
+
+    monkeypatch.setattr(runtime, "compile_to_object", compile_when_allowed)
+    code = CompiledProgram(text, cache=False)
+    with code.optimising_in_background():
+        results = {code.function("run")(0) for _ in range(60)}
+        tier = code.tier
+        may_finish.set()
+    assert (results, tier) == ({0}, object_code.Tier.FAIR)
+    assert (code.tier, code.function("run")(0)) == (object_code.Tier.BEST, 1)
 
 
 def test_a_translation_is_used_again_only_where_it_means_the_same() -> None:
