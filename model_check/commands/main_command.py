@@ -19,7 +19,7 @@ __all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
 USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
 STDOUT = 1
 
-YOUNG = 200_000
+YOUNG = 500_000
 """The number of allocations after which Python collects cycles. Modules, programs and states live
 until the process ends, and collecting after every 700 allocations costs a fifth of a short run."""
 

@@ -11,6 +11,7 @@ The bounds found by sampling states before the search are cached in the same way
 
 from __future__ import annotations
 
+import hashlib
 import os
 import sys
 from collections.abc import Collection, Iterable, Iterator
@@ -220,17 +221,23 @@ def _sets_to_sorted_lists(value: Any) -> Any:
 @cache
 def package_source_digest() -> str:
     """Return a hash of our modules' source and the Python version; empty if they cannot be read."""
-    parts = [sys.version]
+    digest = hashlib.sha256(sys.version.encode())
     try:
         for folder in (Path(__file__).parents[2], *map(Path, lang.__path__)):
             for at, folders, files in os.walk(folder):
                 folders.sort()
                 for name in sorted(files):
                     if name.endswith(".py"):
-                        parts += [name, Path(at, name).read_text(encoding="utf-8")]
-    except (OSError, UnicodeDecodeError):
+                        source = _read_source(os.path.join(at, name))
+                        digest.update(b"%b %d %b" % (os.fsencode(name), len(source), source))
+    except OSError:
         return ""
-    return hash_key_parts(parts)
+    return digest.hexdigest()
+
+
+def _read_source(path: str) -> bytes:
+    with open(path, "rb", buffering=0) as file:  # twice as fast as pathlib, for 700 files
+        return file.readall()
 
 
 def abstract_spec_codecs(system: Interpreter) -> dict[str, Codec]:

@@ -12,6 +12,7 @@ positions collide, the slow test decides.
 
 from __future__ import annotations
 
+from ...kernels.address_intrinsics import prefetch_l2
 from ...kernels.intrinsics import ld, ld32, lshr, sto, sto32
 from . import layout as at
 from .layout import FUNCTION, SET, TUPLE
@@ -20,6 +21,7 @@ from .values import (
     block_holding_items,
     block_item,
     block_item_count,
+    block_items_address,
     comparability_class,
     copy,
     derived_cache_entry,
@@ -108,6 +110,15 @@ def is_unsortable_set(m: int, s: int, to: int) -> int:
         sto(entry, 1, infer_element_type_slot(m, s) < 0 and has_unsortable_neighbours(m, s, to))
         sto(entry, 0, key)
     return ld(entry, 1)
+
+
+def prefetch_sets(m: int, sets: int, lanes: int, count: int) -> None:
+    """Prefetch what :func:`is_unsortable_set` reads for a column of recent values."""
+    if count > 1 and ld32(sets, ld32(lanes, count >> 1)) > at.CACHED_VALUES:
+        for i in range(count):
+            s = ld32(sets, ld32(lanes, i))
+            prefetch_l2(block_items_address(m, s))
+            prefetch_l2(derived_cache_entry(m, s << 32 | at.UNSORTABLE_KEY))
 
 
 def has_unsortable_neighbours(m: int, s: int, to: int) -> int:

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from ...kernels.intrinsics import ld, ld32, sto, sto32
 from . import layout as at
-from .comparability import is_unsortable_set
+from .comparability import is_unsortable_set, prefetch_sets
 from .control import evaluate_into_column, evaluate_node, evaluate_operand
 from .lane_filters import lanes_equal_to, lanes_not_equal_to
 from .layout import BAD, COLUMN, COUNT, FALSE, ITEMS, LANES, OPERANDS, TRUE, X, Y, Z
@@ -221,6 +221,7 @@ def evaluate_loop_node(m: int, n: int, lanes: int, count: int, out: int, free: i
     busy = 0
     s = BAD
     is_accepted = 0
+    prefetch_sets(m, over, lanes, count)
     for i in range(count):
         lane = ld32(lanes, i)
         if ld32(over, lane) != s:

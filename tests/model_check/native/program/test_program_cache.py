@@ -218,17 +218,15 @@ def test_an_edit_of_our_own_is_another_name(
 ) -> None:
     ours = Path(program_cache.__file__).parents[2]
     lower = ours / "native" / "lower" / "lowering.py"
-    read_text = Path.read_text
 
-    def edited(self: Path, **options: Any) -> str:
-        text = read_text(self, **options)
-        return text + "# edited\n" if self == lower else text
+    def edited(path: str) -> bytes:
+        return Path(path).read_bytes() + b"# edited\n" * (Path(path) == lower)
 
     before = program_cache.package_source_digest()
     program_cache.package_source_digest.cache_clear()
     assert program_cache.package_source_digest() == before
     program_cache.package_source_digest.cache_clear()
-    monkeypatch.setattr(Path, "read_text", edited)
+    monkeypatch.setattr(program_cache, "_read_source", edited)
     assert program_cache.package_source_digest() != before
     program_cache.package_source_digest.cache_clear()
 
