@@ -219,7 +219,10 @@ def choose_query_folder(
 
 def print_proof_answer(answer: ProofAnswer, options: Options, paint: Colouriser) -> None:
     if not options.quiet:
-        echo_wrapped(format_proof_report(answer, paint, details=options.details, warnings=False))
+        details, written = options.details, options.write is not None
+        echo_wrapped(
+            format_proof_report(answer, paint, details=details, warnings=False, written=written)
+        )
         return
     echo_wrapped([format_headline(answer.found, answer.result, paint)])
     if answer.result.minimal is not None:

@@ -26,10 +26,15 @@ __all__ = ["format_headline", "format_proof_report", "summarise_proof", "violate
 
 
 def format_proof_report(
-    answer: ProofAnswer, paint: Colouriser, *, details: bool = False, warnings: bool = True
+    answer: ProofAnswer,
+    paint: Colouriser,
+    *,
+    details: bool = False,
+    warnings: bool = True,
+    written: bool = False,
 ) -> Iterator[str]:
     """Format the report of a proof. It fits a screen, unless ``details`` adds the instances, the
-    lemmas, every obligation and the statistics."""
+    lemmas, every obligation and the statistics. ``written`` says that inferred lemmas are saved."""
     one, p, inference = answer.found, answer.result, answer.inference
     verdict = _describe_verdict(p, paint)
     if answer.timed_out and inference is None:
@@ -47,7 +52,7 @@ def format_proof_report(
     for warning in answer.warnings if warnings else ():
         yield from (paint("open", f"  {x}") for x in format_warning(warning))
     if inference is not None and not is_refuted:
-        yield from _format_inference(inference, details=details)
+        yield from _format_inference(inference, details=details, written=written)
     if p.results:
         yield from (f"  {x} proved" for x in _count_obligations(p))
         if details:
@@ -169,7 +174,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
         yield from (paint("open", f"  {line}") for line in p.scope.advice_for_widening_scope())
 
 
-def _format_inference(made: InferenceResult, *, details: bool) -> Iterator[str]:
+def _format_inference(made: InferenceResult, *, details: bool, written: bool) -> Iterator[str]:
     """Report where the lemmas come from."""
     source, start = made.source, made.source.start
 
@@ -195,6 +200,7 @@ def _format_inference(made: InferenceResult, *, details: bool) -> Iterator[str]:
         )
         yield from ("", *source.method_lines(), "")
     elif source.lemmas:
-        yield f"{inferred}{unproved}; --details shows the text, and --write FILE.py saves it"
+        advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
+        yield f"{inferred}{unproved}{advice}"
     elif not made.reason:
         yield f"  no {'further ' * bool(start.inherited)}lemma is needed"

@@ -82,7 +82,8 @@ def test_the_written_proof_is_minimal_and_needs_no_search(
 ) -> None:
     shutil.copy(CASES / "epochs.py", tmp_path / "leases_by_epoch.py")
     file = tmp_path / "leases_by_epoch_proof.py"
-    assert prove(tmp_path / "leases_by_epoch.py", "--write", file).exit_code == 0
+    written = prove(tmp_path / "leases_by_epoch.py", "--write", file)
+    assert (written.exit_code, "--write" in written.output) == (0, False), written.output
     monkeypatch.delattr(LemmaSearch, "run")
     run = prove(file, "--json", "--minimise")
     assert run.exit_code == 0, run.output
