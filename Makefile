@@ -42,14 +42,15 @@ help:
 help-all:  ## all targets: proofs, known bugs, soak tests, benchmarks, releases
 	@$(call describe,[a-z-]+)
 
-# One recipe for both: $(1) is what to install, $(2) the records to leave.
+# One recipe for both: $(1) is what to install, $(2) the records to leave. setuptools builds
+# pysyncobj, and an environment of Python 3.12 or later starts without it.
 define set_up
 	@test -n "$(PYTHON)" || { echo "Python 3.11 or later with its venv module is needed." >&2; exit 1; }
 	@echo "Everything needed is installed into $(VENV) first: about half a minute."
 	@ls $(VENV)/ready-* >/dev/null 2>&1 || rm -rf $(VENV)
 	@test -d $(VENV) || $(PYTHON) -m venv $(VENV)
 	@rm -f $(VENV)/ready-*
-	$(PIP) install --quiet --constraint constraints.txt hatchling editables
+	$(PIP) install --quiet --constraint constraints.txt hatchling editables setuptools
 	$(PIP) install --quiet --constraint constraints.txt --no-build-isolation --editable '$(1)'
 	@touch $(2)
 endef
