@@ -43,6 +43,8 @@ UP = Idiom(fields="up: Set[int]", init="self.up = Set()")
 GREW = "len(self.log) == 3 + self.n"
 
 ONE = Idiom(methods="def one(self) -> int:\n    return 1", claim="self.one() == 1")
+# Python 3.14 keeps a small number in the instruction, and not among the constants.
+LARGE = Idiom(methods="def one(self) -> int:\n    return 1000", claim="self.one() == 1000")
 LIMIT = Idiom(fields="limit = Const[int]()", claim="self.n <= self.limit")
 BOUND = with_model("constants={'limit': 2}", LIMIT)
 QUORUM = Idiom(top="class Quorum(QuorumOf[Node]): pass", claim="all(len(q) >= 2 for q in Quorum)")
@@ -150,7 +152,7 @@ HINTS = [
     Hint("BP138", Idiom(fields="k: int = 4", claim="self.k == 4"), "`self.k = 4` in init()", "k: int = 4", "k: int", (("self.n = 0", "self.n = 0; self.k = 4"),)),
     Hint("BP139", framed("P(Protocol)", "P(A, B)", Idiom(top="class A(Protocol):\n    @invariant\n    def safe(self) -> bool:\n        return True\nclass B(Protocol):\n    @invariant\n    def safe(self) -> bool:\n        return 1 < 2")), "rename one of them", "safe(self) -> bool:\n        return True", "sound(self) -> bool:\n        return True"),
     Hint("BP140", framed("GREEN = 2", "GREEN = 1", COLOR._replace(claim="Color.RED != Color.GREEN")), "a value that no other member has", "GREEN = 1", "GREEN = 2"),
-    Hint("BP141", framed("MODELS", "P.one.__code__ = P.one.__code__.replace(co_consts=(None, 2))\nMODELS", ONE), "do not wrap it or replace its code", "P.one.__code__ = P.one.__code__.replace(co_consts=(None, 2))", ""),
+    Hint("BP141", framed("MODELS", "P.one.__code__ = P.one.__code__.replace(co_consts=(None, 2))\nMODELS", LARGE), "do not wrap it or replace its code", "P.one.__code__ = P.one.__code__.replace(co_consts=(None, 2))", ""),
     Hint("BP142", Idiom(fields="j: int\nk: int", init="self.j = self.k\nself.k = 1", claim="self.j == 1"), "assign `self.k` first", "self.j = self.k", "self.k = 1; self.j = self.k"),
     Hint("BP150", Idiom(top="import ballotproof\nclass Voter(ballotproof.Node[Node, Entry]):\n    round: int"), "add `= ...`", "round: int", "round: int = 0"),
     quoted("BP143", with_model(RESTARTS, CRASH._replace(methods="def on_restart(self) -> None:\n    self.n = 0")), "def on_restart(self) -> None", "def on_restart(self, node: Node) -> None"),
