@@ -96,3 +96,9 @@ def pytest_collection_finish(session):
     for item in session.items:
         item.runtest = partial(with_deep_stack, item.runtest)  # as in a command; it saves time
     gc.freeze()  # modules and tests stay to the end
+
+
+def pytest_sessionfinish():
+    """pytest collects garbage five more times to find unclosed files, for some seconds each."""
+    gc.collect()
+    gc.freeze()
