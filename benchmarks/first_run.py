@@ -14,7 +14,7 @@ import shutil
 import statistics
 import sys
 import tempfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
@@ -42,6 +42,7 @@ PROMELA: dict[str, tuple[str, dict[str, int]]] = {
     "paxos-4": ("paxos", {"BALLOTS": 4}),
     "two-phase-5": ("two_phase", {"MANAGERS": 5}),
     "two-phase-8": ("two_phase", {"MANAGERS": 8}),
+    "two-phase-9": ("two_phase", {"MANAGERS": 9}),
     "raft-2x3": ("raft", {"SERVERS": 2, "TERMS": 2}),
     "raft-3x2": ("raft", {"SERVERS": 3, "TERMS": 1}),
 }
@@ -52,6 +53,8 @@ BESIDE_SPIN = {
     "raft-3x2": (21, "one_leader_at_a_time committed_agree"),
 }
 """The bits of Spin's table, and what its model asserts."""
+LONGER_BESIDE_SPIN = {"two-phase-9": (24, "agreement commit_validity")}
+"""Outside the median. It shows how much of a short run is the start."""
 BESIDE_TLC = {
     "two-phase-7": two_phase_for_tlc(7),
     "raft-2x3": raft_for_tlc(2, 3, 1),
@@ -128,15 +131,19 @@ def python_models(_: Settings) -> Iterator[Row]:
         ratios.append(ratio)
         return Row(f"{PYTHON}: {MODELS[name].name}", f"{ratio:.1f} times in CPU time: {details}")
 
+    def beside_spin(models: Mapping[str, tuple[int, str]]) -> Iterator[Row]:
+        for name, (bits, invariants) in models.items():
+            found = spin.verify(*PROMELA[name], table_bits=bits)
+            yield make_row(name, invariants.split(), "Spin", (found.states, found.cpu_s))
+
     if not (spin.found() and tlc.found()):
         yield Row(PYTHON, "not measured: needs Spin and TLC")
         return
     ratios = list[float]()
-    for name, (bits, invariants) in BESIDE_SPIN.items():
-        found = spin.verify(*PROMELA[name], table_bits=bits)
-        yield make_row(name, invariants.split(), "Spin", (found.states, found.cpu_s))
+    yield from beside_spin(BESIDE_SPIN)
     median = f"{statistics.median(ratios):.1f} times in CPU time"
-    yield Row(f"{PYTHON}: beside Spin, median of {len(ratios)}", median, "7 times")
+    yield Row(f"{PYTHON}: beside Spin, median of the first {len(ratios)}", median, "7 times")
+    yield from beside_spin(LONGER_BESIDE_SPIN)
     for name, peer in BESIDE_TLC.items():
         names = [re.sub(r"\B([A-Z])", r"_\1", x).lower() for x in peer.invariants]
         yield make_row(name, names, "TLC", states_and_time_of_tlc(tlc.searched(peer, 1, None)))
@@ -189,21 +196,25 @@ def twins(_: Settings) -> Iterator[Row]:
         yield Row(file.stem, f"{100 * ratio:.0f} %: {details}", "50 %")
 
 
-def long_threads(_: Settings) -> Iterator[Row]:
-    """Two threads over one in wall time, for first runs that take one thread 15 to 40 s.
-    They have no state limit, near which shards take turns."""
-    with cache_with_kernel() as cache, file_of_python_model("paxos-4x3") as python:
-        paxos = tlc.PEERS / "Paxos.tla", "--const=MaxBallot=3", "--depth=20"
-        for what, (file, *options) in (
-            ("TLA+, Paxos", paxos),
-            ("Python, Paxos", (python, "--no-symmetry")),
-        ):
-            (states, one), (again, two) = (
-                run_check(file, cache, f"--threads={n}", *options) for n in (1, 2)
-            )
-            times = f"{one.wall_s:.1f} s for {states:,} states, {two.wall_s:.1f} s for {again:,}"
-            yield Row(
-                f"{what}, two threads over one",
-                f"{one.wall_s / two.wall_s:.2f} times: {times}",
-                "1.7",
-            )
+def long_threads(settings: Settings) -> Iterator[Row]:
+    """Two threads over one in wall time, for first runs: the median of some pairs. The last model
+    is short, so that it shows the cost of the phases that one thread does alone."""
+
+    def measure(what: str, file: Path, *options: str) -> Row:
+        pairs = [
+            [run_check(file, cache, f"--threads={n}", *options) for n in (1, 2)]
+            for _ in range(settings.repeats)
+        ]
+        pairs.sort(key=lambda pair: pair[0][1].wall_s / pair[1][1].wall_s)
+        (states, one), (again, two) = pairs[(len(pairs) - 1) // 2]
+        if states != again:
+            raise Failed(f"{what}: one thread finds {states:,} states, and two {again:,}")
+        times = f"{one.wall_s:.1f} s, two threads {two.wall_s:.1f} s; {states:,} states"
+        return Row(what, f"{one.wall_s / two.wall_s:.2f} times: {times}", "1.7")
+
+    with cache_with_kernel() as cache:
+        paxos = tlc.PEERS / "Paxos.tla"
+        yield measure("TLA+, Paxos, depth 23", paxos, "--const=MaxBallot=3", "--depth=23")
+        for name in ("two-phase-10", "paxos-4x3"):
+            with file_of_python_model(name) as file:
+                yield measure(f"Python, {MODELS[name].name}", file, "--no-symmetry")

@@ -61,6 +61,7 @@ MODELS: dict[str, Model] = {
     "two-phase-7": two_phase(7),
     "two-phase-8": two_phase(8),
     "two-phase-9": two_phase(9),
+    "two-phase-10": two_phase(10),
     "raft-2x3": raft(2, 3, 1),
     "raft-3x2": raft(3, 2, 1),
     "raft-3x3": raft(3, 3, 1, BagNetwork(capacity=2, loses=True)),

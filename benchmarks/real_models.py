@@ -7,7 +7,8 @@ search on one thread. Neither checks for deadlocks, and TLC checks liveness only
 
 **Selection.** No model was chosen by our speed, and only etcd's was profiled or used for tuning.
 Searches of three SIMULATED models were, too, and relatives of three SEARCHED ones: another instance
-of DistributedTransaction, and later versions of the Kafka and VSR specifications.
+of DistributedTransaction, and later versions of the Kafka and VSR specifications. The phases of
+the POOL's other folders were timed, earlier versions of ``ceph`` among them, but nothing was tuned.
 The candidates are the files ``X.cfg`` beside an ``X.tla`` in the POOL, in the order of the SHA-256
 of their paths. One is left out if it is refused, has a violation or is the Toolbox's copy of
 another, or if a list has two of its repository already. Native code learned to take recursive

@@ -37,6 +37,9 @@ COLUMNS = {
     "times as fast | steps/s | TLC's steps/s": (
         r"(\S+) times in CPU time: (\S+) steps a second, TLC (\S+)"
     ),
+    "two threads over one | one thread, s | two threads, s | states": (
+        r"(\S+) times: (\S+) s, two threads (\S+) s; (\S+) states"
+    ),
     "bytes a state | MiB | states": r"(\S+) bytes a state: (\S+) MiB for (\S+) states",
     "validation, s | whole run, s | %": r"(\S+) s of (\S+) s, (\S+) %",
     "to produce | to check": r"(\S+) times and (\S+) times",
