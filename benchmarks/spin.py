@@ -14,7 +14,7 @@ __all__ = ["Explored", "explored", "found", "verify"]
 
 MODEL = Path(__file__).with_name("peers") / "paxos.pml"
 STORED = re.compile(r"^\s*(\d+) states, stored", re.MULTILINE)
-TRANSITIONS = re.compile(r"^\s*(\d+) transitions", re.MULTILINE)
+TRANSITIONS = re.compile(r"^\s*([\d.e+]+) transitions", re.MULTILINE)  # rounded from 1e8 on
 DEPTH = re.compile(r"depth reached (\d+), errors: 0")
 
 
@@ -59,7 +59,7 @@ def verify(
         places = [] if breadth_first else ["-m1000000", f"-w{table_bits}"]
         took = run([folder / "pan", "-n", *places], folder=folder)
         numbers = [x.search(took.output) for x in (STORED, TRANSITIONS, DEPTH)]
-        states, transitions, depth = (int(m[1]) if m else -1 for m in numbers)
+        states, transitions, depth = (int(float(m[1])) if m else -1 for m in numbers)
         if -1 in (states, transitions, depth):
             raise Failed(f"Spin did not end as it should:\n{took.output[-2000:]}")
         return Explored(

@@ -1,72 +1,74 @@
-Made by `python -m benchmarks first-run --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+Made by `python -m benchmarks first-run --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| TLA+, complete search, kernel cached: Vanlightly+bookkeeper-tlaplus: LedgerChaining | 33 times in CPU time: 1.65 s, TLC 53.9 s; 375,963 states |
-| TLA+, complete search, kernel cached: quickwit-oss+quickwit: tla/MergePipelineShutdown | 19 times in CPU time: 1.36 s, TLC 25.4 s; 15,732 states |
-| TLA+, complete search, kernel cached: pingcap+tla-plus: ResolvedTS/MC | 34 times in CPU time: 2.96 s, TLC 102.0 s; 481,533 states |
-| TLA+, complete search, kernel cached: Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions, 3 TxnLogPartitions, 3 Brokers, 2 Clients, 2 TransactionIds | 20 times in CPU time: 1.34 s, TLC 27.2 s; 9,025 states |
-| TLA+, complete search, kernel cached: Alexander-N+tla-specs: asyncio-lock/step3, 6 Tasks | 55 times in CPU time: 1.50 s, TLC 82.3 s; 111,868 states |
-| TLA+, complete search, kernel cached: Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions | 14 times in CPU time: 2.04 s, TLC 29.2 s; 10,897 states |
-| TLA+, complete search, kernel cached: beside TLC, median of 6 | 26 times in CPU time; worst 14 |
+| TLA+, complete search, kernel cached: Vanlightly+bookkeeper-tlaplus: LedgerChaining | 30 times in CPU time: 0.62 s, TLC 18.4 s; 375,963 states |
+| TLA+, complete search, kernel cached: quickwit-oss+quickwit: tla/MergePipelineShutdown | 16 times in CPU time: 0.44 s, TLC 7.1 s; 15,732 states |
+| TLA+, complete search, kernel cached: pingcap+tla-plus: ResolvedTS/MC | 34 times in CPU time: 1.04 s, TLC 35.7 s; 481,533 states |
+| TLA+, complete search, kernel cached: Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions, 3 TxnLogPartitions, 3 Brokers, 2 Clients, 2 TransactionIds | 19 times in CPU time: 0.45 s, TLC 8.8 s; 9,025 states |
+| TLA+, complete search, kernel cached: Alexander-N+tla-specs: asyncio-lock/step3, 6 Tasks | 46 times in CPU time: 0.57 s, TLC 26.2 s; 111,868 states |
+| TLA+, complete search, kernel cached: Vanlightly+kafka-tlaplus: tlaplus/kafka_transactions | 14 times in CPU time: 0.70 s, TLC 10.1 s; 10,897 states |
+| TLA+, complete search, kernel cached: beside TLC, median of 6 | 25 times in CPU time; worst 14 |
 
-Made by `python -m benchmarks first-run-bounded --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 | 12 times in CPU time: 3.27 s, TLC 40.5 s; 30,907 states |
-| TLA+, depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 13 | 27 times in CPU time: 2.32 s, TLC 63.3 s; 70,059 states |
-| TLA+, depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 51 times in CPU time: 1.57 s, TLC 80.6 s; 235,751 states |
-| TLA+, depth bound, kernel cached: Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 | 35 times in CPU time: 1.20 s, TLC 42.1 s; 36,564 states |
-| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 30 times in CPU time: 7.06 s, TLC 210.2 s; 916 states |
-| TLA+, depth bound, kernel cached: afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 9 times in CPU time: 5.06 s, TLC 46.6 s; 73,550 states |
-| TLA+, depth bound, kernel cached: tlaplus+azure-cosmos-tla: simple-model/MCCosmosDBWithAllReads, depth 4 | 38 times in CPU time: 1.80 s, TLC 68.4 s; 70,940 states |
-| TLA+, depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 18 | 35 times in CPU time: 2.46 s, TLC 86.1 s; 109,607 states |
-| TLA+, depth bound, kernel cached: Vanlightly+table-formats-tlaplus: basic_cow/delta_lake, depth 10 | 55 times in CPU time: 0.97 s, TLC 53.2 s; 73,886 states |
-| TLA+, depth bound, kernel cached: beside TLC, median of 9 | 35 times in CPU time; worst 9 |
-
-Made by `python -m benchmarks first-run-long --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+Made by `python -m benchmarks first-run-bounded --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 17 | 64 times in CPU time: 4.60 s, TLC 295.4 s; 434,582 states |
-| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 23 | 61 times in CPU time: 6.08 s, TLC 373.0 s; 1,638,964 states |
-| TLA+, larger depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 21 | 44 times in CPU time: 7.71 s, TLC 339.7 s; 481,044 states |
-| TLA+, larger depth bound, kernel cached: beside TLC, median of 3 | 61 times in CPU time; worst 44 |
+| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 | 11 times in CPU time: 1.24 s, TLC 14.0 s; 30,907 states |
+| TLA+, depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 13 | 38 times in CPU time: 0.64 s, TLC 24.1 s; 70,059 states |
+| TLA+, depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 40 times in CPU time: 0.70 s, TLC 27.7 s; 235,751 states |
+| TLA+, depth bound, kernel cached: Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 | 26 times in CPU time: 0.70 s, TLC 18.3 s; 36,564 states |
+| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 24 times in CPU time: 2.59 s, TLC 62.0 s; 916 states |
+| TLA+, depth bound, kernel cached: afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 9 times in CPU time: 1.98 s, TLC 18.7 s; 73,550 states |
+| TLA+, depth bound, kernel cached: tlaplus+azure-cosmos-tla: simple-model/MCCosmosDBWithAllReads, depth 4 | 36 times in CPU time: 0.86 s, TLC 30.7 s; 70,940 states |
+| TLA+, depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 18 | 34 times in CPU time: 0.95 s, TLC 32.0 s; 109,607 states |
+| TLA+, depth bound, kernel cached: Vanlightly+table-formats-tlaplus: basic_cow/delta_lake, depth 10 | 28 times in CPU time: 0.64 s, TLC 17.7 s; 73,886 states |
+| TLA+, depth bound, kernel cached: beside TLC, median of 9 | 28 times in CPU time; worst 9 |
 
-Made by `python -m benchmarks first-run-python --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| Python, complete search, nothing cached: Paxos, 4 ballots | 3.4 times in CPU time: 8.73 s, Spin 29.7 s; 8,220,065 states |
-| Python, complete search, nothing cached: two-phase commit, 8 managers | 1.8 times in CPU time: 4.48 s, Spin 7.9 s; 1,745,408 states |
-| Python, complete search, nothing cached: Raft, 3 servers, 2 terms | 0.9 times in CPU time: 5.53 s, Spin 5.2 s; 749,785 states |
-| Python, complete search, nothing cached: beside Spin, median of 3 | 1.8 times in CPU time |
-| Python, complete search, nothing cached: two-phase commit, 7 managers | 19.5 times in CPU time: 1.89 s, TLC 36.7 s; 296,448 states |
-| Python, complete search, nothing cached: Raft, 2 servers, 3 terms | 5.1 times in CPU time: 4.00 s, TLC 20.5 s; 8,407 states |
-| Python, complete search, nothing cached: Paxos, 3 ballots | 46.3 times in CPU time: 1.90 s, TLC 88.1 s; 185,369 states |
-
-Made by `python -m benchmarks twins --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+Made by `python -m benchmarks first-run-long --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| paxos | 61 %: 9.46 s, twin 5.8 s; 8,220,065 states |
-| pull_raft | 210 %: 3.22 s, twin 6.8 s; 2,155,474 states |
-| two_phase | 63 %: 16.27 s, twin 10.3 s; 10,340,352 states |
+| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 17 | 87 times in CPU time: 1.59 s, TLC 137.9 s; 434,582 states |
+| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 23 | 74 times in CPU time: 2.04 s, TLC 151.2 s; 1,638,964 states |
+| TLA+, larger depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 21 | 50 times in CPU time: 2.96 s, TLC 146.6 s; 481,044 states |
+| TLA+, larger depth bound, kernel cached: beside TLC, median of 3 | 74 times in CPU time; worst 50 |
 
-Made by `python -m benchmarks long-threads --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| TLA+, Paxos, two threads over one | 1.51 times: 37.4 s for 3,626,375 states, 24.7 s for 3,626,375 |
-| Python, Paxos, two threads over one | 1.23 times: 15.6 s for 17,436,705 states, 12.7 s for 17,436,705 |
-
-Made by `python -m benchmarks empty-cache --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
+Made by `python -m benchmarks first-run-python --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| PaxosSmall.cfg, extra CPU time with an empty cache | 1.41 s |
-| Paxos.cfg, extra CPU time with an empty cache | 2.27 s |
+| Python, complete search, nothing cached: Paxos, 4 ballots | 4.7 times in CPU time: 2.79 s, Spin 13.2 s; 8,220,065 states |
+| Python, complete search, nothing cached: two-phase commit, 8 managers | 2.0 times in CPU time: 1.50 s, Spin 3.0 s; 1,745,408 states |
+| Python, complete search, nothing cached: Raft, 3 servers, 2 terms | 1.1 times in CPU time: 3.02 s, Spin 3.2 s; 749,785 states |
+| Python, complete search, nothing cached: beside Spin, median of the first 3 | 2.0 times in CPU time |
+| Python, complete search, nothing cached: two-phase commit, 9 managers | 5.0 times in CPU time: 5.51 s, Spin 27.7 s; 10,340,352 states |
+| Python, complete search, nothing cached: two-phase commit, 7 managers | 31.3 times in CPU time: 0.66 s, TLC 20.7 s; 296,448 states |
+| Python, complete search, nothing cached: Raft, 2 servers, 3 terms | 3.3 times in CPU time: 2.48 s, TLC 8.2 s; 8,407 states |
+| Python, complete search, nothing cached: Paxos, 3 ballots | 60.9 times in CPU time: 0.66 s, TLC 40.3 s; 185,369 states |
+
+Made by `python -m benchmarks twins --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| paxos | 65 %: 5.00 s, twin 3.2 s; 8,220,065 states |
+| pull_raft | 75 %: 2.64 s, twin 2.0 s; 2,155,474 states |
+| two_phase | 91 %: 5.14 s, twin 4.7 s; 10,340,352 states |
+
+Made by `python -m benchmarks long-threads` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| TLA+, Paxos, depth 23 | 1.65 times: 29.7 s, two threads 17.9 s; 6,398,327 states |
+| Python, two-phase commit, 10 managers | 1.71 times: 29.4 s, two threads 17.2 s; 61,515,776 states |
+| Python, Paxos, 4 ballots | 1.29 times: 7.2 s, two threads 5.6 s; 17,436,705 states |
+
+Made by `python -m benchmarks empty-cache` on Linux, AMD EPYC, Python 3.11.2:
+
+| what | measured |
+| --- | --- |
+| PaxosSmall.cfg, extra CPU time with an empty cache | 0.56 s |
+| Paxos.cfg, extra CPU time with an empty cache | 1.18 s |
 
 Made by `python -m benchmarks real-simulation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
