@@ -61,7 +61,7 @@ BESIDE_TLC = {
     "paxos-3": paxos_for_tlc(3),
 }
 DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 17), (2, 23), (7, 21))]
-"""Their levels grow so slowly that some depth takes TLC about five to six minutes."""
+"""Their levels grow so slowly that some depth takes TLC five to six minutes on a 2 GHz Xeon."""
 WARM_UP = """
 from ballotproof.model_check.native.program.batch_store import build_store_program
 from ballotproof.model_check.native.tla import kernel_loader
@@ -215,6 +215,6 @@ def long_threads(settings: Settings) -> Iterator[Row]:
     with cache_with_kernel() as cache:
         paxos = tlc.PEERS / "Paxos.tla"
         yield measure("TLA+, Paxos, depth 23", paxos, "--const=MaxBallot=3", "--depth=23")
-        for name in ("two-phase-10", "paxos-4x3"):
+        for name, detail in (("two-phase-10", ""), ("paxos-4x3", ", 3 values")):
             with file_of_python_model(name) as file:
-                yield measure(f"Python, {MODELS[name].name}", file, "--no-symmetry")
+                yield measure(f"Python, {MODELS[name].name}{detail}", file, "--no-symmetry")

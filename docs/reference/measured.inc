@@ -61,7 +61,7 @@ Made by `python -m benchmarks long-threads` on Linux, AMD EPYC, Python 3.11.2:
 | --- | --- |
 | TLA+, Paxos, depth 23 | 1.65 times: 29.7 s, two threads 17.9 s; 6,398,327 states |
 | Python, two-phase commit, 10 managers | 1.71 times: 29.4 s, two threads 17.2 s; 61,515,776 states |
-| Python, Paxos, 4 ballots | 1.29 times: 7.2 s, two threads 5.6 s; 17,436,705 states |
+| Python, Paxos, 4 ballots, 3 values | 1.29 times: 7.2 s, two threads 5.6 s; 17,436,705 states |
 
 Made by `python -m benchmarks empty-cache` on Linux, AMD EPYC, Python 3.11.2:
 
