@@ -42,6 +42,7 @@ RENAMED = {
     },
     "detector": {"Detector.heard": "record_heartbeat"},
     "host.cluster.client": {"Client.connection": "connect", "Refusal": "RequestFailed"},
+    "host.key_value_store": {"KeyValueStore.act": "execute"},
     "host.live.client": {
         "Client.asked": "send_call",
         "Client.attempt": "try_one_server",
@@ -72,11 +73,7 @@ RENAMED = {
         "Disk.will_fail": "schedule_fault",
     },
     "host.simulator.faults": {"Dose.plan": "generate_plan"},
-    "host.simulator.key_value_store": {
-        "KeyValue": "KeyValueStore",
-        "KeyValue.act": "execute",
-        "command": "encode_command",
-    },
+    "host.simulator.key_value_store": {"KeyValue": "KeyValueStore", "command": "encode_command"},
     "host.simulator.multi_paxos": {
         "MultiProgram": "MultiPaxosProgram",
         "MultiProgram.compact": "schedule_compaction_if_due",

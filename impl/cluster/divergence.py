@@ -18,8 +18,8 @@ from bisect import bisect_left
 
 from msgspec import Struct
 
+from ..address import format_server_name
 from ..core import NodeId, ProtocolError
-from ..host.transport.address import format_server_name
 from ..raft.log import Log
 from ..raft.messages import AppendEntries, InstallSnapshot
 from .durable_state import LogPosition

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from enum import StrEnum
 from typing import NamedTuple, Protocol
 
+from ..address import format_server_name
 from ..core import NodeId
-from ..host.transport.address import format_server_name
 from .directory import Directory
 from .replica import Replica
 from .settings import Limits, Tuning

@@ -15,11 +15,11 @@ from typing import Any, cast
 
 from msgspec import Struct, msgpack
 
+from ..address import format_server_name
 from ..cluster.coroutine_tasks import Waiter
 from ..cluster.messages import Pulse
 from ..cluster.node import Node
 from ..core import NodeId
-from ..host.transport.address import format_server_name
 from ..raft.configuration import majority
 from .receipts import Receipt
 from .state_machine import ObjectStateMachine

@@ -15,6 +15,7 @@ from typing import Any
 
 from msgspec import Struct
 
+from ..address import format_server_name
 from ..cluster.commands import Command
 from ..cluster.directory import AddMember, RemoveMember
 from ..cluster.durable_state import LogPosition
@@ -23,7 +24,6 @@ from ..cluster.health import ProblemKind
 from ..cluster.maintenance import Maintenance
 from ..cluster.node import Node
 from ..core import NodeId
-from ..host.transport.address import format_server_name
 from ..raft.configuration import majority
 from .confirmation import OutcomeConfirmation
 from .consistency_audit import AuditReport, StartAudit, StateAudit

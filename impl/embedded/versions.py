@@ -16,10 +16,10 @@ from typing import Any
 
 from msgspec import NODEFAULT, Struct, json
 
+from ..address import format_server_name
 from ..cluster.directory import Directory
 from ..cluster.node import Node
 from ..core import NodeId
-from ..host.transport.address import format_server_name
 from ..raft.configuration import majority
 from .codec import FULL, Codec, Format, ValueEncoder, list_fields
 from .errors import EncodingError, IncompatibleClass

@@ -15,9 +15,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ..core import NodeId, Persist
+from ..host.observed import Observed
 from ..host.simulator.faults import Crash, Cut, Pause
 from ..host.simulator.random_decisions import RandomDecisions
-from ..host.simulator.results import Observed, Violation
+from ..host.simulator.results import Violation
 from ..host.simulator.runs import Run
 from ..host.simulator.simulator import MESSAGE, SimulatedHost, Simulator
 from ..paxos.multi.messages import Chosen, Heartbeat, Missing

@@ -19,7 +19,7 @@ from typing import Any, Protocol, runtime_checkable
 
 from ...model_check.answers.state_diff import differences
 from ..core import NodeId, Persist, Receive, Send
-from ..host.simulator.simulator import Observed
+from ..host.observed import Observed
 from .refinement import (
     CrashPoint,
     Deviation,

@@ -14,7 +14,7 @@ from random import Random
 from typing import Any
 
 from ..core import NodeId, Persist, Receive, Send
-from ..host.simulator.results import Observed
+from ..host.observed import Observed
 from .paxos.multi import MultiPaxosRefinement
 from .paxos.single_decree import RefinementWithNonMember, SingleDecreeRefinement
 from .raft.replication import ReplicationCluster

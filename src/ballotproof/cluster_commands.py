@@ -326,7 +326,7 @@ def add(client: Client, address: str, learner: bool) -> None:
 
 
 def parse_member_id(name: str) -> int:
-    from .impl.host.transport.address import parse_server_name
+    from .impl.address import parse_server_name
 
     try:
         return parse_server_name(name) + 1

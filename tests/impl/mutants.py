@@ -553,7 +553,7 @@ MUTANTS = (
     ),
     Mutant(
         "client-duplicate-applied",
-        "host.simulator.key_value_store",
+        "host.key_value_store",
         "if number > last:",
         "if number:",
         SIM,
@@ -561,7 +561,7 @@ MUTANTS = (
     ),
     Mutant(
         "client-table-not-in-snapshot",
-        "host.simulator.key_value_store",
+        "host.key_value_store",
         "dict(values), dict(sessions)",
         "dict(values), {}",
         SIM,

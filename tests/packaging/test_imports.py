@@ -14,6 +14,9 @@ import pytest
 PACKAGE = Path(__file__).resolve().parents[2] / "src" / "ballotproof"
 ROOMS = ("impl", "model_check", "proofs", "spec")
 
+CORES = {"impl.core", "impl.detector", "impl.paxos", "impl.raft"}
+HOSTS = CORES | {"impl.address", "impl.cluster", "impl.embedded", "impl.host"}
+
 # What a part may import of ours; the longest name that fits a module decides.
 ALLOWED = {
     "spec": {"spec"},
@@ -21,8 +24,12 @@ ALLOWED = {
     "model_check": {"model_check", "spec"},
     "proofs": {"proofs", "model_check", "spec"},
     "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft"},
-    "impl": {"impl"},
-    "impl.host.transport": {"impl.core", "impl.host.transport"},
+    "impl": CORES | {"impl.earlier_names"},
+    "impl.cluster": CORES | {"impl.address", "impl.cluster"},
+    "impl.embedded": CORES | {"impl.address", "impl.cluster", "impl.embedded"},
+    "impl.host": HOSTS,
+    "impl.host.live": HOSTS | {"impl.refine"},  # for node classes and traces
+    "impl.host.transport": {"impl.address", "impl.core", "impl.host.transport"},
     "impl.refine": {"impl", "model_check", "spec"},
 }
 
@@ -126,6 +133,7 @@ def test_the_implementation_has_no_import_cycle() -> None:
         ("proofs.induct", "from ..impl import core", ["1: impl.core"]),
         ("impl.raft.election", "from ..core import Core", []),
         ("impl.raft.election", "from ...spec.raft import election", ["1: spec.raft.election"]),
+        ("impl.cluster.node", "from ..host import live", ["1: impl.host.live"]),
         ("impl.refine.election", "from ...spec.raft import election", []),
         ("impl.core", "import ballotproof.impl", ["1: absolute ballotproof.impl"]),
         ("impl.core", "from spec import lang", ["1: absolute spec.lang"]),

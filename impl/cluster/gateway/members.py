@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from urllib.parse import urlsplit
 
-from ...host.transport.address import Address, format_server_name, parse_host
+from ...address import Address, format_server_name, parse_host
 from ...raft.configuration import majority
 from ...raft.requests import Transfer
 from ..backup import encode_backup, make_backup_encoder

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from ..transport.address import parse_host
+from ...address import parse_host
 from .config import InvalidConfiguration
 
 __all__ = ["UNKNOWN_OUTCOME", "Client", "RequestFailed"]

@@ -12,9 +12,9 @@ from urllib.parse import urlsplit
 import msgspec
 from msgspec import Struct
 
+from ...address import Address, format_server_name, parse_peer_addresses, parse_server_name
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
-from ..transport.address import Address, format_server_name, parse_peer_addresses, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
 

@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
+from ...address import Address, format_server_name
 from ..storage.owner import new_cluster
-from ..transport.address import Address, format_server_name
 from ..transport.demo_certificates import CLIENT, generate_certificates
 from ..transport.sockets import listen
 from .client import Client, RequestFailed

@@ -10,9 +10,9 @@ from prometheus_client import CollectorRegistry, Metric, ProcessCollector, gener
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily
 from prometheus_client.registry import Collector
 
+from ...address import format_server_name
 from ...cluster.gateway.request_dispatch import Gateway
 from ...cluster.health import ProblemKind
-from ..transport.address import format_server_name
 from ..transport.security import TlsContexts
 from .counters import BOUNDS_S, Counters, DurationHistogram
 

@@ -24,11 +24,11 @@ from typing import BinaryIO
 
 import msgspec
 
+from ...address import format_server_name
 from ...cluster.divergence import LogsDiverged
 from ...cluster.health import Problem
 from ...cluster.node import Node, PendingWritesAndMessages
 from ..storage.failures import StorageFailure
-from ..transport.address import format_server_name
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit

@@ -16,12 +16,12 @@ import msgspec
 from msgspec import Struct
 from msgspec.structs import replace
 
+from ...address import Address, format_server_name
 from ...cluster.durable_state import LogPosition
 from ...cluster.messages import Letter
 from ...cluster.node import Node
 from ...cluster.state_machine import find_announced_disk_ids
 from ...core import NodeId
-from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import (
     PREFIX_BYTES,

@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
 
-from ..transport.address import Address
+from ...address import Address
 from ..transport.certificate_validation import InvalidCredentials
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import TlsContexts

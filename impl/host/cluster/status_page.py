@@ -6,11 +6,11 @@ import math
 from collections.abc import Iterable
 from html import escape
 
+from ...address import format_server_name
 from ...cluster.health import Problem
 from ...cluster.node import Node
 from ...cluster.replica import Replica
 from ...cluster.spans import format_key
-from ..transport.address import format_server_name
 
 __all__ = ["HEADERS", "render_status_page"]
 

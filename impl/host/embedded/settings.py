@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from msgspec.structs import replace
 
+from ...address import Address, format_server_name, parse_server_name
 from ...cluster.settings import Limits, Tuning
 from ...core import NodeId
 from ...embedded.errors import InvalidSettings
@@ -18,7 +19,6 @@ from ...raft.configuration import Configuration
 from ...raft.records import Durable
 from ..cluster.config import EVERYWHERE, Config, parse_address
 from ..cluster.data_directory import OBJECT_IDENTITY, Disk, create_store, open_store
-from ..transport.address import Address, format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import Credentials
 

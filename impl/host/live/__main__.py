@@ -15,9 +15,9 @@ from typing import Any
 
 import click
 
+from ...address import format_server_name, parse_server_name
 from ..storage.owner import Owner
 from ..storage.system_calls import explain_unsupported_platform
-from ..transport.address import format_server_name, parse_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.demo_certificates import CLIENT, generate_certificates
 from .client import Client, InvalidKeyOrValue, NoAnswer

@@ -12,7 +12,7 @@ from os import PathLike
 from pathlib import Path
 from typing import Any, Literal, TypeVar
 
-from ..transport.address import Address, format_server_name
+from ...address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import TlsContexts
 from .client import Client, InvalidKeyOrValue, validate_key_or_value

@@ -9,8 +9,8 @@ import ssl
 from asyncio import StreamReader, StreamWriter
 from collections.abc import Sequence
 
+from ...address import Address, format_server_name
 from ...core import NodeId
-from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.error_messages import describe_connection_error
 from ..transport.frames import MalformedFrame, Refusal, encode_frame

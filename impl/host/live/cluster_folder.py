@@ -10,8 +10,8 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta, Struct
 
+from ...address import Address, format_server_name
 from ..storage.owner import new_cluster
-from ..transport.address import Address, format_server_name
 from ..transport.demo_certificates import CLIENT, generate_certificates
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen

@@ -6,7 +6,7 @@ same name, however often the leader changes.
 
 from __future__ import annotations
 
-from ..simulator.key_value_store import KeyValueStore, encode_command
+from ..key_value_store import KeyValueStore, encode_command
 from ..storage.owner import new_cluster
 from ..transport.cluster_identity import ClusterIdentity
 from .wire import NAME_LENGTH

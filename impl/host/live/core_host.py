@@ -19,7 +19,7 @@ from typing import Any, Generic, TypeVar
 from msgspec import Struct
 
 from ...core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
-from ..simulator.results import Observed
+from ..observed import Observed
 from ..storage.kept import Kept
 from ..transport.cluster_identity import ClusterIdentity
 from .stored_state import RecordWithTraceLines

@@ -8,6 +8,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from ...address import format_server_name
 from ...core import NodeId
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
@@ -18,8 +19,7 @@ from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Reject
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
-from ..simulator.key_value_store import KeyValueStore, decode_command, encode_command
-from ..transport.address import format_server_name
+from ..key_value_store import KeyValueStore, decode_command, encode_command
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import MalformedFrame
 from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command

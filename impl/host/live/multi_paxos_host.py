@@ -9,7 +9,7 @@ from msgspec import msgpack
 from ...paxos.multi import messages as m
 from ...paxos.multi import server as core
 from ...paxos.multi.step import step
-from ..simulator.key_value_store import KeyValueStore, decode_command, encode_command
+from ..key_value_store import KeyValueStore, decode_command, encode_command
 from ..transport.frames import MalformedFrame
 from .core_host import CoreHost, Environment, Reply
 from .program import HostedProgram

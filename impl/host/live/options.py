@@ -10,7 +10,7 @@ from typing import Any, TypeVar
 
 import click
 
-from ..transport.address import Address, parse_peer_addresses
+from ...address import Address, parse_peer_addresses
 from ..transport.certificate_validation import InvalidCredentials
 from ..transport.cluster_identity import (
     ClusterIdentity,

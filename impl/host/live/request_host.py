@@ -12,7 +12,7 @@ from abc import abstractmethod
 from collections import deque
 from typing import Any, TypeVar
 
-from ..transport.address import format_server_name
+from ...address import format_server_name
 from .core_host import CoreHost, Environment, Reply
 from .trace_file_writer import TimestampedTraceLines
 from .wire import Answer, Call

@@ -12,9 +12,9 @@ from typing import Any
 
 import click
 
+from ...address import format_server_name
 from ..storage.owner import Owner
 from ..storage.system_calls import explain_unsupported_platform
-from ..transport.address import format_server_name
 from .cluster_folder import DEFAULT_FOLDER, read_cluster_file
 from .local_nodes import LocalCluster
 from .options import (

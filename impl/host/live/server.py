@@ -10,8 +10,8 @@ from contextlib import nullcontext
 from functools import partial
 from typing import Any
 
+from ...address import Address, format_server_name
 from ...core import NodeId
-from ..transport.address import Address, format_server_name
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import (
     FRAME_BYTES,

@@ -13,11 +13,11 @@ from pathlib import Path
 
 import click
 
+from ...address import Address, format_server_name
 from ...core import NodeId, ProtocolError
 from ...refine.raft.live_server_log import LiveServerLogFormat, TooManyTerms
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.owner import Owner
-from ..transport.address import Address, format_server_name
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen
 from .host import Host

@@ -22,7 +22,7 @@ from typing import Any, Protocol
 import msgspec
 from msgspec import Struct
 
-from ..simulator.results import Observed
+from ..observed import Observed
 
 __all__ = ["IncompleteTraceError", "TimestampedTraceLines", "TraceFileWriter", "TraceFormat"]
 

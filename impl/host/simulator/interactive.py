@@ -19,13 +19,13 @@ from ...raft.config import Config
 from ...raft.messages import RequestVote
 from ...raft.records import Durable, Record
 from ...raft.server import Effects, Input, Role, Server, Timer
+from ..key_value_store import decode_command
 from .animation_frames import (
     EventFeedItem,
     Frame,
     ServerView,
 )
 from .interactive_paxos import InteractivePaxos
-from .key_value_store import decode_command
 from .operated_cluster import (
     NEVER,
     PROFILE,

@@ -18,8 +18,8 @@ from ...paxos.single_decree import (
     Server,
     Vote,
 )
+from ..key_value_store import decode_command
 from .animation_frames import CLIENTS, EventFeedItem, Frame, MessageView, ServerView
-from .key_value_store import decode_command
 from .operated_cluster import (
     PROFILE,
     SERVERS,

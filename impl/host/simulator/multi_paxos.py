@@ -24,8 +24,8 @@ from ...paxos.multi.server import (
     recover,
 )
 from ...paxos.multi.step import step
+from ..key_value_store import decode_command
 from ..storage.kept import Format
-from .key_value_store import decode_command
 from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["MultiPaxosProgram"]

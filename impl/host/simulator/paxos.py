@@ -15,8 +15,8 @@ from ...paxos.single_decree import (
     recover,
     step,
 )
+from ..key_value_store import decode_command
 from ..storage.kept import Format
-from .key_value_store import decode_command
 from .simulator import SimulatedHost, Violation
 
 __all__ = ["PaxosProgram"]

@@ -31,8 +31,8 @@ from ...raft.requests import (
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
+from ..key_value_store import decode_command
 from ..storage.kept import Format
-from .key_value_store import decode_command
 from .simulator import GIVEN, SimulatedHost, Violation
 
 __all__ = ["RaftProgram"]

@@ -14,6 +14,7 @@ from functools import partial
 from random import Random
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, cast
 
+from ...address import format_server_name
 from ...cluster.request_types_and_json import Answer
 from ...cluster.settings import Tuning
 from ...core import NodeId
@@ -31,7 +32,6 @@ from ...embedded.receipts import ReceiptBook, ReceiptStore
 from ...embedded.replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass
 from ...embedded.service import Callback, ObjectService, validate_and_encode_call
 from ...embedded.state_machine import ObjectStateMachine
-from ..transport.address import format_server_name
 from .cluster import SimulatedCluster, WaitTimedOut
 
 __all__ = ["SimulatedCall", "Simulation"]

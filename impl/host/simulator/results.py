@@ -6,7 +6,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from ...core import NodeId
+from ..observed import Observed
 
 __all__ = ["DataLoss", "Observed", "Operation", "Result", "Violation"]
 
@@ -22,23 +22,6 @@ class Violation(Exception):
 
 class DataLoss(Violation):
     """A disk does not hold what its store had acknowledged."""
-
-
-class Observed(Struct, frozen=True):
-    """A step of a server, reported when its effects are executed. ``given`` is the input, or None
-    for a crash between steps. ``effects`` are all that the step asked for.
-
-    If a crash interrupted the step, ``crashed`` is the number of executed effects, and ``after`` is
-    the server's state after recovery.
-    """
-
-    time: int
-    node: NodeId
-    given: Any
-    before: Any
-    after: Any
-    effects: tuple[Any, ...]
-    crashed: int | None = None
 
 
 class Operation(Struct):

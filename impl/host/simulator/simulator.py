@@ -24,6 +24,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, Protocol
 
 from ...core import Deliver, NodeId, Persist, ProtocolError, Receive, Send, SetTimer, TimerExpired
+from ..key_value_store import KeyValueStore, encode_command
 from ..storage.failures import Damaged, StorageFailure
 from ..storage.kept import Format
 from .disks import SimulatedDisk
@@ -41,7 +42,6 @@ from .faults import (
     SyncFails,
     Volume,
 )
-from .key_value_store import KeyValueStore, encode_command
 from .random_decisions import RandomDecisions
 from .results import DataLoss, Observed, Operation, Result, Violation
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from asyncio import StreamReader, StreamWriter, WriteTransport
 
-from .address import format_server_name
+from ...address import format_server_name
 from .cluster_identity import ClusterIdentity
 from .frames import Beat, Hello, MalformedFrame, encode_frame, read_length_prefixed
 from .security import TlsContexts, get_peer_dns_names

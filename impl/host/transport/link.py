@@ -26,8 +26,8 @@ from contextlib import contextmanager, nullcontext
 
 from msgspec import Struct
 
+from ...address import Address, format_server_name
 from ...core import NodeId
-from .address import Address, format_server_name
 from .cluster_identity import ClusterIdentity
 from .error_messages import describe_connection_error
 from .frames import (

@@ -16,7 +16,7 @@ import sys
 import threading
 from typing import Any
 
-from .address import Address
+from ...address import Address
 
 __all__ = ["DEAD_S", "Dialer", "compute_connection_limit", "enable_keepalive", "listen"]
 

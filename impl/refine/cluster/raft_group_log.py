@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...address import format_server_name
 from ...cluster.trace import Asked, Event, Fed, Loaded, RaftStateSummary, Ran, Step, Told
 from ...core import NodeId
-from ...host.transport.address import format_server_name
 from ...raft import messages as said
 from ...raft.configuration import Configuration
 from ...raft.log import Entry

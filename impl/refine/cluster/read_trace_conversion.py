@@ -11,9 +11,9 @@ from bisect import bisect_right, insort
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 
+from ...address import format_server_name
 from ...cluster.trace import Asked, RaftStateSummary, Served, Step, Told
 from ...core import NodeId
-from ...host.transport.address import format_server_name
 from ...raft.messages import AppendReply, SnapshotReply
 from ...raft.server import Role
 from .log_lines import Line, make_log_line

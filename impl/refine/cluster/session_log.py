@@ -10,9 +10,9 @@ from __future__ import annotations
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 
+from ...address import format_server_name
 from ...cluster.trace import Event, Loaded, Ran, Step
 from ...core import NodeId
-from ...host.transport.address import format_server_name
 from .log_lines import Line, make_log_line
 
 __all__ = ["convert_trace_to_session_spec_log"]

@@ -15,9 +15,9 @@ from ....model_check.observed.logs.trace_validation import TraceRejected, valida
 from ....model_check.runs.conform import build_model_from_log_header
 from ....model_check.support.text_files import read_byte_lines
 from ....spec.lang.errors import UsageError
+from ...address import format_server_name
 from ...cluster.trace import Asked, Event, Step, TraceEventBatch
 from ...core import NodeId
-from ...host.transport.address import format_server_name
 from .log_lines import Line
 from .raft_group_log import convert_group_trace_to_log
 from .range_move_log import convert_trace_to_handover_spec_logs

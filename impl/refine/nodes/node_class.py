@@ -18,7 +18,7 @@ from ....spec.lang.node import Node, durable_fields, node_types
 from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Sort, SubsetOf, Universe
-from ...host.transport.address import format_server_name
+from ...address import format_server_name
 
 __all__ = ["SORT_SIZE", "NodeClass"]
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from ....spec.lang.errors import UsageError
 from ....spec.lang.node import overrides
 from ...core import Deliver, Receive, Send, TimerExpired
-from ...host.simulator.results import Observed
+from ...host.observed import Observed
 from .node_class import NodeClass
 
 __all__ = ["NodeTraceFormat", "Request"]

@@ -17,8 +17,9 @@ from ....spec.paxos import reconfiguration as text
 from ....spec.paxos.multi import Slot
 from ....spec.paxos.single_decree import Prepare
 from ...core import Receive, Send
+from ...host.observed import Observed
 from ...host.simulator.multi_paxos import MultiPaxosProgram
-from ...host.simulator.results import Observed, Violation
+from ...host.simulator.results import Violation
 from ...paxos.ballot import Ballot
 from ...paxos.multi import messages as said
 from ...paxos.multi.server import Server

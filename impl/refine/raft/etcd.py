@@ -33,10 +33,10 @@ import msgspec
 from msgspec.structs import asdict, replace
 
 from ...core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
+from ...host.observed import Observed
 from ...host.simulator.faults import FaultProfile
 from ...host.simulator.raft import RaftProgram
 from ...host.simulator.runs import Kind, run_of
-from ...host.simulator.simulator import Observed
 from ...raft.config import Config
 from ...raft.log import Index
 from ...raft.messages import AppendEntries, AppendReply, Message, RequestVote, VoteReply

@@ -14,7 +14,7 @@ from ....model_check.observed.logs.json_values import encode_value
 from ....spec.lang import Model
 from ....spec.raft.election import Server, Term
 from ....spec.raft.replication import Value
-from ...host.simulator.simulator import Observed
+from ...host.observed import Observed
 from ...raft import log
 from .log import RaftLog
 from .replication import ROLES, ReplicationCluster

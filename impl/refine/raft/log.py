@@ -16,7 +16,7 @@ import msgspec
 from ....model_check.observed.logs.json_values import encode_value
 from ....spec.raft import replication as text
 from ...core import Receive, SetTimer, TimerExpired
-from ...host.simulator.simulator import Observed
+from ...host.observed import Observed
 from ...raft import requests
 from ...raft.server import Role, Timer
 from ..refinement import Packet

@@ -14,14 +14,15 @@ from dataclasses import replace as replace_model
 import msgspec
 from msgspec.structs import replace
 
-from ....model_check.commands.conform import build_model_from_log_header
 from ....model_check.observed.logs import read
 from ....model_check.observed.logs.trace_validation import TraceRejected, validate_trace
+from ....model_check.runs.conform import build_model_from_log_header
+from ...address import format_server_name
 from ...cluster.trace import RaftStateSummary, Step, Tracer
 from ...core import Deliver, NodeId, Receive, Send
+from ...host.observed import Observed
 from ...host.simulator.raft import RaftProgram
-from ...host.simulator.results import Observed, Violation
-from ...host.transport.address import format_server_name
+from ...host.simulator.results import Violation
 from ...raft import messages as said
 from ...raft import step as core
 from ...raft.configuration import Configuration
