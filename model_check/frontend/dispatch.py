@@ -27,6 +27,7 @@ from ..ir import sorts as ir
 from .analysis.aliasing import is_certainly_set, is_mutable_set, may_be_untracked_mutable_set
 from .analysis.field_flow import check_frozensets_used_as_mutable, restore_omitted_reads
 from .analysis.local_type_inference import infer_from_insertions
+from .analysis.stand_ins import find_inexact_uses, refuse_inexact_truth
 from .analysis.truthiness import possible_result_variables
 from .builders import make_bool_literal, make_int_literal
 from .coercion import (
@@ -235,6 +236,7 @@ def make_truthiness_test(m: MethodContext, e: n.Expr, node: ast.expr) -> n.Expr:
     """Build the IR for Python's ``bool(e)``."""
     if e.sort == ir.BOOL:
         return e
+    refuse_inexact_truth(m, e.sort, node)
     if sort_supports_len(e.sort):
         return make_nonempty_test(e)
     if e.sort == ir.INT:
@@ -300,6 +302,8 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
     An error is recorded in ``m``, and translation continues with the next statement.
     """
     result: list[n.Stmt] = []
+    for inexact in find_inexact_uses(m) if body is m.node.body else ():
+        m.errors.add(inexact)
     for i, node in enumerate(body):
         match node:
             case ast.Expr(value=ast.Constant(value=str())) if i == 0:

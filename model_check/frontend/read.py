@@ -18,6 +18,7 @@ from typing import Any, TypeVar
 from ...spec.lang.cluster import Cluster, check_requests
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
+from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.protocol import Protocol, methods_of
@@ -59,6 +60,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     if not is_class(protocol, Protocol):
         shown = getattr(protocol, "__name__", repr(protocol))
         raise Diagnostic.NOT_A_PROTOCOL.error(model.at("protocol"), name=shown)
+    require_loaded_code(protocol)
     try:
         spec = _translate_cached(protocol, model)
     except RecursionError:

@@ -21,6 +21,7 @@ from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.instantiation import instantiate
 
 from ..docs.command import run_here
+from .changed_files import edit
 
 
 @pytest.mark.slow
@@ -182,8 +183,7 @@ def test_each_bug_breaks_its_obligation(tmp_path, monkeypatch):
         for _, old, new in (x for x in BUGS.values() if x[0] == name):
             assert text.count(old) == 1, old
             text = text.replace(old, new)
-        (file := tmp_path / f"{name}.py").write_text(text, "utf-8")
-        monkeypatch.setattr(module, "__file__", str(file))
+        edit(module, text, tmp_path, monkeypatch)
     conditions = generate_obligations(instantiate(model, proof)[1].PROOFS[0])
     prover = Prover(conditions, ProverSettings(thorough=False))
     expected = dict.fromkeys(BUGS, "UNKNOWN") | {"on_chosen/logs_agree": "PROVED"}

@@ -25,6 +25,7 @@ from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.instantiation import instantiate
 
 from ..impl.mutants import MUTANTS, paxos
+from .changed_files import edit
 
 
 def test_the_instance_has_the_bytecode_of_the_imported_module():
@@ -127,8 +128,7 @@ def mutated(name, folder, monkeypatch):
     """The module of the proof, for a changed file of the core."""
     text, mutant = inspect.getsource(shipped), UNSAFE[name]
     assert text.count(mutant.old) == 1
-    (file := folder / "single_decree.py").write_text(text.replace(mutant.old, mutant.new), "utf-8")
-    monkeypatch.setattr(shipped, "__file__", str(file))
+    edit(shipped, text.replace(mutant.old, mutant.new), folder, monkeypatch)
     return instantiate(proof)[0]
 
 

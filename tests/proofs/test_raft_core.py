@@ -19,6 +19,7 @@ from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
 
 from ..impl.mutants import MUTANTS, SUBTLE, changed
+from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
 
@@ -61,13 +62,10 @@ def test_the_core_is_proved_for_every_size():
 def prover_for(mutants, monkeypatch, folder):
     """Load the proof again, with these changes in different files of the core."""
     for mutant in mutants:
-        loader, file = changed(mutant), folder / f"{mutant.module}.py"
-        file.write_text(loader.text, encoding="utf-8")
-        monkeypatch.setattr(importlib.import_module(loader.module), "__file__", str(file))
+        loader = changed(mutant)
+        edit(importlib.import_module(loader.module), loader.text, folder, monkeypatch)
     classes = [x for x in proof.RaftCoreProof.__mro__ if ".proofs." in x.__module__]
-    (new,) = instantiate(instance)
-    names = {x: getattr(new, x) for x in (*new.__all__, "configuration_in", "latest_up_to")}
-    again = instantiate(*map(inspect.getmodule, reversed(classes)), Role=new.core.Role, **names)[-1]
+    again = instantiate(instance, *map(inspect.getmodule, reversed(classes)))[-1]
     return Prover(generate_obligations(again.PROOFS[0]), ProverSettings(thorough=False))
 
 

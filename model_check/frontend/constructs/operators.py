@@ -17,6 +17,7 @@ from ...ir.sorts import NEVER, is_ordered, is_subsort
 from ...ir.walk import may_raise_error
 from ..analysis.aliasing import is_mutable_set
 from ..analysis.narrowing import narrow_by_test
+from ..analysis.stand_ins import refuse_inexact_equality
 from ..builders import (
     bool_to_int,
     fresh_variable,
@@ -316,6 +317,7 @@ def make_equality_test(m: MethodContext, a: n.Expr, b: n.Expr, node: ast.AST) ->
     for x, y in ((a, b), (b, a)):
         if isinstance(x, n.Literal) and x.value is None:
             return make_is_none_test(y)
+    refuse_inexact_equality(m, a.sort, b.sort, node)
     if any(isinstance(strip_optional(x.sort), UnorderedListSort) for x in (a, b)):
         raise m.unsupported_error(
             node,
@@ -403,6 +405,7 @@ def _translate_membership(
         collection = iteration_to_collection(iteration, scope)
         _refuse_unhashable(m, e, right, iteration, node)
     element = element_sort_of(collection)
+    refuse_inexact_equality(m, e.sort, element, node)
     none = isinstance(e, n.Literal) and e.value is None
     if join_sorts(e.sort, element) is None or (none and not isinstance(element, ir.OptionSort)):
         shown = m.show_type(collection) if network is None else m.show_network_type(network[0])

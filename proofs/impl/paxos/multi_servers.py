@@ -77,15 +77,21 @@ if not TYPE_CHECKING:
     host, ballot, wire, core, *_, step = instantiate(
         *(host, ballot, wire, core, leaders, lower_ballot_rules, learners, acceptors),
         *(acceptor_reply_handlers, step),
-        without=("now", "__post_init__"),
-        NodeId=Id,
-        Members=Group,
-        members_of=members_of,
-        Command=Command,
-        ApplicationState=Applied,
-        BLANK=Applied(0),
-        Table=FrozenDict,
-        by_slot=FrozenDict,
+        without=(
+            *("Receive.now", "TimerExpired.now"),
+            *("Options.__post_init__", "Reconfigure.__post_init__"),
+        ),
+        replacing={
+            host: {"NodeId": Id, "Members": Group},
+            wire: {
+                "Command": Command,
+                "ApplicationState": Applied,
+                "BLANK": Applied(0),
+                "Table": FrozenDict,
+                "by_slot": FrozenDict,
+            },
+            core: {"members_of": members_of},
+        },
     )
 
 

@@ -71,11 +71,11 @@ if not TYPE_CHECKING:
         host,
         ballot,
         core,
-        without=("now",),
-        NodeId=Id,
-        Value=Value,
-        Members=frozenset[Id],
-        send_to_all=send_once,
+        without=("Receive.now", "TimerExpired.now"),
+        replacing={
+            host: {"NodeId": Id, "Members": frozenset[Id], "send_to_all": send_once},
+            core: {"Value": Value},
+        },
     )
 
 

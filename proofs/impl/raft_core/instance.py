@@ -12,6 +12,7 @@ proof holds for all choices.
 
 from __future__ import annotations
 
+import bisect
 from enum import Enum
 from importlib import import_module
 from types import ModuleType
@@ -22,7 +23,17 @@ from msgspec.structs import replace
 
 from ....impl import core as host
 from ....impl import raft
-from ....impl.raft import configuration, log, placed
+from ....impl.raft import (
+    configuration,
+    elections,
+    log,
+    membership,
+    placed,
+    reads,
+    requests,
+    server,
+    snapshots,
+)
 from ....spec.lang import Sort, SubsetOf
 from ....spec.lang.instantiation import instantiate
 
@@ -88,7 +99,9 @@ class Choices(Struct, frozen=True):
 
 
 # ------------------------------------------------------------------------------ configurations
-(real_configuration,) = instantiate(configuration, NodeId=Id, Servers=frozenset[Id])
+(real_configuration,) = instantiate(
+    configuration, replacing={host: {"NodeId": Id}, configuration: {"Servers": frozenset[Id]}}
+)
 
 
 class Shape(Enum):
@@ -166,16 +179,12 @@ def reached_by_quorum(s: core.Server, by: dict[Id, int]) -> int:
     return n if is_reached and s.configuration.quorum(backers) else 0
 
 
-TYPES: dict[str, Any] = {
-    "NodeId": Id,
-    "Command": Command,
-    "Configuration": Configuration,
-    "Change": Group,
-    "Data": Data,
-    "ReadName": ReadName,
+LOG_TYPES: dict[ModuleType, dict[str, Any]] = {
+    configuration: {"Configuration": Configuration},
+    log: {"Command": Command, "Data": Data},
 }
 
-real_log, real_placed = instantiate(log, placed, **TYPES)
+real_log, real_placed = instantiate(log, placed, replacing=LOG_TYPES)
 Entry: Any = real_log.Entry
 Placed: Any = real_placed.Placed
 GONE = Entry(0, None)
@@ -351,13 +360,27 @@ def still_pending(s: core.Server) -> tuple[core.Pending, ...]:
     return tuple(pending[i if 0 <= i < len(pending) else 0] for i in s.log.choices.waiting)
 
 
-CONTRACTS: tuple[Any, ...] = (
-    with_changes, reached_by_quorum,
-    Configurations, only, latest, latest_up_to, followed_by, rebased, configurations_with,
-    Log, changed_after, bisect_right,
-    size_of, next_chunks, add_snapshot_chunk, join_chunks,
-    members, may_stand, still_pending,
-)  # fmt: skip
+def named(*contracts: Any) -> dict[str, Any]:
+    return {x.__name__: x for x in contracts}
+
+
+SUBSTITUTIONS: dict[ModuleType, dict[str, Any]] = {
+    bisect: named(bisect_right),
+    host: {"NodeId": Id, "ProtocolError": AssertionError},
+    configuration: named(Configuration),
+    log: named(Command, Data, Entry, Log, changed_after),
+    placed: named(
+        Placed, Configurations, only, latest, latest_up_to, followed_by, rebased,
+        configurations_with,
+    ),
+    requests: {"Change": Group, "ReadName": ReadName},
+    server: named(members, reached_by_quorum),
+    snapshots: named(size_of, next_chunks, add_snapshot_chunk, join_chunks),
+    elections: named(may_stand),
+    reads: named(still_pending),
+    membership: named(with_changes),
+}  # fmt: skip
+"""What replaces each definition, by the module that has it."""
 
 MODULES = (
     "config", "records", "messages", "progress", "requests", "server", "terms", "check_quorum",
@@ -369,12 +392,8 @@ MODULES = (
 _instances = instantiate(
     host,
     *(import_module(f"{raft.__name__}.{name}") for name in MODULES),
-    without=("__post_init__",),
-    Entry=Entry,
-    Placed=Placed,
-    ProtocolError=AssertionError,
-    **TYPES,
-    **{x.__name__: x for x in CONTRACTS},
+    without=("Config.__post_init__",),
+    replacing=SUBSTITUTIONS,
 )
 core: Any = ModuleType("core", "The names that these modules define.")
 vars(core).update({k: x for m in _instances for k, x in vars(m).items() if k[0] != "_"})

@@ -35,11 +35,13 @@ class Command(Struct, frozen=True):
 Data = tuple[int, ...]
 """A state machine, or a chunk of its snapshot: the terms of the applied entries."""
 
-TYPES: dict[str, Any] = {"NodeId": Id, "Servers": frozenset[Id], "Command": Command, "Data": Data}
+TYPES: dict[str, Any] = {"NodeId": Id, "Command": Command, "Data": Data}
 
 # `majority` is given tuples of servers, and `quorum` sets.
 majority = instantiate(configuration, Servers=tuple[Id, ...])[0].majority
-real_configuration, real_log = instantiate(configuration, log, majority=majority, **TYPES)
+real_configuration, real_log = instantiate(
+    configuration, log, majority=majority, Servers=frozenset[Id], **TYPES
+)
 Entry: Any = real_log.Entry
 
 
