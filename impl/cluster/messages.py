@@ -41,7 +41,8 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     leadership. ``stored`` holds, for each group, the term and the commit index that the sender's
     disk has reached (:mod:`.stale_disk_detection`). ``histories`` is sent first on each connection,
     and then once per election timeout (:mod:`.divergence`). ``attachment`` is for the node's
-    :class:`~.node.PulseListener`; a pulse that ``is_extra`` is sent only for that.
+    :class:`~.node.PulseListener`; a pulse that ``is_extra`` is sent only for that. Any other
+    announces the sender's ``election_ms`` (:mod:`.lease_guard`); earlier versions do not.
     """
 
     traffic: dict[bytes, int]
@@ -51,6 +52,7 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
     histories: dict[int, CommittedLogSummary] = {}
     attachment: bytes = b""
     is_extra: bool = False
+    election_ms: int = 0
 
 
 Note = Message | Forward | AskIndex | TellIndex | Pulse

@@ -34,6 +34,7 @@ from .divergence import CommittedLogSummary, LogsDiverged, TermStart, find_first
 from .durable_state import DurableState, LogPosition
 from .errors import EtcdError
 from .health import HealthMonitor
+from .lease_guard import LeaseGuard
 from .messages import Letter, Note, Pulse
 from .replica import Replica
 from .settings import Limits, Tuning
@@ -98,6 +99,7 @@ class Node:
         self.stopping: set[NodeId] = set()
         self.meter, self.slow_work = RangeLoadMeter(), BackgroundJobQueue()
         self.witness, self.health = PeerDiskTracker(), HealthMonitor(self)
+        self.lease_guard = LeaseGuard(tuning.election_ms)
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
@@ -286,6 +288,8 @@ class Node:
             replica.compact()
 
     def _on_peer_heartbeat(self, sender: NodeId, pulse: Pulse) -> None:
+        if not pulse.is_extra:
+            self.lease_guard.record_announcement(sender, pulse.election_ms)
         for group, history in pulse.histories.items():
             if group in self.replicas:
                 self._check_peer_for_divergence(sender, self.replicas[group], history)
@@ -326,6 +330,7 @@ class Node:
             self.me in self.stopping,
             histories=self._update_log_summaries(),
             attachment=self._make_attachment(),
+            election_ms=self.tuning.election_ms,
         )
 
     def _make_attachment(self) -> bytes:
@@ -344,6 +349,7 @@ class Node:
             self.meter.take_traffic_report(stopping=self.me in self.stopping),
             stored=stored,
             attachment=self._make_attachment(),
+            election_ms=self.tuning.election_ms,
         )
         if self.now >= self._histories_at:
             self._histories_at = self.now + self.tuning.election_ms

@@ -14,12 +14,13 @@ from functools import partial
 from typing import Protocol
 
 from msgspec import Raw, Struct, msgpack
+from msgspec.structs import replace
 
 from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from ..raft import sessions
 from ..raft.configuration import Configuration
 from ..raft.log import Entry
-from ..raft.messages import AppendEntries, AppendReply, InstallSnapshot
+from ..raft.messages import AppendEntries, AppendReply, InstallSnapshot, SnapshotReply
 from ..raft.records import Durable, Record
 from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
 from ..raft.restart import recovered
@@ -36,6 +37,7 @@ from .divergence import (
 )
 from .durable_state import LogPosition
 from .errors import EtcdError
+from .lease_guard import LeaseGuard
 from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .request_types_and_json import Answer
 from .settings import Tuning
@@ -74,6 +76,7 @@ class ReplicaHostInterface(Protocol):
     me: NodeId
     now: int
     tuning: Tuning
+    lease_guard: LeaseGuard
     tracer: Tracer | None
     create_machine: MachineFactory
     slow_work: BackgroundJobQueue
@@ -247,6 +250,9 @@ class Replica:
 
     # --------------------------------------------------------------------------------- Raft
     def receive(self, sender: NodeId, note: Note) -> None:
+        home = self.home
+        if home.tuning.lease_reads and isinstance(note, AppendReply | SnapshotReply):
+            home.lease_guard.record_acknowledgement(sender, home.now)
         match note:
             case AppendReply():  # first, because it and the next are most frequent
                 self.step_core(Receive(sender, note, self.home.now))
@@ -264,6 +270,8 @@ class Replica:
                 self._send_delayed_commit_notice(sender)
                 self.name += 1
                 self.askers[self.name] = sender, name
+                if not home.lease_guard.allows_lease(home.now):
+                    self.core = replace(self.core, reads=replace(self.core.reads, lease=None))
                 self.step_core(Read(self.name, self.home.now))
             case TellIndex(name, index):
                 if name in self.questions:
@@ -323,6 +331,9 @@ class Replica:
                 self._queue_message_to_peer(to, notice)
         for timer, at in list(self.timers.items()):
             if at <= now and self.timers[timer] == at:
+                if timer is Timer.ELECTION and now < self.home.lease_guard.loyal_until:
+                    self.timers[timer] = self.home.lease_guard.loyal_until
+                    continue
                 del self.timers[timer]
                 self.step_core(TimerExpired(timer, now))
 

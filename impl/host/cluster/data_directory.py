@@ -22,9 +22,9 @@ from ...cluster.durable_state import AtomicDiskUpdate, DurableState, apply_disk_
 from ...cluster.salvage import choose_most_up_to_date_logs, rebuild_state_machines
 from ...raft.records import Durable, Record
 from ..live import stored_state as earlier
-from ..storage.failures import StorageFailure
+from ..storage.failures import Damaged, StorageFailure
 from ..storage.file_names import filter_store_file_names
-from ..storage.files import RealFiles
+from ..storage.files import RealFiles, replace_file
 from ..storage.identity import read_identity
 from ..storage.in_memory_files import InMemoryFiles
 from ..storage.kept import Format, Kept
@@ -45,8 +45,10 @@ __all__ = [
     "open_store",
     "open_trace_file",
     "persist_records",
+    "read_promise",
     "restore_backup",
     "validate_trace_path",
+    "write_promise",
 ]
 
 FORM = Format(DurableState(), AtomicDiskUpdate, apply_disk_update)
@@ -54,6 +56,8 @@ IDENTITY = b"cluster 1"
 OBJECT_IDENTITY = b"replicated object 1"
 """A store of ``ballotproof.raft`` has the same format, but a server would drop its commands."""
 SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
+PROMISE = "election_ms"
+"""The file with the timeout that this server has promised its leaders."""
 
 Disk = Kept[DurableState, AtomicDiskUpdate]
 
@@ -175,6 +179,20 @@ def open_store(config: Config, kind: bytes = IDENTITY) -> Disk:
             raise StorageFailure(f"{config.data} is of {identity.decode()}; list all in [peers]")
         old = Kept(earlier.FORM, store, found)
     raise LegacyStoreNeedsUpgrade(old)
+
+
+def read_promise(disk: Disk) -> int:
+    """Return the election timeout of the last run; 0 if it is unknown. **Errors** Damaged."""
+    files = disk.store.files
+    text = files.read(PROMISE).strip() if PROMISE in files.names() else b"0"
+    if not (text.isdigit() and len(text) < 20):
+        raise Damaged(PROMISE, 0, "this is not a number of milliseconds")
+    return int(text)
+
+
+def write_promise(disk: Disk, election_ms: int) -> None:
+    """**Errors** StorageFailure."""
+    replace_file(disk.store.files, PROMISE, b"%d\n" % election_ms)
 
 
 def persist_records(disk: Disk, records: list[tuple[int, Record]]) -> None:

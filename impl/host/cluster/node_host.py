@@ -34,7 +34,7 @@ from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
 from .config import Config
 from .counters import Counters
-from .data_directory import Disk, persist_records
+from .data_directory import Disk, persist_records, read_promise, write_promise
 from .peers import DISK_REPLACED, OUTDATED, REMOVED, PeerConnections
 from .restart_hints import HintFile, RestartHints
 
@@ -81,6 +81,9 @@ class NodeHost(ABC):
             node.witness.seen = hints.seen
             node.replay_committed_entries_after_restart(hints.committed)
             node.restore_term_starts(hints.term_starts)
+        self._promised_ms = read_promise(disk)
+        node.lease_guard.keep_earlier_promise(self._promised_ms, node.now)
+        self._save_promise()
         node.slow_work.start_thread = self._start_slow_job
         self._hint_timer: asyncio.TimerHandle | None = None
         self._hints_changed, self._hint_writes = False, 0
@@ -277,6 +280,11 @@ class NodeHost(ABC):
         with suppress(RuntimeError):  # the server has stopped, and its loop is closed
             self.loop.call_soon_threadsafe(self.wake)
 
+    def _save_promise(self) -> None:
+        if (promised_ms := self.node.lease_guard.promised_ms(self.node.now)) != self._promised_ms:
+            write_promise(self.disk, promised_ms)
+            self._promised_ms = promised_ms
+
     def _save_restart_hints(self) -> None:
         node, self._hint_timer = self.node, None
         if self._hints_changed:
@@ -312,6 +320,7 @@ class NodeHost(ABC):
         """Update links, log changes, and advance a shutdown."""
         node = self.node
         self.peers.sync_links_with_members()
+        self._save_promise()
         self._log_health_changes()
         for group, replica in node.replicas.items():
             core = replica.core

@@ -181,6 +181,13 @@ class PeerConnections:
             if receiver.sender == peer and not receiver.transport.is_closing():
                 receiver.transport.write(encode_frame(Refusal(DIVERGED)))
 
+    def close_earlier_connections(self, latest: PeerReceiver) -> None:
+        """Keep one connection from a peer, so that no frame from before its restart follows what it
+        has announced since (:mod:`ballotproof.impl.cluster.lease_guard`)."""
+        for x in self._receivers:
+            if x.sender == latest.sender and x is not latest and x.here is not None and not x.over:
+                x.fail_connection(ConnectionAbortedError("it has connected again"))
+
     async def close(self) -> None:
         for link in self.links.values():
             link.task.cancel()
@@ -267,11 +274,11 @@ class PeerReceiver(asyncio.Protocol):
                 self._handle_frame(decode_payload(_decoder, unread[PREFIX_BYTES:end]))
                 del unread[:end]
         except MalformedFrame as error:
-            self._fail_connection(error)
+            self.fail_connection(error)
         except ValueError as error:  # the address in a Here frame
-            self._fail_connection(MalformedFrame(f"invalid frame: {error}"))
+            self.fail_connection(MalformedFrame(f"invalid frame: {error}"))
 
-    def _fail_connection(self, error: MalformedFrame) -> None:
+    def fail_connection(self, error: Exception) -> None:
         self.over = True
         self.reader.set_exception(error)
 
@@ -320,3 +327,4 @@ class PeerReceiver(asyncio.Protocol):
             ) is not None:
                 raise MalformedFrame(f"{OUTDATED}: {me} says of {name} that {loss}")
         peers.announced_addresses[self.sender] = here.peer
+        peers.close_earlier_connections(self)

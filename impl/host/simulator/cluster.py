@@ -113,6 +113,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         self.syncs: dict[NodeId, int] = {}
         self.hints: dict[NodeId, dict[int, LogPosition]] = {}
         self.term_starts: dict[NodeId, dict[int, list[TermStart]]] = {}
+        self.promises: dict[NodeId, int] = {}
         self.keeps_hints = False
         """Whether a server's latest commit indices survive a crash. They are never synced, so a
         power failure may lose them. Keeping them changes the run that a seed gives."""
@@ -154,6 +155,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
         node = Node(n, disk, self.tuning, self.limits, chance, now, tracer, self.create_machine)
         node.replay_committed_entries_after_restart(self.hints.get(n, {}))
         node.restore_term_starts(self.term_starts.get(n, {}))
+        node.lease_guard.keep_earlier_promise(self.promises.get(n, 0), now)
 
         def run_in_background(work: Callable[[], bytes], done: Callable[[bytes], None]) -> None:
             self.schedule_after(
@@ -168,6 +170,7 @@ class SimulatedCluster(EventLoop[Callable[[], object]]):
     def crash(self, n: NodeId) -> None:
         """Simulate a power failure. A batch that was being synced may or may not survive."""
         process = self.up.pop(n)
+        self.promises[n] = process.node.lease_guard.promised_ms(process.node.now)
         if self.keeps_hints:
             self.hints[n] = process.node.list_committed_positions()
             self.term_starts[n] = process.node.list_term_starts()

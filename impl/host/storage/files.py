@@ -23,7 +23,7 @@ from .system_calls import (
     sync_to_disk,
 )
 
-__all__ = ["Files", "RealFiles"]
+__all__ = ["Files", "RealFiles", "replace_file"]
 
 log = logging.getLogger(__name__)
 
@@ -71,6 +71,18 @@ class Files(Protocol):
         ...
 
     def close(self) -> None: ...
+
+
+def replace_file(files: Files, name: str, data: bytes) -> None:
+    """Write a small file durably and atomically."""
+    draft = f"{name}.next"
+    if draft in files.names():
+        files.remove(draft)
+    files.create(draft)
+    files.append(draft, data)
+    files.sync(draft)
+    files.rename(draft, name)
+    files.sync_names()
 
 
 class RealFiles:
