@@ -496,7 +496,9 @@ def evaluate_assumptions(protocol: type[Protocol], universe: Universe) -> dict[s
     with universe:
         for sort, members in universe.elements.items():
             if issubclass(sort, QuorumOf):
-                found[f"{sort.__name__}_intersect"] = all(
+                nodes = len(universe.elements.get(sort.base(), ()))
+                are_majorities = all(2 * len(q) > nodes > 0 for q in members)
+                found[f"{sort.__name__}_intersect"] = are_majorities or all(
                     q.members & r.members for q in members for r in members
                 )
         blank = protocol.__new__(protocol)

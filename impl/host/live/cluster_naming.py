@@ -1,17 +1,28 @@
 """Agree on a name for a cluster that was started without one.
 
-The first leader generates a name and commits it like any other command, so all servers learn the
-same name, however often the leader changes.
+In Raft, the first leader generates a name and commits it like any other command, so all servers
+learn the same name, however often the leader changes. Under another protocol, a server takes the
+name of a peer, or the ID of the store of ``s1`` once its :mod:`.roster` is complete.
 """
 
 from __future__ import annotations
 
+import logging
+from collections.abc import Callable, Sequence
+
+from ...address import format_server_name
+from ...core import NodeId
 from ..key_value_store import KeyValueStore, encode_command
+from ..storage.failures import StorageFailure
 from ..storage.owner import new_cluster
-from ..transport.cluster_identity import ClusterIdentity
+from ..storage.store import Store
+from ..transport.cluster_identity import NAME, ClusterIdentity, ClusterMismatch
+from .roster import Roster
 from .wire import NAME_LENGTH
 
-__all__ = ["get_replicated_cluster_name", "make_cluster_name_command"]
+__all__ = ["Membership", "get_replicated_cluster_name", "make_cluster_name_command"]
+
+log = logging.getLogger(__name__)
 
 NAMER = -1
 """The client ID of the naming command. Real clients have IDs from 0 up, so it is unique, and its
@@ -19,6 +30,52 @@ first command is applied once, however often and by whomever it is proposed."""
 
 KEY = "cluster".ljust(NAME_LENGTH + 1, ".")
 """The key that holds the name. It is too long for any client to read or write."""
+
+
+class Membership(ClusterIdentity):
+    """The name and the roster of a minimal server's cluster. If the server ``chooses_name``, its
+    protocol does not. ``failed`` takes an error of the store."""
+
+    def __init__(
+        self,
+        store: Store,
+        known: Roster,
+        failed: Callable[[Exception], None],
+        *,
+        chooses_name: bool,
+    ) -> None:
+        super().__init__(None if store.owner is None else store.owner.cluster)
+        self.store, self.known, self.failed = store, known, failed
+        self.chooses_name = chooses_name
+
+    @property
+    def roster(self) -> tuple[str, ...]:
+        return self.known.ids
+
+    def meet(self, peer: NodeId, cluster: str | None, roster: Sequence[str]) -> None:
+        super().meet(peer, cluster, roster)
+        if not roster:  # an earlier version, which must have our name once we know a later one
+            if self.known.knows(peer) and self.chooses_name and cluster is None:
+                raise ClusterMismatch(
+                    f"{format_server_name(peer)} has run a later version before, so this one may "
+                    "be of another cluster; check the address, or upgrade it again"
+                )
+            return
+        try:
+            self.known.merge(peer, roster)
+            self.choose_name(cluster)
+        except (StorageFailure, OSError) as error:
+            self.failed(error)
+            raise ConnectionAbortedError(str(error)) from error
+
+    def choose_name(self, heard: str | None = None) -> None:
+        """Take a name, if there is none yet and one can be had. **Errors** StorageFailure."""
+        name = heard or (self.known.ids[0] if self.known.is_complete else "")
+        if self.chooses_name and self.name is None and NAME.fullmatch(name):
+            if self.store.owner is not None:
+                self.store.belongs_to(name)
+            self.name = name
+            log.info("%s is of cluster %s", format_server_name(self.known.me), name)
 
 
 def make_cluster_name_command(belonging: ClusterIdentity) -> bytes:

@@ -105,6 +105,10 @@ class CoreHost(ABC, Generic[Core]):
     def follow_up(self) -> None:
         """A hook for further inputs, called when all effects so far are executed."""
 
+    def drop_superseded(self, held: list[Any]) -> list[Any]:
+        """A hook that may leave out messages among the effects that have waited for one sync."""
+        return held
+
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         """Return the trace lines of a start: a step without input, and a crash unless ``new``."""
         step = self.build_step_for_trace(None, self.core, effects, None if new else 0)
@@ -180,7 +184,7 @@ class CoreHost(ABC, Generic[Core]):
         self.disk.sync()
         self.journal.write(stamp)
         held, self._held, self._unsynced_steps = self._held, [], 0
-        for effect in held:
+        for effect in self.drop_superseded(held):
             if isinstance(effect, Send):
                 self.send_message(effect.to, effect.message)
             else:

@@ -9,11 +9,11 @@ from typing import Any
 from msgspec.structs import replace
 
 from ...address import format_server_name
-from ...core import NodeId
+from ...core import NodeId, Send
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.log import Term
-from ...raft.messages import Message
+from ...raft.messages import AppendEntries, AppendReply, Message
 from ...raft.records import Durable
 from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Rejected, Restored
 from ...raft.restart import recovered
@@ -34,6 +34,16 @@ log = logging.getLogger(__name__)
 
 CONFIG = replace(FIGURE_2, most_uncommitted=1_000)
 """Figure 2, with a bound on the commands that a leader collects while it cannot commit."""
+
+PIPELINED = replace(CONFIG, window=64)
+"""The same messages, but a leader sends an entry without waiting for the reply to the last one. So
+the entries of many clients share one sync. A trace follows Figure 2, and uses CONFIG."""
+
+
+def _is_superseded(m: Message, later: Any) -> bool:
+    if isinstance(m, AppendEntries):
+        return not m.entries
+    return isinstance(m, AppendReply) and m.success and later.success and later.match >= m.match
 
 
 class Host(CoreHost[Server]):
@@ -65,7 +75,21 @@ class Host(CoreHost[Server]):
         return cls(**vars(given))
 
     def recover(self, durable: Durable) -> tuple[Server, Effects]:
-        return recovered(self.me, Configuration(tuple(range(self.servers))), durable, CONFIG)
+        config = PIPELINED if self.journal.lines is None else CONFIG
+        return recovered(self.me, Configuration(tuple(range(self.servers))), durable, config)
+
+    def drop_superseded(self, held: list[Any]) -> list[Any]:
+        """Leave out a heartbeat or an acknowledgement if a later message says at least as much."""
+        later: dict[tuple[NodeId, type], Any] = {}
+        kept = []
+        for effect in reversed(held):
+            if isinstance(effect, Send):
+                key = effect.to, type(effect.message)
+                if key in later and _is_superseded(effect.message, later[key]):
+                    continue
+                later[key] = effect.message
+            kept.append(effect)
+        return kept[::-1]
 
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         return TimestampedTraceLines() if new else super().stamp_start((), new=new)

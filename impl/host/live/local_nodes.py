@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 import time
@@ -14,6 +15,7 @@ from ..storage.system_calls import explain_unsupported_platform
 from .blocking_client import ClusterClient
 from .cluster_folder import DEFAULT_FOLDER, create_cluster_folder, read_cluster_file
 from .options import CommandFailed, InvalidUsage
+from .supervision import CHILD, lifeline
 from .targets import load_program
 
 __all__ = ["LocalCluster"]
@@ -25,7 +27,8 @@ class LocalCluster(ClusterClient):
     """A local cluster, and a client of it. A ``with`` block starts and stops its processes.
 
     The arguments are those of ``ballotproof run``; ``options`` go to each node's command. A folder
-    that already holds a cluster is continued.
+    that already holds a cluster is continued. The program's warnings go to standard error. The
+    nodes end with this process.
 
     **Errors** InvalidUsage if the folder holds anything else; it is left untouched.
     """
@@ -50,6 +53,8 @@ class LocalCluster(ClusterClient):
         exists = any(self.folder.glob("*"))
         nodes = nodes or (len(read_cluster_file(self.folder).ports) if exists else 3)
         self.program = load_program(self.target, nodes)
+        for warning in self.program.warnings:
+            print(f"warning: {warning}", file=sys.stderr)
         if trace:
             if self.program.trace is None:
                 raise InvalidUsage(f"{target} writes no trace; leave out --trace")
@@ -60,8 +65,11 @@ class LocalCluster(ClusterClient):
                 self.folder, identity, nodes, port, insecure=insecure, trace=trace
             )
         found = self.settings = read_cluster_file(self.folder)
+        if (why := self.program.explain_refusal(found.program)) is not None:
+            raise InvalidUsage(
+                f"{data} holds a cluster {why}. Undo that edit, or name a new folder with --data"
+            )
         for differs, how in (
-            (found.program != identity, f"of {found.program}, not of {identity}"),
             (len(found.ports) != nodes, f"of {len(found.ports)} nodes"),
             (port not in (None, found.ports[0]), "on other ports"),
             (insecure and not found.insecure, "with TLS"),
@@ -107,7 +115,8 @@ class LocalCluster(ClusterClient):
                     offsets[name] = out.tell()
                     self.processes[name] = subprocess.Popen(
                         [sys.executable, "-m", *self.command(name)],
-                        stdin=subprocess.DEVNULL,
+                        stdin=lifeline(),
+                        env={**os.environ, CHILD: "1"},
                         stdout=out,
                         stderr=out,
                     )

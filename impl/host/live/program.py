@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from types import FrameType
 from typing import Any
 
 from ..storage.kept import Format
@@ -24,6 +25,10 @@ class HostedProgram:
     A store records ``identity``, and is refused under any other. ``trace`` makes the format of a
     trace, if the protocol has one. ``example`` is a request as it is typed on the command line.
     ``warnings`` say why the protocol's verdicts do not cover this cluster.
+
+    ``explain_change`` takes another identity, and returns None if its data keeps its meaning under
+    this one, or else the reason. ``locate`` names the handler that runs in a frame, if any.
+    ``elements`` are the names of the nodes in the program's own values.
     """
 
     identity: str
@@ -32,3 +37,11 @@ class HostedProgram:
     trace: Callable[[], TraceFormat] | None = None
     example: str = ""
     warnings: tuple[str, ...] = ()
+    explain_change: Callable[[str], str | None] = lambda _: "that is another protocol"
+    locate: Callable[[FrameType | None], str | None] = lambda _: None
+    elements: tuple[str, ...] = ()
+
+    def explain_refusal(self, stored: str) -> str | None:
+        """Say why this program cannot continue the data of ``stored``; None if it can."""
+        why = None if stored == self.identity else self.explain_change(stored)
+        return why and f"of {stored}, not of {self.identity}: {why}"

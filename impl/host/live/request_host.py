@@ -17,7 +17,7 @@ from .core_host import CoreHost, Environment, Reply
 from .trace_file_writer import TimestampedTraceLines
 from .wire import Answer, Call
 
-__all__ = ["RequestHost"]
+__all__ = ["RequestHost", "RequestRefused"]
 
 log = logging.getLogger(__name__)
 
@@ -25,6 +25,10 @@ MOST_OUTPUTS = 1000
 MOST_ANSWER_BYTES = 1 << 19
 
 Core = TypeVar("Core")
+
+
+class RequestRefused(Exception):
+    """The core has not taken the step of a request. The message says why."""
 
 
 class RequestHost(CoreHost[Core]):
@@ -62,7 +66,12 @@ class RequestHost(CoreHost[Core]):
         self.commit(TimestampedTraceLines())  # the outputs of earlier steps are not its answer
         if call.name == "ask":
             self.waiting[reply] = call.number
-        self.step_core(given)
+        try:
+            self.step_core(given)
+        except RequestRefused as error:
+            self.waiting.pop(reply, None)
+            reply(Answer(call.number, refused=f"the request had no effect: {error}"))
+            return
         if call.name == "request":
             self.commit(TimestampedTraceLines())
             reply(Answer(call.number))

@@ -27,8 +27,8 @@ from .options import (
     parse_peer_options,
     resolve_cluster_option,
 )
-from .program import HostedProgram
 from .server_process import serve_until_signal
+from .supervision import exit_with_parent, is_child
 from .targets import load_program
 
 __all__ = ["main"]
@@ -116,6 +116,8 @@ def main(**given: Any) -> None:
 
 
 def run_one_node(o: RunOptions, name: str) -> None:
+    if is_child():
+        exit_with_parent()
     folder = o.data or DEFAULT_FOLDER
     local = None if o.peers else read_cluster_file(folder)
     addresses = parse_peer_options(o.peers) if local is None else local.addresses
@@ -137,10 +139,11 @@ def run_one_node(o: RunOptions, name: str) -> None:
         data, trace = folder / name, local.trace
         new = (folder / f"{name}.new").exists() and not (data / "identity").exists()
     log = o.log or (folder / f"{name}.ndjson" if trace else None)
-    program = load_program(o.target, len(names), o.snapshot_entries)
+    program = load_program(o.target, len(names), o.snapshot_entries, diagnoses=not is_child())
     if log is not None and program.trace is None:
         raise InvalidUsage(f"{o.target} writes no trace; leave out --trace and --log")
-    _print_warnings(program)
+    for warning in program.warnings:
+        click.echo(f"warning: {warning}", err=True)
     me, owner, tick = names.index(name), Owner(name, cluster), o.tick_ms / 1000
     serve_until_signal(me, addresses, security, data, owner, log, tick, new=new, program=program)
 
@@ -153,15 +156,18 @@ def run_local_cluster(o: RunOptions) -> None:
         o.target, o.nodes, o.data or DEFAULT_FOLDER,
         port=o.port, insecure=o.insecure, trace=o.trace, options=options,
     )  # fmt: skip
-    _print_warnings(cluster.program)
     signals: list[int] = []
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda n, _: signals.append(n))
     logs = [*map(cluster.log, cluster.names)]
     offsets = {log: log.stat().st_size if log.exists() else 0 for log in logs}
     with cluster:
-        for name, address, log in zip(cluster.names, cluster.addresses, logs, strict=True):
-            click.echo(f"{name}  {address}  pid {cluster.processes[name].pid}  log {log}")
+        elements = cluster.program.elements or cluster.names
+        for name, address, log, me in zip(
+            cluster.names, cluster.addresses, logs, elements, strict=True
+        ):
+            node = "" if me == name else f"  node {me}"
+            click.echo(f"{name}  {address}  pid {cluster.processes[name].pid}  log {log}{node}")
         click.echo(f"{cluster.program.identity.partition('(')[0]} is running. Ctrl-C stops it.")
         if cluster.program.example:
             data = "" if o.data is None else f"--data {shlex.quote(str(o.data))} "
@@ -176,11 +182,6 @@ def run_local_cluster(o: RunOptions) -> None:
             if not cluster.processes:
                 raise CommandFailed("all nodes have ended")
             time.sleep(0.1)
-
-
-def _print_warnings(program: HostedProgram) -> None:
-    for warning in program.warnings:
-        click.echo(f"warning: {warning}", err=True)
 
 
 def _print_outputs_and_errors(log: Path, offset: int) -> int:

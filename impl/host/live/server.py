@@ -12,7 +12,6 @@ from typing import Any
 
 from ...address import Address, format_server_name
 from ...core import NodeId
-from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import (
     FRAME_BYTES,
     VERSION,
@@ -33,8 +32,10 @@ from ..transport.listener import Listener
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import compute_connection_limit, listen
 from ..transport.watchdog import IdleWatchdog
+from .cluster_naming import Membership
 from .core_host import CoreHost, Environment
 from .host import Host
+from .roster import Roster
 from .stored_state import Disk
 from .trace_file_writer import TraceFileWriter
 from .wire import Answer, Call, Envelope, Packet, decode_frame, read_frame
@@ -73,8 +74,10 @@ class Server:
         make_host: Callable[[Environment], CoreHost[Any]] = Host.within,
     ) -> None:
         self.me, self.address, self.security = me, addresses[me], security
-        owner = disk.store.owner
-        self.belonging = belonging = ClusterIdentity(None if owner is None else owner.cluster)
+        roster = Roster(disk.store.files, me, len(addresses), new=new)
+        self.belonging = belonging = Membership(
+            disk.store, roster, self.stop_with_error, chooses_name=make_host != Host.within
+        )
         self.ready = asyncio.Event()
         self.ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.links = {
@@ -114,6 +117,7 @@ class Server:
         error."""
         links: list[asyncio.Future[None]] = []
         try:
+            self.belonging.known.save()
             self.listener.start_accepting(
                 listen(self.address) if self.sockets is None else self.sockets
             )
@@ -133,17 +137,21 @@ class Server:
         closed."""
         payload = await read_first_frame_payload(reader)
         match None if payload is None else decode_frame(payload):
-            case Hello(sender, version, cluster) as hello:
+            case Hello(sender, version, cluster, roster) as hello:
                 with sending_refusal_on_malformed_frame(writer) if version > 1 else nullcontext():
                     if sender not in self.links:
                         name = format_server_name(sender)
                         raise MalformedFrame(f"there is no other server {name}")
                     authenticate_peer(hello, writer, self.security, self.belonging)
+                    self.belonging.meet(sender, cluster, roster)
                     self.belonging.heard = self.belonging.heard or cluster
                     self.on_peer_version(sender, version)
-                    mine = Welcome(VERSION, self.belonging.name) if version > 1 else Welcome()
-                    writer.write(encode_frame(mine))
-                    with IdleWatchdog(writer) if version > 1 else nullcontext() as watch:
+                    mine = Welcome(VERSION, self.belonging.name, roster and self.belonging.roster)
+                    writer.write(encode_frame(mine if version > 1 else Welcome()))
+                    # The peer's heartbeats may wait behind a burst, and it must not give up.
+                    beat = partial(echo_heartbeat, writer.transport, self.belonging)
+                    watch = IdleWatchdog(writer, beat if roster else None) if version > 1 else None
+                    with watch or nullcontext():
                         await self.receive_packets(sender, reader, writer, watch)
             case Call(cluster=cluster) as call:
                 with sending_refusal_on_malformed_frame(writer):
@@ -180,8 +188,8 @@ class Server:
             match frame:
                 case Packet() | Envelope():
                     self.host.receive(sender, frame)
-                case Beat(cluster):
-                    self.belonging.require_same_cluster(format_server_name(sender), cluster)
+                case Beat(cluster, roster):
+                    self.belonging.meet(sender, cluster, roster)
                     echo_heartbeat(writer.transport, self.belonging)
                 case Refusal(why):
                     raise MalformedFrame(f"it refuses this server: {why}")

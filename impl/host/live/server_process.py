@@ -6,7 +6,6 @@ import asyncio
 import contextlib
 import logging
 import os
-import signal
 import socket
 from collections.abc import Sequence
 from pathlib import Path
@@ -16,7 +15,7 @@ import click
 from ...address import Address, format_server_name
 from ...core import NodeId, ProtocolError
 from ...refine.raft.live_server_log import LiveServerLogFormat, TooManyTerms
-from ..storage.failures import Damaged, StorageFailure
+from ..storage.failures import Damaged, StorageFailure, StoreMissing
 from ..storage.owner import Owner
 from ..transport.security import TlsContexts
 from ..transport.sockets import listen
@@ -25,6 +24,7 @@ from .options import CommandFailed, InvalidUsage
 from .program import HandlerError, HostedProgram
 from .server import Server
 from .stored_state import FORM, open_or_create_server_store
+from .supervision import cancel_signal_timer, stop_on_signals
 from .trace_file_writer import IncompleteTraceError, TraceFileWriter
 
 __all__ = ["raft_program", "serve_until_signal"]
@@ -75,8 +75,15 @@ def serve_until_signal(
                 )
             )
         finally:
+            cancel_signal_timer()
             for sock in sockets:
                 sock.close()
+    except StoreMissing:
+        raise CommandFailed(
+            f"{name} stops: there is no store in {data}, or not the whole of it. A server that has "
+            "never run is started with --new. One that has lost its store has forgotten its "
+            "promises and must stay down; the others go on without it"
+        ) from None
     except (
         StorageFailure,
         Damaged,
@@ -126,12 +133,21 @@ async def open_store_and_serve(
         """Stop the server. The event loop does not run until the server exists."""
         server.stop()
 
-    for number in (signal.SIGTERM, signal.SIGINT):  # now, as opening the store may take a while
-        asyncio.get_running_loop().add_signal_handler(number, stop)
-    count = len(addresses)
+    count, name = len(addresses), format_server_name(me)
     program = program or raft_program(count)
-    identity = f"{program.identity}, {format_server_name(me)} of {count}"
-    stored = open_or_create_server_store(data, identity, new=new, owner=owner, form=program.form)
+    stop_on_signals(name, stop, program.locate)  # now, as opening the store may take a while
+    identity = f"{program.identity}, {name} of {count}"
+
+    def explain_refusal(found: str) -> str | None:
+        kind, _, place = found.rpartition(", ")
+        if place != f"{name} of {count}":
+            return f"belongs to “{found}”, not to “{identity}”"
+        why = program.explain_refusal(kind)
+        return why and f"holds a store {why}. Undo that edit, or start a new cluster"
+
+    stored = open_or_create_server_store(
+        data, identity, new=new, owner=owner, form=program.form, explain_refusal=explain_refusal
+    )
     try:
         lines = None if log is None or program.trace is None else program.trace()
         journal = TraceFileWriter(log, lines, stored.state.stamp)

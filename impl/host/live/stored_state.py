@@ -10,7 +10,9 @@ from typing import Any
 from msgspec import Struct, defstruct
 
 from ...raft import records
+from ..storage.failures import StorageFailure
 from ..storage.files import RealFiles
+from ..storage.identity import read_identity, write_identity
 from ..storage.kept import Format, Kept
 from ..storage.owner import Owner
 from .trace_file_writer import TimestampedTraceLines
@@ -68,8 +70,10 @@ def open_or_create_server_store(
     new: bool,
     owner: Owner | None = None,
     form: Format[Any, Any] = FORM,
+    explain_refusal: Callable[[str], str | None] | None = None,
 ) -> Disk:
-    """Open the server's store, or create it if the server is ``new``.
+    """Open the server's store, or create it if the server is ``new``. A store with another
+    identity gets this one if ``explain_refusal`` has no objection to it.
 
     **Errors** StorageFailure, Damaged; also if the store is missing, or belongs to another server
     or cluster.
@@ -77,7 +81,15 @@ def open_or_create_server_store(
     files = RealFiles(directory)
     start = Kept.create if new else Kept.open
     try:
-        return start(form, files, identity.encode(), owner=owner)
+        stored = identity.encode() if new or explain_refusal is None else read_identity(files)[0]
+        if stored != identity.encode() and explain_refusal is not None:
+            if (why := explain_refusal(stored.decode(errors="replace"))) is not None:
+                raise StorageFailure(f"{files.place} {why}")
+        disk = start(form, files, stored, owner=owner)
+        if stored != identity.encode():
+            disk.store.identity = identity.encode()
+            write_identity(files, disk.store.identity, disk.store.owner)
+        return disk
     except BaseException:
         files.close()
         raise

@@ -15,8 +15,11 @@ __all__ = ["load_program"]
 IMPL = Path(__file__).resolve().parents[2]
 
 
-def load_program(target: str, servers: int, snapshot_entries: int | None = None) -> HostedProgram:
-    """Return a shipped core by its name or path, or the node class of a file.
+def load_program(
+    target: str, servers: int, snapshot_entries: int | None = None, *, diagnoses: bool = True
+) -> HostedProgram:
+    """Return a shipped core by its name or path, or the node class of a file. Without
+    ``diagnoses`` it has no warnings, and loads faster.
 
     **Errors** InvalidUsage; UsageError and SpecError for a file.
     """
@@ -33,4 +36,4 @@ def load_program(target: str, servers: int, snapshot_entries: int | None = None)
         return raft_program(servers)
     from ...refine.nodes.host import node_program  # noqa: PLC0415  # slow to load
 
-    return node_program(target, servers)
+    return node_program(target, servers, diagnoses=diagnoses)

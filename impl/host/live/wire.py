@@ -61,12 +61,14 @@ class Packet(Struct, frozen=True, tag=True):
     message: Message
 
 
-class Envelope(Struct, frozen=True, tag=True):
-    """A message of any other core, in the encoding of its host. ``at`` is as in a Packet."""
+class Envelope(Struct, frozen=True, tag=True, omit_defaults=True):
+    """A message of any other core, in the encoding of its host. ``at`` is as in a Packet.
+    ``layout`` is a node class's digest of all that gives the message its meaning."""
 
     at: Natural
     protocol: Key
     message: bytes
+    layout: Key = ""
 
 
 class Call(Struct, frozen=True, tag=True, omit_defaults=True):

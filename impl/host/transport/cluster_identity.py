@@ -7,18 +7,21 @@ carries it, and certificates may contain it.
 
 The name comes from ``--cluster`` or the certificate, or else from the store. If none of them has
 it, as in a cluster of an earlier version, the servers agree on one (:mod:`..live.cluster_naming`).
-An unknown name matches every name.
+An unknown name matches every name; until then :mod:`..live.roster` keeps clusters apart.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
+from ...address import format_server_name
+from ...core import NodeId
 from .frames import MalformedFrame
 
 __all__ = [
     "DOMAIN",
+    "NAME",
     "ClusterIdentity",
     "ClusterMismatch",
     "find_cluster_names_in_certificate",
@@ -49,6 +52,15 @@ class ClusterIdentity:
             )
         self.name = name
         self.heard: str | None = None
+
+    @property
+    def roster(self) -> tuple[str, ...]:
+        """What this server tells its peers besides the name."""
+        return ()
+
+    def meet(self, peer: NodeId, cluster: str | None, roster: Sequence[str]) -> None:
+        """Check what a peer says in a handshake or heartbeat. **Errors** ClusterMismatch."""
+        self.require_same_cluster(format_server_name(peer), cluster)
 
     def require_same_cluster(
         self, who: str, said: str | None, certificate: Iterable[str] = ()

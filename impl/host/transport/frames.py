@@ -9,7 +9,7 @@ frames that carry data are defined by each kind of server: :mod:`..live.wire` an
 skips unknown fields and gives missing ones their defaults, so the handshake can be extended. In
 version 1, Hello has only the sender and Welcome is empty. Version 2 adds heartbeats
 (:mod:`.watchdog`), the cluster's name (:mod:`.cluster_identity`) and Refusal. Versions 3 and 4 are
-those of :mod:`..cluster.peers`.
+those of :mod:`..cluster.peers`. A minimal server may add its :mod:`..live.roster`.
 
 All input is validated. Invalid input raises :class:`MalformedFrame`, which closes its connection.
 """
@@ -61,6 +61,7 @@ class Hello(Struct, frozen=True, tag=True, omit_defaults=True):
     sender: Natural
     version: Natural = 1
     cluster: str | None = None
+    roster: tuple[str, ...] = ()
 
 
 class Welcome(Struct, frozen=True, tag=True, omit_defaults=True):
@@ -68,6 +69,7 @@ class Welcome(Struct, frozen=True, tag=True, omit_defaults=True):
 
     version: Natural = 1
     cluster: str | None = None
+    roster: tuple[str, ...] = ()
 
 
 class Refusal(Struct, frozen=True, tag=True):
@@ -80,6 +82,7 @@ class Beat(Struct, frozen=True, tag=True, omit_defaults=True):
     """A heartbeat. The side that opened the connection sends it, and the other side echoes it."""
 
     cluster: str | None = None
+    roster: tuple[str, ...] = ()
 
 
 ControlFrame = Hello | Welcome | Refusal | Beat

@@ -1,9 +1,9 @@
 """An outgoing connection to another server, which reconnects by itself. Frames arrive in order or
 are lost.
 
-Reconnection uses exponential backoff with jitter. While there is no connection, only the latest
-frame is kept. The protocol resends what matters, and the latest frame may be a vote request, which
-saves a whole election timeout.
+Reconnection uses exponential backoff with jitter. While there is no connection, by default only
+the latest frame is kept. The protocol resends what matters, and the latest frame may be a vote
+request, which saves a whole election timeout.
 
 **Timing** The kernel detects a dead connection within DEAD_S plus a second (:mod:`.sockets`), and
 the watchdog within six seconds in any case (:mod:`.watchdog`). During an outage, an attempt starts
@@ -21,6 +21,7 @@ import logging
 import random
 import ssl
 from asyncio import StreamReader, StreamWriter
+from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 
@@ -41,6 +42,7 @@ from .frames import (
     encode_frame,
     read_control_frame,
 )
+from .rate_limited_log import RateLimitedLog
 from .security import TlsContexts, get_peer_dns_names
 from .sockets import Dialer
 from .streams import close_stream, open_streams
@@ -51,16 +53,22 @@ __all__ = ["Link", "PeerRefused", "sending_refusal_on_malformed_frame"]
 log = logging.getLogger(__name__)
 
 MOST_WAITING = 256
-"""The number of frames that may queue for a slow connection."""
+"""A backlog for a protocol that may send a message only once."""
+
+WAITING_BYTES = 128 << 20
+"""How much may queue for a slow connection: two of the largest frames."""
+
+WRITE_BYTES = 64 << 10
+"""Queued frames are joined up to this size, which saves system calls and TLS records."""
 
 FIRST_DELAY_S, MOST_DELAY_S = 0.05, 0.5
 REFUSED_DELAY_S = 2.0
 """The longer maximum backoff after a refusal, which only an operator can resolve."""
 
 TIMEOUT_S = 5.0
-"""The timeout for the handshake and for draining the write buffer. ``drain`` blocks only while the
-buffer exceeds its high-water mark (asyncio-stream, StreamWriter.drain), initially 64 KiB, and the
-kernel accepts megabytes before that. So it gives backpressure, but does not detect a dead peer."""
+"""The timeout for the handshake and, without heartbeats, for draining the write buffer.
+``drain`` blocks only while the buffer exceeds its high-water mark (asyncio-stream), initially 64
+KiB, and the kernel accepts megabytes before that. So it does not detect a dead peer."""
 
 
 class PeerRefused(ConnectionError):
@@ -73,7 +81,8 @@ class Link:
     version = VERSION
     frame_bytes = FRAME_BYTES
     backlog = 1
-    """How many of the latest frames are kept while there is no connection."""
+    """How many of the latest frames are kept while there is no connection. If that is more than
+    one, so are all of the last TIMEOUT_S, since a healthy peer may still be connecting."""
 
     def __init__(
         self,
@@ -85,20 +94,40 @@ class Link:
     ) -> None:
         self.me, self.to, self.security, self.belonging = me, to, security, belonging
         self.way = Dialer(address)
-        self.waiting: asyncio.Queue[Struct] = asyncio.Queue(MOST_WAITING)
+        self.waiting: deque[tuple[float, bytes]] = deque()
+        """The queued frames, each with its time."""
+        self.waiting_bytes, self.has_waiting = 0, asyncio.Event()
+        self.losses = RateLimitedLog(log)
         self.connected = False
         self.failure = ""
         """Why the last attempt failed; empty once a handshake has succeeded."""
         self.chance = random.SystemRandom()
 
     def send(self, packet: Struct) -> None:
-        """Queue a frame. It is dropped if the queue is full; without a connection it replaces the
-        oldest of the backlog."""
-        if not self.connected:
-            while self.waiting.qsize() >= self.backlog:
-                self.waiting.get_nowait()
-        if not self.waiting.full():
-            self.waiting.put_nowait(packet)
+        """Queue a frame. It is dropped if the queue is full; without a connection it may replace
+        the oldest of the backlog."""
+        try:
+            data = encode_frame(packet, self.frame_bytes)
+        except ValueError as error:
+            log.error("a message to %s is dropped: %s", format_server_name(self.to), error)
+            return
+        now, waiting = asyncio.get_running_loop().time(), self.waiting
+        while not self.connected and len(waiting) >= self.backlog:
+            if self.backlog > 1:
+                if now - waiting[0][0] < TIMEOUT_S:
+                    break
+                self.log_loss("it cannot be reached")
+            self.waiting_bytes -= len(waiting.popleft()[1])
+        if self.waiting_bytes + len(data) > WAITING_BYTES:
+            self.log_loss(f"{WAITING_BYTES >> 20} MiB wait for it already")
+            return
+        waiting.append((now, data))
+        self.waiting_bytes += len(data)
+        self.has_waiting.set()
+
+    def log_loss(self, why: str) -> None:
+        me, to = format_server_name(self.me), format_server_name(self.to)
+        self.losses.warn(self.to, f"{me} loses messages to {to}: {why}")
 
     async def run(self) -> None:
         """Connect, and reconnect after every failure, until cancelled."""
@@ -120,6 +149,8 @@ class Link:
                         )
                         await self.exchange_frames(reader, writer, version)
                 finally:
+                    if self.connected and self.backlog > 1:
+                        self.log_loss("the connection ended, perhaps before they arrived")
                     self.connected = False
                     await close_stream(writer)
             except (OSError, MalformedFrame) as error:
@@ -145,10 +176,11 @@ class Link:
         self.belonging.require_same_cluster(
             format_server_name(self.to), None, get_peer_dns_names(writer)
         )
-        writer.write(encode_frame(Hello(self.me, self.version, self.belonging.name)))
+        hello = Hello(self.me, self.version, self.belonging.name, self.belonging.roster)
+        writer.write(encode_frame(hello))
         match await read_control_frame(reader):
-            case Welcome(version, cluster):
-                self.belonging.require_same_cluster(format_server_name(self.to), cluster)
+            case Welcome(version, cluster, roster):
+                self.belonging.meet(self.to, cluster, roster)
                 return min(version, self.version)
             case Refusal(why):
                 raise PeerRefused(f"it refuses this server: {why}")
@@ -164,11 +196,11 @@ class Link:
         self.connected = True
 
         def send_heartbeat() -> None:
-            writer.write(encode_frame(Beat(self.belonging.name)))
+            writer.write(encode_frame(Beat(self.belonging.name, self.belonging.roster)))
 
         watch = IdleWatchdog(writer, send_heartbeat) if version > 1 else None
         with watch or nullcontext():
-            sending = asyncio.ensure_future(self.send_queued(writer))
+            sending = asyncio.ensure_future(self.send_queued(writer, None if watch else TIMEOUT_S))
             hearing = asyncio.ensure_future(self.receive_heartbeats(reader, watch))
             try:
                 both = {sending, hearing}
@@ -191,13 +223,17 @@ class Link:
                 case other:
                     raise MalformedFrame(f"{type(other).__name__} instead of a heartbeat")
 
-    async def send_queued(self, writer: StreamWriter) -> None:
+    async def send_queued(self, writer: StreamWriter, timeout: float | None = TIMEOUT_S) -> None:
         while True:
-            try:
-                writer.write(encode_frame(await self.waiting.get(), self.frame_bytes))
-            except ValueError as error:
-                log.error("a message to %s is dropped: %s", format_server_name(self.to), error)
-            async with asyncio.timeout(TIMEOUT_S):
+            while not self.waiting:
+                self.has_waiting.clear()
+                await self.has_waiting.wait()
+            data = bytearray()
+            while self.waiting and len(data) < WRITE_BYTES:
+                data += self.waiting.popleft()[1]
+            self.waiting_bytes -= len(data)
+            writer.write(bytes(data))
+            async with asyncio.timeout(timeout):
                 await writer.drain()
 
 

@@ -1,4 +1,4 @@
-"""Run a node class as a core: a handler is a step, and its durable fields are the step's record."""
+"""Run a node class as a core: a handler is a step, and its durable changes are a record."""
 
 from __future__ import annotations
 
@@ -6,38 +6,76 @@ import json
 import shlex
 import sys
 import traceback
-from collections.abc import Sequence
+from collections.abc import Hashable, Iterable, Sequence
 from functools import partial
+from itertools import pairwise
+from types import FrameType
 from typing import Any
 
 from ....spec.lang.errors import shown_path
 from ....spec.lang.node import Node, hosted_by
+from ....spec.lang.protocol import Disabled
 from ...core import Deliver, Persist, Receive, Send, TimerExpired
 from ...host.live.core_host import Environment
 from ...host.live.program import HandlerError, HostedProgram
-from ...host.live.request_host import RequestHost
-from ...host.live.stored_state import format_with_trace_lines
+from ...host.live.request_host import RequestHost, RequestRefused
 from ...host.live.trace_file_writer import TimestampedTraceLines
 from ...host.live.wire import Envelope, Packet, open_envelope
 from ...host.transport.frames import MalformedFrame
 from .node_class import NodeClass
+from .patches import Differ
+from .schema import explain_lost_meaning, has_own_equality, reachable_types
+from .stored_fields import FORM, read_fields, write_fields
 from .trace import NodeTraceFormat, Request
+from .tracked import may_bypass_barrier
+from .transactions import NodeFields
 
 __all__ = ["NodeHost", "node_program"]
 
+RETRY_MS = 10
+"""The least delay of a timer whose step was refused, so that it does not occupy a processor."""
 
-def node_program(target: str, servers: int) -> HostedProgram:
+
+def node_program(target: str, servers: int, *, diagnoses: bool = True) -> HostedProgram:
     """Return the program of a file's node class. **Errors** UsageError, SpecError."""
     code = NodeClass(target, servers)
     request = code.types.request
+    warnings: tuple[str, ...] = ()
+    if diagnoses:
+        from .diagnosis import list_warnings  # noqa: PLC0415  # it loads the front end
+
+        warnings = tuple(list_warnings(code))
     return HostedProgram(
         code.identity,
-        format_with_trace_lines("{}", str, lambda _, record: record),
+        FORM,
         partial(NodeHost, code),
         partial(NodeTraceFormat, code),
         "" if request is None else shlex.quote(code.json.example(request)),
-        tuple(code.list_warnings()),
+        warnings,
+        partial(explain_lost_meaning, name=code.cls.__name__, durable=code.durable),
+        partial(_locate_running_handler, code),
+        tuple(map(repr, code.ids)),
     )
+
+
+def _locate(code: NodeClass, frames: Iterable[tuple[FrameType, int]]) -> str:
+    """Return the last of these places that is in a file of the node class, as ``file:line: ``."""
+    own = (c for c in code.cls.__mro__ if issubclass(c, Node) and c is not Node)
+    files = {getattr(sys.modules.get(c.__module__), "__file__", "") for c in own}
+    places = [(x.f_code.co_filename, line) for x, line in frames if x.f_code.co_filename in files]
+    return f"{shown_path(places[-1][0])}:{places[-1][1]}: " if places else ""
+
+
+def _locate_running_handler(code: NodeClass, frame: FrameType | None) -> str | None:
+    frames = [] if frame is None else [*traceback.walk_stack(frame)][::-1]
+    for (caller, _), (callee, _) in pairwise(frames):
+        if caller.f_code is NodeHost.call_handler.__code__ and (at := _locate(code, frames)):
+            return f"{at}{callee.f_code.co_name}() has not returned, and its step is discarded"
+    return None
+
+
+class StepRefused(Exception):
+    """A ``require`` has failed in a handler, whose step is undone. The message says where."""
 
 
 class _Effects:
@@ -47,6 +85,8 @@ class _Effects:
     def __init__(self, host: NodeHost) -> None:
         self.host, self.types, self.encode = host, host.code.types, host.code.json.encode
         self.effects: list[Send[Any] | Deliver[Any]] = []
+        self.timers: dict[Hashable, int | None] = {}
+        """The delay of each timer that was set, or None if it was cancelled."""
 
     def send(self, node: Any, to: Any, message: Any) -> None:
         self.encode(to, self.types.id)
@@ -58,12 +98,10 @@ class _Effects:
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
         self.encode(timer, self.types.timer or Any)
-        seconds = self.host.chance.uniform(delay_ms, 2 * delay_ms) / 1000
-        self.host.set_timer(timer, seconds / self.host.tick)
+        self.timers[timer] = max(delay_ms, 0)
 
     def cancel_timer(self, node: Any, timer: Any) -> None:
-        if (pending := self.host.timers.pop(timer, None)) is not None:
-            pending.cancel()
+        self.timers[timer] = None
 
     def output(self, node: Any, value: Any) -> None:
         self.effects.append(Deliver(self.encode(value, self.types.output or Any)))
@@ -73,21 +111,50 @@ class NodeHost(RequestHost[Node[Any, Any]]):
     """Messages, requests and outputs pass through the host in their JSON form."""
 
     def __init__(self, code: NodeClass, given: Environment) -> None:
-        self.code = code
+        self.code, self.earlier_codec = code, code.make_codec(None)
+        self.fields: NodeFields
+        self.delays_ms: dict[Hashable, int] = {}
         super().__init__(given)
 
     def recover(self, durable: str) -> tuple[Node[Any, Any], Sequence[Any]]:
         code = self.code
+        kinds = reachable_types(code.durable.values())
+        differ = Differ(code.json, trusts_equality=not any(map(has_own_equality, kinds)))
         try:
-            stored = {k: self.decode(x, code.durable[k]) for k, x in json.loads(durable).items()}
             with code.universe:
+                stored, is_current = read_fields(code, self.disk.state.merge())
                 node = code.cls(code.ids[self.me], **stored)
+                whole = [] if is_current else [write_fields(code, node)]
+                self.fields = NodeFields(
+                    node,
+                    code.fields,
+                    code.durable,
+                    differ,
+                    distrusts_barrier=may_bypass_barrier(code.cls),
+                )
         except Exception as error:
             raise self.describe_failure(error, "recovery") from None
-        return node, self.call_handler(node, "on_start")
+        try:
+            effects = self.call_handler(node, "on_start")
+        except StepRefused as error:
+            raise HandlerError(f"{error}, so the node cannot start") from None
+        return node, [*map(Persist, whole), *effects]
 
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         return super().stamp_start(effects, new=not self.journal.last)  # until a step is logged
+
+    def step_core(self, given: Any) -> None:
+        """A step that is refused is not taken: its message is lost, and its timer stays set."""
+        try:
+            super().step_core(given)
+        except StepRefused as error:
+            if isinstance(given, Request):
+                raise RequestRefused(str(error)) from None
+            if isinstance(given, TimerExpired):
+                self.start_timer(given.timer, max(self.delays_ms[given.timer], RETRY_MS))
+        else:
+            if isinstance(given, TimerExpired) and given.timer not in self.timers:
+                self.delays_ms.pop(given.timer, None)
 
     def step(self, node: Node[Any, Any], given: Any, /) -> tuple[Node[Any, Any], Sequence[Any]]:
         types = self.code.types
@@ -102,28 +169,40 @@ class NodeHost(RequestHost[Node[Any, Any]]):
                 return node, self.call_handler(node, "on_request", request)
 
     def call_handler(self, node: Node[Any, Any], name: str, *arguments: Any) -> Sequence[Any]:
-        """Return a handler's effects. **Errors** HandlerError; nothing is then stored or sent."""
-        code, made, place = self.code, _Effects(self), f"{name}()"
+        """Return a handler's effects. **Errors** StepRefused, HandlerError; nothing is then stored
+        or sent."""
+        code, made = self.code, _Effects(self)
         node.me = code.ids[self.me]
-        fields = {}
-        try:
-            with code.universe, hosted_by(made):
-                getattr(node, name)(*arguments)
-                for field, kind in code.durable.items():
-                    place = f"the field {field} after {name}()"
-                    fields[field] = code.json.encode(getattr(node, field), kind)
-            record = json.dumps(fields)
-        except Exception as error:
-            raise self.describe_failure(error, place) from None
-        return (
-            made.effects if record == self.disk.state.durable else [Persist(record), *made.effects]
-        )
+        with code.universe:
+            try:
+                with hosted_by(made), self.fields.step():
+                    getattr(node, name)(*arguments)
+            except Disabled as error:
+                self.fields.undo()
+                at = _locate(code, traceback.walk_tb(error.__traceback__))
+                raise StepRefused(f"{at}a condition of {name}() is false") from None
+            except Exception as error:
+                raise self.describe_failure(error, f"{name}()") from None
+            try:
+                edits = self.fields.commit()
+                records = [Persist(json.dumps(edits))] if edits else []
+            except Exception as error:
+                place = f"the field {self.fields.last_field} after {name}()"
+                raise self.describe_failure(error, place) from None
+        for timer, delay_ms in made.timers.items():
+            if delay_ms is not None:
+                self.start_timer(timer, delay_ms)
+            elif (pending := self.timers.pop(timer, None)) is not None:
+                pending.cancel()
+                del self.delays_ms[timer]
+        return [*records, *made.effects]
+
+    def start_timer(self, timer: Hashable, delay_ms: int) -> None:
+        self.delays_ms[timer] = delay_ms
+        self.set_timer(timer, self.chance.uniform(delay_ms, 2 * delay_ms) / 1000 / self.tick)
 
     def describe_failure(self, error: Exception, place: str) -> HandlerError:
-        own = (c for c in self.code.cls.__mro__ if issubclass(c, Node) and c is not Node)
-        files = {getattr(sys.modules.get(c.__module__), "__file__", "") for c in own}
-        frames = [x for x in traceback.extract_tb(error.__traceback__) if x.filename in files]
-        at = f"{shown_path(frames[-1].filename)}:{frames[-1].lineno}: " if frames else ""
+        at = _locate(self.code, traceback.walk_tb(error.__traceback__))
         return HandlerError(f"{at}{type(error).__name__} in {place}: {error}")
 
     def decode(self, data: Any, kind: Any) -> Any:
@@ -131,15 +210,22 @@ class NodeHost(RequestHost[Node[Any, Any]]):
             return self.code.json.decode(data, kind)
 
     def pack(self, message: Any) -> Envelope:
-        return Envelope(self.journal.clock, self.code.protocol, json.dumps(message).encode())
+        data = json.dumps(message).encode()
+        return Envelope(self.journal.clock, self.code.protocol, data, self.code.layout)
 
     def unpack(self, frame: Packet | Envelope) -> Any:
+        code, kind = self.code, self.code.types.message
         try:
-            data = json.loads(open_envelope(frame, self.code.protocol))
-            self.decode(data, self.code.types.message)
+            if isinstance(frame, Envelope) and frame.layout == code.layout:
+                self.decode(data := json.loads(frame.message), kind)
+                return data
+            data = json.loads(open_envelope(frame, code.protocol))
+            if isinstance(frame, Envelope) and frame.layout:
+                raise MalformedFrame("it has other quorums, or other names for a sort's elements")
+            with code.universe:
+                return code.json.encode(self.earlier_codec.decode(data, kind), kind)
         except (ValueError, TypeError, RecursionError) as error:
             raise MalformedFrame(f"invalid message: {error}") from None
-        return data
 
     def parse_request(self, text: str, *, is_json: bool) -> Request:
         code, kind = self.code, self.code.types.request

@@ -4,33 +4,37 @@ from __future__ import annotations
 
 import hashlib
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from types import ModuleType
 from typing import Any
 
 from ....model_check.discovery.discover import find_models, import_target_module
-from ....model_check.observed.logs.typed_json import TypedJson, describe_type
+from ....model_check.observed.logs.typed_json import TypedJson, describe_type, field_types
 from ....spec.lang.errors import UsageError
-from ....spec.lang.model import evaluate_assumptions, sorts_of
+from ....spec.lang.model import Model, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types
-from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Sort, SubsetOf, Universe
 from ...address import format_server_name
+from .schema import check_size, reachable_types, refuse_namesakes
 
 __all__ = ["SORT_SIZE", "NodeClass"]
 
 SORT_SIZE = 100
 """The number of elements of each sort but that of the nodes."""
 
+MOST_MEMBERS = 17
+"""The largest sort that may have a sort of quorums. It has 24,310 majorities."""
+
 
 class NodeClass:
     """The node class that a target names, in a cluster of ``servers`` nodes.
 
-    ``identity`` spells out the durable fields, for the store. ``protocol`` identifies the messages,
-    for the peers. ``cluster`` is the target of a Cluster of this class, if the file has one.
+    ``identity`` spells out the durable fields, for the store. ``layout`` is a digest of what the
+    peers must share, and ``protocol`` what peers of version 0.2 compare. ``cluster`` is the target
+    of a Cluster of this class, if the file has one. ``json`` names every element as the model does.
 
     **Errors** UsageError, SpecError.
     """
@@ -38,13 +42,17 @@ class NodeClass:
     def __init__(self, target: str, servers: int) -> None:
         place, _, name = target.partition("::")
         module = import_target_module(place)
-        cls = self.cls = _find_node_class(module, place, name)
+        cls: Any = _find_node_class(module, place, name)
+        self.cls: Any = cls
         clusters = [k for k, x in vars(module).items() if getattr(x, "node_class", None) is cls]
         self.cluster = f"{place}::{name if name in clusters else clusters[0]}" if clusters else ""
-        self._cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
-        used = sorts_of(self._cluster_class) if self._cluster_class else ()
+        self.cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
+        used = sorts_of(self.cluster_class) if self.cluster_class else ()
         self.sized_sorts = [x for x in used if not issubclass(x, SubsetOf)]
         types, self.durable = node_types(cls), durable_fields(cls)
+        self.fields = {x: kind for x, kind in (field_types(cls) or {}).items() if x != "me"}
+        check_size(cls, [*types[1:], *self.fields.values()])
+        refuse_namesakes([*types, *self.durable.values()])
         try:
             fields = ", ".join(
                 f"{x}: {describe_type(self.durable[x])}" for x in sorted(self.durable)
@@ -55,36 +63,58 @@ class NodeClass:
                 f"{class_span(cls)}: {error}; use int, str, bytes, bool, sorts, enumerations, "
                 "records, and collections with the types of their items"
             ) from None
-        digest = hashlib.sha256(messages.encode()).hexdigest()[:8]
         self.types, self.identity = types, f"{cls.__name__}({fields})"
-        self.protocol = f"{cls.__name__[:100]} on {servers} nodes with the messages {digest}"
+        self.protocol = (
+            f"{cls.__name__[:100]} on {servers} nodes with the messages {_digest(messages)}"
+        )
         self.universe = self._make_universe(servers)
         self.ids = self.universe.elements[types.id]
         names = {x: repr(x) for elements in self.universe.elements.values() for x in elements}
-        self.logged = TypedJson(names)
-        self.json = TypedJson(names | {x: format_server_name(x.index) for x in self.ids})
+        self.json = TypedJson(names, {x: format_server_name(x.index) for x in self.ids})
+        self.spelling = self._spell_sorts(self.durable.values())
+        self.layout = self._describe_layout()
 
-    def list_warnings(self) -> Iterator[str]:
-        """Yield the reasons why a verdict about the file does not cover this cluster."""
-        cluster, name = self._cluster_class, self.cls.__name__
-        if cluster is None:
-            yield (
-                f"{class_span(self.cls)}: no cluster in this file checks {name}; add a class with "
-                f"the base `Cluster[{name}]`"
-            )
-            return
-        at = f"{class_span(cluster)}: {cluster.__name__} is checked only"
-        if cluster.restart is None:
-            yield f"{at} without restarts; do not restart a node, or remove `restart = None`"
-        holds = evaluate_assumptions(Protocol, self.universe)  # those of the quorums
-        for assumption, method in methods_of(cluster, "assumption").items():
-            with self.universe, suppress(Exception):  # only a model has the cluster's constants
-                holds[assumption] = method(cluster.__new__(cluster))
-        for assumption in (x for x in holds if not holds[x]):
-            yield (
-                f"{at} under the assumption {assumption}, which is false with {len(self.ids)} "
-                "nodes; run a number of nodes that satisfies it"
-            )
+    def _spell_sorts(self, kinds: Iterable[Any]) -> dict[str, list[Any]]:
+        """Return the prefix and the first number of the elements of each sort in these types."""
+        sorts = [x for x in reachable_types(kinds) if is_class(x, Sort)]
+        bases = [x.base() if issubclass(x, SubsetOf) else x for x in sorts]
+        return {x.__name__: [x.prefix, x.origin] for x in bases}
+
+    def _describe_layout(self) -> str:
+        kinds = reachable_types([self.types.message])
+        quorums = [
+            (sort.__name__, sorted(sorted(y.index for y in x) for x in elements))
+            for sort, elements in self.universe.elements.items()
+            if issubclass(sort, SubsetOf)
+        ]
+        agreed = (
+            self.cls.__name__,
+            len(self.ids),
+            describe_type(self.types.message, is_sorted=True),
+            sorted(self._spell_sorts(kinds).items()),
+            sorted(quorums),
+        )
+        return _digest(repr(agreed))
+
+    def make_codec(self, spelling: Mapping[str, Sequence[Any]] | None) -> TypedJson:
+        """Return the codec of a writer whose ``spelling`` may differ; None stands for version 0.2,
+        which named the nodes after their processes."""
+        if spelling is None:
+            return TypedJson({**self.json.names, **self.json.aliases})
+
+        def name(x: Any) -> str:
+            if isinstance(x, SubsetOf):
+                return "{" + ", ".join(map(name, x)) + "}"
+            prefix, origin = spelling.get(type(x).__name__, (x.prefix, x.origin))
+            return f"{prefix}{x.index + origin}"
+
+        return TypedJson({x: name(x) for x in self.json.names})
+
+    def find_model(self) -> Model | None:
+        """Return the first model of the cluster, if there is one. **Errors** SpecError."""
+        with suppress(UsageError):
+            return find_models(self.cluster)[0].model if self.cluster else None
+        return None
 
     def _make_universe(self, servers: int) -> Universe:
         """Size every sort. A sort of quorums is as in the first model of the cluster."""
@@ -96,10 +126,22 @@ class NodeClass:
         elements = {x: tuple(map(x.element, range(size))) for x, size in sizes.items()}
         if self.cluster and any(x is y for x in declared if x not in sizes for y in named):
             model = find_models(self.cluster)[0].model
+            used = [*sorts_of(self.cluster_class), *model.quorums]
+            for sort in (x for x in used if is_class(x, SubsetOf)):
+                if (size := sizes[sort.base()]) > MOST_MEMBERS:
+                    raise UsageError(
+                        f"{class_span(sort)}: {sort.__name__} lists its sets, so it may have "
+                        f"{MOST_MEMBERS} members, not {size}; run fewer nodes, or count instead, "
+                        f"as in `2 * len(votes) > len({sort.base().__name__})`"
+                    )
             elements |= (
                 replace(model, sizes={x: sizes[x] for x in self.sized_sorts}).universe().elements
             )
         return Universe(elements)
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:8]
 
 
 def _subclasses(cls: type[Sort]) -> list[type[Sort]]:

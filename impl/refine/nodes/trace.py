@@ -42,22 +42,17 @@ class NodeTraceFormat:
             "unseen": [],
         }
 
-    def rename(self, data: Any, kind: Any) -> Any:
-        """Name the nodes in a value as the model does."""
-        return self.code.logged.encode(self.code.json.decode(data, kind), kind)
-
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
-        code, types = self.code, self.code.types
+        code = self.code
         steps: list[tuple[str, dict[str, Any]]]
         with code.universe:
             match x.given:
                 case Receive(sender, data):
-                    message = self.rename(data, types.message)
-                    steps = [("receive", {"sender": repr(code.ids[sender]), "message": message})]
+                    steps = [("receive", {"sender": repr(code.ids[sender]), "message": data})]
                 case TimerExpired(timer):
-                    steps = [("timeout", {"timer": code.logged.encode(timer)})]
+                    steps = [("timeout", {"timer": code.json.encode(timer)})]
                 case Request(data):
-                    steps = [("request", {"request": self.rename(data, types.request)})]
+                    steps = [("request", {"request": data})]
                 case _ if x.crashed is not None:
                     steps = [("restart", {})]
                 case _:
@@ -70,17 +65,11 @@ class NodeTraceFormat:
 
     def state_after(self, x: Observed) -> dict[str, Any]:
         code, types, me = self.code, self.code.types, repr(self.code.ids[x.node])
-        fields = code.logged.encode(x.after)
+        fields = code.json.encode(x.after)
         del fields["is"], fields["me"]
-        sent = [
-            [me, repr(code.ids[e.to]), self.rename(e.message, types.message)]
-            for e in x.effects
-            if isinstance(e, Send)
-        ]
+        sent = [[me, repr(code.ids[e.to]), e.message] for e in x.effects if isinstance(e, Send)]
         outputs = [
-            [me, self.rename(e.value, types.output)]
-            for e in x.effects
-            if isinstance(e, Deliver) and types.output is not None
+            [me, e.value] for e in x.effects if isinstance(e, Deliver) and types.output is not None
         ]
         added = {"sent": sent, "outputs": outputs}
         return {"nodes": {me: fields}} | {name: {"has": new} for name, new in added.items() if new}

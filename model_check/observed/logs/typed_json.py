@@ -12,16 +12,25 @@ import dataclasses
 import json
 import reprlib
 from collections import Counter, deque
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from enum import Enum
-from functools import cache
+from functools import cache, partial
 from types import GenericAlias, NoneType, UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
 
+from ....spec.lang.stored_types import FrozenDict
 from ....spec.lang.values import Map, Set, Sort
 
-__all__ = ["TypedJson", "describe_type", "field_types"]
+__all__ = [
+    "MAPPINGS",
+    "SEQUENCES",
+    "SETS",
+    "TypedJson",
+    "describe_type",
+    "field_types",
+    "split_type",
+]
 
 SCALARS = (NoneType, bool, int, str, bytes)
 SETS, SEQUENCES, MAPPINGS = (set, frozenset, Set), (list, deque, tuple), (dict, Counter, Map)
@@ -29,23 +38,27 @@ POSITIONAL = "*"
 """The key for the positional arguments of a record that was typed as a call."""
 
 
-def _split(kind: Any) -> tuple[Any, tuple[Any, ...]]:
+def split_type(kind: Any) -> tuple[Any, tuple[Any, ...]]:
     """Return the class or the form of a type, and its arguments."""
+    if type(kind) is type:
+        return kind, ()
     origin, parts = get_origin(kind) or kind, get_args(kind)
     if origin is Annotated:
-        return _split(parts[0])
+        return split_type(parts[0])
     for alias in ("__supertype__", "__value__"):  # NewType, and `type X = ...`
         if hasattr(kind, alias):
-            return _split(getattr(kind, alias))
+            return split_type(getattr(kind, alias))
     if origin is Counter:
         return origin, (*parts, int)
+    if origin is FrozenDict:
+        return frozenset, (GenericAlias(tuple, parts),)
     return {None: NoneType, UnionType: Union}.get(origin, origin), parts
 
 
 @cache
 def field_types(kind: Any) -> dict[str, Any] | None:
     """Return the fields of a record type; None for any other type."""
-    cls, arguments = _split(kind)
+    cls, arguments = split_type(kind)
     names = getattr(cls, "_fields", getattr(cls, "__struct_fields__", None))
     if dataclasses.is_dataclass(cls):
         names = [f.name for f in dataclasses.fields(cls)]
@@ -65,21 +78,26 @@ def _is_named(cls: Any) -> bool:
     return isinstance(cls, type) and issubclass(cls, Sort | Enum)
 
 
-def describe_type(kind: Any, inside: tuple[Any, ...] = ()) -> str:
-    """Spell out a type with its fields and members. **Errors** ValueError without a JSON form."""
-    cls, parts = _split(kind)
+def describe_type(kind: Any, inside: tuple[Any, ...] = (), *, is_sorted: bool = False) -> str:
+    """Spell out a type with its fields and members, in their order or sorted.
+
+    **Errors** ValueError without a JSON form.
+    """
+    cls, parts = split_type(kind)
+    describe = partial(describe_type, is_sorted=is_sorted)
+    arrange: Callable[[Iterable[str]], list[str]] = sorted if is_sorted else list
     if (fields := field_types(kind)) is not None and kind not in inside:
-        shown = (f"{name}: {describe_type(x, (*inside, kind))}" for name, x in fields.items())
-        return f"{cls.__name__}({', '.join(shown)})"
+        shown = (f"{name}: {describe(x, (*inside, kind))}" for name, x in fields.items())
+        return f"{cls.__name__}({', '.join(arrange(shown))})"
     if cls is Literal:
         return " | ".join(sorted(map(repr, parts)))
     if cls is Union:
-        return " | ".join(sorted(describe_type(x, inside) for x in parts))
+        return " | ".join(sorted(describe(x, inside) for x in parts))
     if cls in (*SETS, *SEQUENCES, *MAPPINGS) and parts:
-        shown = ("..." if x is ... else describe_type(x, inside) for x in parts)
+        shown = ("..." if x is ... else describe(x, inside) for x in parts)
         return f"{cls.__name__}[{', '.join(shown)}]"
     if _is_named(cls) and issubclass(cls, Enum):
-        return f"{cls.__name__}({' | '.join(cls.__members__)})"
+        return f"{cls.__name__}({' | '.join(arrange(cls.__members__))})"
     if cls in SCALARS or _is_named(cls) or kind in inside:
         return "None" if cls is NoneType else str(cls.__name__)
     raise ValueError(f"the type {getattr(kind, '__name__', kind)} cannot be stored or sent")
@@ -90,7 +108,7 @@ def _mismatch(value: object, kind: Any) -> ValueError:
 
 
 def _item_types(kind: Any, items: Any) -> tuple[Any, ...]:
-    cls, parts = _split(kind)
+    cls, parts = split_type(kind)
     kinds = parts if cls is tuple and parts[-1] is not ... else parts[:1] * len(items)
     if len(kinds) != len(items):
         raise _mismatch(items, kind)
@@ -98,29 +116,32 @@ def _item_types(kind: Any, items: Any) -> tuple[Any, ...]:
 
 
 class TypedJson:
-    """Converts values. ``names`` has the name of every element of every sort.
+    """Converts values. ``names`` has the name of every element of every sort. ``aliases`` are
+    other names that are read too, unless one of them names another element of the same sort.
 
     **Errors** ValueError for a value that is not of the type.
     """
 
-    def __init__(self, names: Mapping[Any, str]) -> None:
-        self.names = names
+    def __init__(self, names: Mapping[Any, str], aliases: Mapping[Any, str] | None = None) -> None:
+        self.names, self.aliases = names, aliases or {}
         self._elements: dict[type, dict[str, Any]] = {}
 
     def _elements_by_name(self, cls: type) -> dict[str, Any]:
         if cls not in self._elements:
-            own = ((x, name) for x, name in self.names.items() if type(x) is cls)
-            self._elements[cls] = {y: x for x, name in own for y in (repr(x), name)}
+            own = {name: x for x, name in self.names.items() if type(x) is cls}
+            other = {name: x for x, name in self.aliases.items() if type(x) is cls}
+            is_clear = all(own.get(name, x) == x for name, x in other.items())
+            self._elements[cls] = own | other if is_clear else own
         return self._elements[cls]
 
     def encode(self, value: Any, kind: Any = Any) -> Any:
         """Return the JSON form. For the type ``Any``, the value's own classes decide."""
         if kind is Any or isinstance(kind, TypeVar):
-            kind = type(value)
+            kind = next((x for x in (list, deque, set, dict) if isinstance(value, x)), type(value))
             if kind in (*SETS, *SEQUENCES, *MAPPINGS):
                 kind = dict[Any, Any] if kind in MAPPINGS else GenericAlias(kind, (Any,))
                 kind = tuple[Any, ...] if isinstance(value, tuple) else kind
-        cls, parts = _split(kind)
+        cls, parts = split_type(kind)
         if cls is Union:
             return self._encode_alternative(value, kind)
         if cls is Literal and value in parts:
@@ -128,7 +149,7 @@ class TypedJson:
         if cls in MAPPINGS and isinstance(value, MAPPINGS):
             pairs = [[self.encode(k, parts[0]), self.encode(x, parts[1])] for k, x in value.items()]
             return dict(pairs) if all(isinstance(k, str) for k, _ in pairs) else pairs
-        if (cls in SETS and isinstance(value, SETS)) or (cls in SEQUENCES and type(value) is cls):
+        if cls in (*SETS, *SEQUENCES) and isinstance(value, SETS if cls in SETS else cls):
             items = [*map(self.encode, value, _item_types(kind, value))]
             return sorted(items, key=json.dumps) if cls in SETS else items
         if cls is int and isinstance(value, int):
@@ -154,7 +175,7 @@ class TypedJson:
                 raise _mismatch(value, kind)
 
     def _encode_alternative(self, value: Any, kind: Any) -> Any:
-        options = _split(kind)[1]
+        options = split_type(kind)[1]
         own: Any = type(value)
         if own in options and (value is None or field_types(own) is not None):
             return self._encode_instance(value, own)
@@ -169,7 +190,7 @@ class TypedJson:
         raise _mismatch(value, kind)
 
     def decode(self, data: Any, kind: Any) -> Any:
-        cls, parts = _split(kind)
+        cls, parts = split_type(kind)
         if cls is Union or cls is Literal:
             return self._decode_alternative(data, kind)
         if field_types(kind) is not None:
@@ -195,7 +216,7 @@ class TypedJson:
         raise ValueError(f"{_mismatch(data, kind)}{hint}")
 
     def _decode_alternative(self, data: Any, kind: Any) -> Any:
-        cls, options = _split(kind)
+        cls, options = split_type(kind)
         for option in options:
             if cls is Literal:
                 if json.dumps(self.encode(option)) == json.dumps(data):
@@ -203,12 +224,14 @@ class TypedJson:
             elif field_types(option) is None:
                 with suppress(ValueError):
                     return self.decode(data, option)
-            elif _split(option)[0].__name__ == (data.get("is") if isinstance(data, dict) else data):
+            elif split_type(option)[0].__name__ == (
+                data.get("is") if isinstance(data, dict) else data
+            ):
                 return self._decode_record(data, option)
         raise _mismatch(data, kind)
 
     def _decode_record(self, data: Any, kind: Any) -> Any:
-        cls, fields = _split(kind)[0], field_types(kind) or {}
+        cls, fields = split_type(kind)[0], field_types(kind) or {}
         given = dict(data) if isinstance(data, dict) else {"is": data}
         name, listed = given.pop("is", cls.__name__), given.pop(POSITIONAL, [])
         if name != cls.__name__ or not isinstance(listed, list) or len(listed) > len(fields):
@@ -224,7 +247,7 @@ class TypedJson:
 
     def example(self, kind: Any) -> str:
         """Return some value of a type, as it is typed."""
-        cls, parts = _split(kind)
+        cls, parts = split_type(kind)
         if (fields := field_types(kind)) is not None:
             inside = ", ".join(f"{name}={self.example(x)}" for name, x in fields.items())
             return f"{cls.__name__}({inside})"
@@ -241,7 +264,7 @@ class TypedJson:
     def parse(self, text: str, kind: Any) -> Any:
         """Read a value as it is typed: plain text, JSON, or like ``Put(key="a", to=s2)``."""
         data: Any = text
-        if _split(kind)[0] not in (str, bytes):
+        if split_type(kind)[0] not in (str, bytes):
             try:
                 data = json.loads(text)
             except ValueError:

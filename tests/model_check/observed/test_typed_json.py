@@ -32,7 +32,7 @@ class Box(Generic[T]):
 
 
 ONE = Id.element(0)
-VALUES = TypedJson({ONE: "s1"})
+VALUES = TypedJson({ONE: "s1"}, {ONE: "i1"})
 
 
 @pytest.mark.parametrize(

@@ -142,7 +142,7 @@ def test_a_run_with_crashes_is_a_behaviour_of_the_cluster_model(target, tmp_path
 @pytest.mark.parametrize("fault", ["stores nothing", "cancels no timer"])
 def test_a_host_that_breaks_the_contract_is_found_out(fault, tmp_path, monkeypatch):
     if fault == "stores nothing":
-        monkeypatch.setattr(node_host, "Persist", lambda _: Persist("{}"))
+        monkeypatch.setattr(node_host, "Persist", lambda _: Persist("[]"))
     else:
         monkeypatch.setattr(node_host._Effects, "cancel_timer", lambda *_: None)
     bench = Bench(MIRROR, tmp_path, trace=True, crashes=0.02)
@@ -161,7 +161,10 @@ def test_a_malformed_message_reaches_no_core(target, tmp_path):
         await bench.shake()
         sender, to, good = bench.sent[-1]
         bench.hosts[to].step_core = pytest.fail
-        for frame in (replace(good, protocol="other"), *(replace(good, message=x) for x in wrong)):
+        for frame in (
+            replace(good, protocol="other", layout=""),
+            *(replace(good, message=x) for x in wrong),
+        ):
             with pytest.raises(MalformedFrame):
                 bench.hosts[to].receive(sender, frame)
 

@@ -49,14 +49,14 @@ def test_a_node_class_survives_kill_9_and_its_run_conforms(tmp_path):
 
 
 def test_a_malformed_message_is_logged_and_the_node_goes_on(tmp_path):
-    async def send(address):
+    async def send(address, name):
         reader, writer = await asyncio.open_connection(address.host, address.port)
-        writer.write(encode_frame(Hello(1, 2)) + encode_frame(Envelope(0, "Other", b"{}")))
+        writer.write(encode_frame(Hello(1, 2, name)) + encode_frame(Envelope(0, "Other", b"{}")))
         await reader.read()
         writer.close()
 
     with LocalCluster(f"{NODES}::Mirror", 2, tmp_path, insecure=True, timeout=120) as cluster:
-        asyncio.run(send(cluster.addresses[0]))
+        asyncio.run(send(cluster.addresses[0], cluster.cluster))
         assert cluster.request(Put("a", 5)) == 2
     assert "it runs 'Other', not 'Mirror on 2 nodes" in cluster.log("s1").read_text()
 
@@ -147,7 +147,7 @@ class Quorum(QuorumOf[Id]): ...
 class Quiet(Node[Id, int]):
     last: int = 0
     def on_message(self, sender: Id, message: int) -> None:
-        self.last = message
+        self.last = message if any(sender in q for q in Quorum) else 0
 class Checked(Cluster[Quiet]):
     @assumption
     def odd(self) -> bool:

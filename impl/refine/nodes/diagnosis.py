@@ -1,0 +1,54 @@
+"""What ``run`` says of a node class before it starts: why a verdict may not cover the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any
+
+from ....model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
+from ....model_check.frontend.read import read
+from ....spec.lang.cluster import cluster_of
+from ....spec.lang.errors import SpecError
+from ....spec.lang.model import Model, evaluate_assumptions
+from ....spec.lang.protocol import Protocol, methods_of
+from ....spec.lang.source import class_span
+from .node_class import NodeClass
+
+__all__ = ["list_warnings"]
+
+
+def list_warnings(code: NodeClass) -> Iterator[str]:
+    """Yield the warnings about the cluster, and all that the front end finds in the file."""
+    cluster, name = code.cluster_class, code.cls.__name__
+    if cluster is None:
+        yield (
+            f"{class_span(code.cls)}: no cluster in this file checks {name}; add a class with "
+            f"the base `Cluster[{name}]`"
+        )
+    else:
+        yield from _warn_of_conditions(code, cluster)
+    try:
+        model = code.find_model() or Model(name=name, protocol=cluster or cluster_of(code.cls))
+        read(model.protocol, model)
+    except SpecError as errors:
+        for error in errors.each:
+            yield f"this runs, but cannot be translated for a proof or a check:\n{error}"
+        return
+    for x in warn_of_unused_code(model) if cluster else ():
+        yield f"{x.place or class_span(cluster)}: {x.message}{'; ' * bool(x.advice)}{x.advice}"
+
+
+def _warn_of_conditions(code: NodeClass, cluster: Any) -> Iterator[str]:
+    at = f"{class_span(cluster)}: {cluster.__name__} is checked only"
+    if cluster.restart is None:
+        yield f"{at} without restarts; do not restart a node, or remove `restart = None`"
+    holds = evaluate_assumptions(Protocol, code.universe)  # those of the quorums
+    for assumption, method in methods_of(cluster, "assumption").items():
+        with code.universe, suppress(Exception):  # only a model has the cluster's constants
+            holds[assumption] = method(cluster.__new__(cluster))
+    for assumption in (x for x in holds if not holds[x]):
+        yield (
+            f"{at} under the assumption {assumption}, which is false with {len(code.ids)} "
+            "nodes; run a number of nodes that satisfies it"
+        )
