@@ -16,6 +16,7 @@ from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Notation, System, SystemWithCustomNotation
 from .ansi_colours import PLAIN, Colouriser
+from .node_steps import format_node_step, is_cluster_state
 from .state_diff import differences, format_whole_state
 from .value_formatting import render, render_call
 
@@ -64,7 +65,10 @@ class Step:
     notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
 
     def call(self) -> str:
-        """Return the action with its arguments: ``promise(a1, Prepare(b0))``."""
+        """Return the action with its arguments: ``promise(a1, Prepare(b0))``, or for node code
+        ``s1 -> s2: Ask(term=1)``."""
+        if is_cluster_state(self.state) and (text := format_node_step(self.action, self.arguments)):
+            return text
         return self.notation.format_action_call(self.action, self.arguments.values())
 
 

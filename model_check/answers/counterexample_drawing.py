@@ -219,5 +219,5 @@ class _SvgChart:
             f'd="M{span[0]} {y}H{span[1]}"/><path class="way" '
             f'd="M{span[1] - head} {y - 4}L{span[1]} {y}L{span[1] - head} {y + 4}"/></g>'
         )
-        name = type(message.record).__name__
+        name = message.name
         self.add_text((span[0] + span[1]) / 2, y - 4, name, "change", middle=True)

@@ -18,10 +18,12 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 from .counterexample import Behaviour, Step
+from .node_steps import is_cluster_state, list_messages
 from .value_formatting import (
     element_multiplicities,
     is_record,
     record_fields,
+    render,
     render_call,
     sort_values,
 )
@@ -48,8 +50,15 @@ class Message:
     dest: Sort | None
     record: Any
 
+    @property
+    def name(self) -> str:
+        """The class of a record, and any other message itself."""
+        return type(self.record).__name__ if is_record(self.record) else render(self.record)
+
     def label(self) -> str:
         """Return the label of the message's arrow, without the sender and the receiver."""
+        if not is_record(self.record):
+            return render(self.record)
         said = {SOURCES: self.source, DESTINATIONS: self.dest}
         rest = [
             value
@@ -81,6 +90,9 @@ class SequenceChart:
 
     @classmethod
     def from_behaviour(cls, behaviour: Behaviour) -> SequenceChart | None:
+        if is_cluster_state(behaviour.initial):
+            ids = tuple(behaviour.initial["nodes"].keys())
+            return cls(ids, tuple(_extract_events_of_cluster(behaviour)), behaviour.for_ever())
         sort = detect_node_sort(behaviour)
         if sort is None:
             return None
@@ -94,6 +106,21 @@ class SequenceChart:
         if None in [*(e.node for e in events if e.step.action not in FAULTS), *ends]:
             nodes.insert(0, None)
         return cls(tuple(nodes), tuple(events), behaviour.for_ever())
+
+
+def _extract_events_of_cluster(behaviour: Behaviour) -> Iterator[Event]:
+    """Node code needs no guessing: its actions name the node, and its messages both ends."""
+    for before, step in zip(behaviour.states(), behaviour.steps, strict=False):
+        given, ids = list(step.arguments.values()), list(before["nodes"].keys())
+        node = next((x for x in given if isinstance(x, Sort) and x in ids), None)
+        taken = [(given[1], node, given[2])] if step.action == "receive" and given[2:] else []
+        old, new = list_messages(before), list_messages(step.state)
+        added = sort_values(x for x, copies in new.items() if copies > old.get(x, 0))
+        if step.action in FAULTS and given:
+            node, added = getattr(given[0], "dest", None), []
+        yield Event(
+            step, node, tuple(Message(*x) for x in taken), tuple(Message(*x) for x in added)
+        )
 
 
 def detect_node_sort(behaviour: Behaviour) -> type[Sort] | None:

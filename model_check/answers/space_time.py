@@ -16,6 +16,7 @@ from collections.abc import Iterator
 from ...spec.lang.classes import dataclass
 from ...spec.lang.values import Sort
 from .counterexample import Behaviour
+from .node_steps import is_cluster_state, render_named
 from .sequence_chart import NOBODY, Event, Message, SequenceChart
 from .value_formatting import render
 
@@ -118,7 +119,8 @@ class _TextChart:
         return row
 
     def event_captions(self, event: Event) -> list[str]:
-        return [event.step.call(), *(f"sends {render(m.record)}" for m in event.sent)]
+        show = render_named if is_cluster_state(event.step.state) else render
+        return [event.step.call(), *(f"sends {show(m.record)}" for m in event.sent)]
 
     def event_rows(self, number: int, event: Event) -> Iterator[str]:
         drawn = [self.draw_receive(m) for m in event.received] or [self.draw_event_marker(event)]

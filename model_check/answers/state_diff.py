@@ -6,11 +6,13 @@ Every change is one line: ``place: old -> new`` for a replaced value, and ``plac
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
+from .node_steps import format_cluster_element, is_cluster_state, render_named
 from .value_formatting import (
     element_multiplicities,
     is_record,
@@ -30,7 +32,15 @@ printed field by field."""
 
 def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
     """Return the changes from one state to another, field by field in order of declaration."""
-    return [line for name in after for line in diff_values(name, before.get(name), after[name])]
+    lines: list[str] = []
+    for name, new in after.items():
+        old = before.get(name)
+        if is_cluster_state(after) and isinstance(new, COLLECTIONS) and old is not None:
+            counts = element_multiplicities(old), element_multiplicities(new)
+            lines += _diff_collections(name, *counts, partial(format_cluster_element, name))
+        else:
+            lines += diff_values(name, old, new)
+    return lines
 
 
 def diff_values(place: str, old: Any, new: Any) -> Iterator[str]:
@@ -79,13 +89,15 @@ def _are_short_records(old: Any, new: Any) -> bool:
     return not _is_plain_dataclass(new) and max(len(render(old)), len(render(new))) <= WHOLE
 
 
-def _diff_collections(place: str, old: Mapping[Any, int], new: Mapping[Any, int]) -> Iterator[str]:
+def _diff_collections(
+    place: str, old: Mapping[Any, int], new: Mapping[Any, int], show: Callable[[Any], str] = render
+) -> Iterator[str]:
     for x in sort_values(old):
         if new.get(x, 0) < old[x]:
-            yield f"{place}: - {render(x)}{_copies_suffix(old[x] - new.get(x, 0), new.get(x, 0))}"
+            yield f"{place}: - {show(x)}{_copies_suffix(old[x] - new.get(x, 0), new.get(x, 0))}"
     for x in sort_values(new):
         if old.get(x, 0) < new[x]:
-            yield f"{place}: + {render(x)}{_copies_suffix(new[x] - old.get(x, 0), new[x])}"
+            yield f"{place}: + {show(x)}{_copies_suffix(new[x] - old.get(x, 0), new[x])}"
 
 
 def _copies_suffix(moved: int, now: int) -> str:
@@ -112,7 +124,11 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
 
 def format_whole_state(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
-    return [f"{name} = {_render_collapsing_constant_map(value)}" for name, value in state.items()]
+    lines = [f"{name} = {_render_collapsing_constant_map(value)}" for name, value in state.items()]
+    if is_cluster_state(state):
+        at = list(state).index("nodes")
+        lines[at : at + 1] = [f"nodes[{k}] = {render_named(x)}" for k, x in state["nodes"].items()]
+    return lines
 
 
 def _render_collapsing_constant_map(value: Any) -> str:

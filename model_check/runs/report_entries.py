@@ -16,6 +16,7 @@ from ..answers.ci_reports import ReportEntry, SourceLocation
 from ..answers.counterexample import Step
 from ..answers.errors import error_message_and_exit_code
 from ..answers.json_output import violations_of
+from ..answers.node_steps import find_handler
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import format_full_report, outline_of_counterexamples
@@ -119,11 +120,8 @@ def _check_python_model_as_entry(
         return entry
 
     def locate_method(method: str) -> SourceLocation:
-        return (
-            _span_to_project_location(span_of(getattr(protocol, method)), at)
-            if hasattr(protocol, method)
-            else at
-        )
+        found = find_handler(protocol, method) or getattr(protocol, method, None)
+        return at if found is None else _span_to_project_location(span_of(found), at)
 
     run = broken[0].counterexample.behaviour
     taken: tuple[Step, ...] = () if run is None else run.steps

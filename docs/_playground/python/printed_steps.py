@@ -12,7 +12,7 @@ from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.execute import Step as Taken
 
-STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)\(.*)$")
+STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)(?:\(|: | -> ).*)$")
 
 
 class NoSuchStep(Exception):
@@ -22,19 +22,7 @@ class NoSuchStep(Exception):
 def taken(model: Model, text: str) -> Behaviour:
     """The behaviour whose steps are printed. Plain Python takes them: it needs no compiling."""
     execution = Execution(model)
-    ways = [[Taken("", (), state)] for state in execution.initial()]
-    printed = STEP.findall(text)
-    for number, call, action in printed:
-        ways = [
-            [*way, step]
-            for way in ways
-            for step in execution.steps_of(action, way[-1].state)
-            if render_call(action, step.arguments) == call
-        ]
-        if not ways:
-            raise NoSuchStep(f"{model.name}: there is no step {number}, {call}")
-    back = re.search(r"back to step (\d+)", text)
-    loop = int(back[1]) - 1 if back else len(printed) if text.endswith("any more") else None
+    is_node_code = hasattr(model.protocol, "node_class")
     codec = ItfCodec(model.protocol, execution.universe)
 
     def state(step: Taken) -> dict[str, Any]:
@@ -46,5 +34,22 @@ def taken(model: Model, text: str) -> Behaviour:
         arguments = zip(codec.action_parameter_types(step.action), step.arguments, strict=True)
         return Step(step.action, dict(arguments), state(step))
 
+    ways = [[Taken("", (), state)] for state in execution.initial()]
+    printed = STEP.findall(text)
+    for number, call, action in printed:
+        ways = [
+            [*way, step]
+            for way in ways
+            for step in (
+                execution.successors(way[-1].state)
+                if is_node_code
+                else execution.steps_of(action, way[-1].state)
+            )
+            if (shown(step).call() if is_node_code else render_call(action, step.arguments)) == call
+        ]
+        if not ways:
+            raise NoSuchStep(f"{model.name}: there is no step {number}, {call}")
+    back = re.search(r"back to step (\d+)", text)
+    loop = int(back[1]) - 1 if back else len(printed) if text.endswith("any more") else None
     first, *others = (Behaviour(state(way[0]), tuple(map(shown, way[1:])), loop) for way in ways)
     return next((b for b in others if "\n".join(b.text()) == text), first)

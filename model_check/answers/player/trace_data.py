@@ -12,7 +12,7 @@ import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
-from typing import Any, TypedDict
+from typing import Any, TypedDict, cast
 
 from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
@@ -21,13 +21,16 @@ from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...explore.system import Notation
 from ..counterexample import PYTHON_NOTATION, Behaviour, Counterexample, ViolatedProperty
+from ..node_steps import find_handler, format_cluster_element, is_cluster_state, render_named
 from ..sequence_chart import NOBODY, Event, Message, SequenceChart
 from ..value_formatting import (
+    element_multiplicities,
     is_record,
     record_fields,
     render,
     render_elements,
     render_map_key,
+    sort_values,
 )
 
 __all__ = ["TraceData", "build_trace_data"]
@@ -143,12 +146,13 @@ def build_step_data(
 
     def build_message_data(message: Message) -> MessageData:
         record = message.record
+        fields = record_fields(record) if is_record(record) else []
         return {
             "source": node_index(message.source),
             "dest": None if message.dest is None else node_index(message.dest),
-            "name": type(record).__name__,
+            "name": message.name,
             "text": render(record),
-            "fields": ", ".join(f"{name}={render(x)}" for name, x in record_fields(record)),
+            "fields": ", ".join(f"{name}={render(x)}" for name, x in fields),
         }
 
     return {
@@ -165,6 +169,8 @@ def build_state_data(
     state: Mapping[str, Any], nodes: Sequence[Sort | None], notation: Notation
 ) -> StateData:
     """Convert a state for the player."""
+    if is_cluster_state(state):
+        return _build_cluster_state_data(state, nodes)
     format_field = (
         _format_field_lines if notation is PYTHON_NOTATION else _format_tla_variable_lines
     )
@@ -174,6 +180,24 @@ def build_state_data(
             [] if node is None else list(_map_entries_keyed_by_node(state, node)) for node in nodes
         ],
     }
+
+
+def _build_cluster_state_data(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> StateData:
+    lines: list[tuple[str, str | list[str]]] = []
+    for name, value in state.items():
+        if name == "nodes":
+            lines += [(f"nodes[{render(k)}]", render_named(x)) for k, x in value.items()]
+        elif isinstance(value, Set | Network):
+            elements = sort_values(element_multiplicities(value))
+            lines.append((name, [format_cluster_element(name, x) for x in elements]))
+        else:
+            lines += _format_field_lines(name, value)
+    fields = [[] if x is None else record_fields(state["nodes"][x])[1:] for x in nodes]
+    return {"state": lines, "own": [[(k, _format_entry(x)) for k, x in each] for each in fields]}
+
+
+def _format_entry(entry: Any) -> str | list[str]:
+    return [*map(_abbreviate_sequence_item, entry)] if type(entry) is tuple else render(entry)
 
 
 def node_labels(nodes: Sequence[Sort | None]) -> list[str]:
@@ -221,12 +245,7 @@ def _map_entries_keyed_by_node(
             first, *rest = key if type(key) is tuple else (key,)
             if first == node and not any(type(x) is type(node) for x in rest):
                 place = name + "".join(f"[{render(x)}]" for x in rest)
-                yield (
-                    place,
-                    [*map(_abbreviate_sequence_item, entry)]
-                    if type(entry) is tuple
-                    else render(entry),
-                )
+                yield place, _format_entry(entry)
 
 
 def _abbreviate_sequence_item(item: Any) -> str:
@@ -240,13 +259,22 @@ def action_sources(
     """Yield the source text of these actions; those that the network adds have none."""
     if protocol is None:
         return
-    for name, method in methods_of(protocol, "action").items():
+    for name, action in methods_of(protocol, "action").items():
         if name in actions:
+            handler = find_handler(protocol, name)
+            owner, method = (
+                (protocol, action)
+                if handler is None
+                else (cast("Any", protocol).node_class, handler)
+            )
             try:
-                text = _action_source_with_overridden_helpers(protocol, name)
+                text = _action_source_with_overridden_helpers(
+                    owner, getattr(handler, "__name__", name)
+                )
             except (OSError, TypeError):  # typed in, not read from a file
                 continue
-            summary = " ".join((inspect.getdoc(method) or "").partition("\n\n")[0].split())
+            doc = inspect.getdoc(action) if method.__doc__ is None else inspect.getdoc(method)
+            summary = " ".join((doc or "").partition("\n\n")[0].split())
             yield name, {"place": str(span_of(method)), "text": text, "summary": summary}
 
 

@@ -1,0 +1,88 @@
+"""Print the steps and states of node code as messages between nodes, with named fields."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ...spec.lang.network import Network
+from ...spec.lang.values import Map
+from .value_formatting import element_multiplicities, is_record, record_fields, render
+
+__all__ = [
+    "find_handler",
+    "format_cluster_element",
+    "format_node_step",
+    "is_cluster_state",
+    "list_messages",
+    "render_named",
+]
+
+HANDLERS = {
+    "start": "on_start",
+    "restart": "on_start",
+    "receive": "on_message",
+    "timeout": "on_timeout",
+    "request": "on_request",
+}
+
+
+def is_cluster_state(state: Mapping[str, Any]) -> bool:
+    """Whether a state is one of a cluster of node code."""
+    nodes = state.get("nodes")
+    return isinstance(nodes, Map) and "sent" in state and hasattr(next(nodes.values()), "__node__")
+
+
+def find_handler(protocol: type[Any], action: str) -> Any:
+    """Return the user's handler that an action of a cluster calls; None if there is none."""
+    if not hasattr(protocol, "node_class") or action not in HANDLERS:
+        return None
+    classes = (x for x in protocol.node_class.__mro__ if "__node__" not in vars(x))
+    return next((vars(x)[HANDLERS[action]] for x in classes if HANDLERS[action] in vars(x)), None)
+
+
+def render_named(value: Any) -> str:
+    """Format a record with the names of its own fields: ``Ask(term=1)``."""
+    if not is_record(value):
+        return render(value)
+    inside = ", ".join(f"{name}={render(x)}" for name, x in record_fields(value))
+    return f"{type(value).__name__}({inside})"
+
+
+def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:
+    """Format an action of the cluster model; return None for any other."""
+    given = [render_named(x) for name, x in arguments.items() if name != "draw"]
+    drawn = f", draw {arguments['draw']}" if "draw" in arguments else ""
+    match action, given:
+        case "receive", [node, sender, message]:
+            return f"{sender} -> {node}: {message}{drawn}"
+        case "request", [node, request]:
+            return f"client -> {node}: {request}{drawn}"
+        case "timeout", [node, timer]:
+            return f"{node}: timer {timer} expires{drawn}"
+        case "start" | "restart", [node]:
+            return f"{node}: {action}s{drawn}"
+        case "lose" | "duplicate", [_]:
+            return f"{action} {format_cluster_element('network', *arguments.values())}"
+        case _:
+            return None
+
+
+def list_messages(state: Mapping[str, Any]) -> dict[tuple[Any, Any, Any], int]:
+    """Return the sender, recipient and value of each message in a cluster, with its copies."""
+    if not isinstance(network := state.get("network"), Network):
+        return dict.fromkeys(state["sent"], 1)
+    return {(x.source, x.dest, x.message): n for x, n in element_multiplicities(network).items()}
+
+
+def format_cluster_element(field: str, element: Any) -> str:
+    """Format an element of one of the cluster model's sets."""
+    match field, element:
+        case "sent", (source, to, message):
+            return f"{render(source)} -> {render(to)}: {render_named(message)}"
+        case "network", _ if type(element).__name__ == "Envelope":
+            return format_cluster_element("sent", (element.source, element.dest, element.message))
+        case "timers" | "outputs", (node, value):
+            return f"{render(node)}: {render_named(value)}"
+        case _:
+            return render(element)
