@@ -31,6 +31,11 @@ LEFT_OUT = (
     *("impl/cluster", "impl/embedded", "impl/refine"),
 )
 """These packages need native code, a solver, sockets or a command line."""
+KEPT = (
+    *(f"model_check/native/{name}" for name in ("__init__.py", "kernels")),
+    *(f"model_check/native/machine/{name}" for name in ("__init__.py", "interpreted.py")),
+)
+"""CPython runs the kernel of the search of node code."""
 
 
 def is_installed() -> bool:
@@ -57,7 +62,7 @@ def _read_python_files() -> Iterator[tuple[str, bytes]]:
     files = [*package.glob("*.py"), *(f for x in package.iterdir() for f in x.rglob("*.py"))]
     for file in sorted(files):
         name = file.relative_to(package)
-        if not any(map(name.is_relative_to, LEFT_OUT)):
+        if not any(map(name.is_relative_to, LEFT_OUT)) or any(map(name.is_relative_to, KEPT)):
             yield f"ballotproof/{name.as_posix()}", file.read_bytes()
     for file in sorted(SOURCES.glob("python/*.py")):
         yield file.name, file.read_bytes()

@@ -82,6 +82,8 @@ class ReportOnlyDetails:
     """Whether a constraint on steps excluded any."""
     assumptions_only: bool = False
     """Whether the model has no behaviours, so that only its assumptions were checked."""
+    is_translated: bool = True
+    """False for node code that only plain Python can run."""
     interrupted: bool = False
     """Whether Ctrl-C ended the search, which a verdict with violations does not otherwise tell."""
 

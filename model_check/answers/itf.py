@@ -43,6 +43,7 @@ from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
+from ..discovery.cluster_overrides import apply_faults_to_cluster
 from ..discovery.model_overrides import format_network, parse_network
 from ..support.json_keys import ConflictingKeyError, check_document_keys
 from ..support.text_files import read_text, refuse_oversized_trace_files, write_text
@@ -230,7 +231,7 @@ class ItfCodec:
             quorums=quorums,
             constants=constants,
             network=format_network(model.network),
-            restarts=model.restarts,
+            restarts=getattr(self.protocol, "max_crashes", model.restarts),
             fairness=[
                 FairnessMeta(f.strength.value, list(f.actions), list(f.each))
                 for f in model.fairness
@@ -552,7 +553,10 @@ def model_from_meta(meta: TraceMetadata, protocol: type[Protocol]) -> Model:
         if name not in declared:
             raise UsageError(f"the trace binds {name}, no constant of {protocol.__name__}")
         constants[name] = _decode_constant(raw, declared[name].annotation(), name, model)
-    return replace(model, constants=constants)
+    model = replace(model, constants=constants)
+    if ("network" in meta.var_types) != ("network" in fields_of(protocol)) or meta.restarts:
+        model = apply_faults_to_cluster(model, meta.restarts or None)
+    return model
 
 
 def _decode_fairness(said: FairnessMeta) -> Fairness:
@@ -609,10 +613,12 @@ def encode(value: Any, t: Any) -> Any:
             return {"#map": [[encode(k, key), encode(v, item)] for k, v in value.items()]}
         case Network():
             return _encode_network(value, arguments[0] if arguments else None)
-        case _:
+        case _ if is_record(value):
             types = hints_of(type(value))
             inside = {name: encode(part, types[name]) for name, part in record_fields(value)}
             return {"tag": type(value).__name__, "value": inside}
+        case _:  # such as a float, in node code that is not translated
+            return {"#unserializable": repr(value)}
 
 
 def _encode_tuple(value: tuple[Any, ...], t: Any) -> Any:

@@ -69,12 +69,14 @@ def check(
     report: Report | None = None,
     resources: Resources = NO_RESOURCES,
     coverage: bool = False,
+    reduces: bool = False,
 ) -> Verdict:
     """Explore every state of a model, within the limits, and check all its properties.
 
     With ``cache``, native code is kept between runs; with ``checked``, it tests every index and
     bound. ``resources`` are for the engine native, and make AUTO choose it. With ``coverage``, the
-    warnings name lines that are never reached.
+    warnings name lines that are never reached. With ``reduces``, neither the engine nor a limit
+    on states turns the reductions of node code off.
 
     **Errors** SpecError when the specification cannot be read; Mistake when it has a run-time
     error; UsageError and Unsupported for options that do not fit.
@@ -90,6 +92,7 @@ def check(
         report=report,
         resources=resources,
         coverage=coverage,
+        reduces=reduces,
     )
     plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(
@@ -163,6 +166,10 @@ def sample_random_behaviour(
 # ------------------------------------------------------------------------------------- stages
 def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
     """Check the assumptions, search, validate the search, and report. **Errors** Mistake."""
+    return loaded.run(lambda: _run_stages(loaded, search))
+
+
+def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
     if (verdict := loaded.check_assumptions()) is not None:
         return verdict
     try:
@@ -185,6 +192,10 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
         from .languages.tla import LoadedModule  # noqa: PLC0415  # loads one front end only
 
         return LoadedModule(model, plan)
+    if hasattr(model.protocol, "node_class"):
+        from .languages.node_code import LoadedCluster  # noqa: PLC0415  # only for node code
+
+        return LoadedCluster(model, plan)
     from .languages.python import LoadedProtocol  # noqa: PLC0415  # likewise
 
     return LoadedProtocol(model, plan)

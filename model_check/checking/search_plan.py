@@ -44,6 +44,10 @@ class Plan:
     coverage: bool = False
     checks_liveness: bool = True
     """False for a bounded check, which visits no states."""
+    reduces: bool = False
+    """Whether large node code gets the reduced search whatever the engine and the state limit."""
+    is_engine_implied: bool = False
+    """Whether ``engine`` follows from the resources, and was not asked for."""
 
     @property
     def is_breadth_first(self) -> bool:
@@ -64,7 +68,7 @@ def validate_plan_and_choose_engine(model: AnyModel, plan: Plan) -> Plan:
     elif model.symmetry and plan.order is not SearchOrder.BREADTH_FIRST:
         raise UsageError("symmetry is for breadth-first search; leave out --search dfs")
     if plan.engine is Engine.AUTO and resources.needs_native_code:
-        plan = replace(plan, engine=Engine.NATIVE)
+        plan = replace(plan, engine=Engine.NATIVE, is_engine_implied=True)
     if plan.engine is Engine.NATIVE:
         if plan.order is not SearchOrder.BREADTH_FIRST:
             raise UsageError(

@@ -143,15 +143,18 @@ def search_within_budget(
     context: SearchContext | Limits,
     *,
     most_states: int,
-    most_cpu_s: float,
+    most_cpu_s: float = math.inf,
+    most_steps: float = math.inf,
 ) -> Exploration | None:
-    """Search breadth first, but give up and return None when a budget is exceeded.
+    """Search breadth first, but give up and return None when a budget is exceeded, or when the
+    growth of the levels shows that ``most_steps`` will be.
 
     This suits a faster engine that starts so quickly that no estimate is needed.
     **Errors** RuntimeErrorFound.
     """
     search = _BudgetedSearch(system, claims, context)
     search.most_states, search.until_cpu_s = most_states, time.thread_time() + most_cpu_s
+    search.most_steps = most_steps
     try:
         return search.run()
     except _SearchBudgetExceeded:
@@ -164,10 +167,17 @@ class _SearchBudgetExceeded(Exception):
 
 class _BudgetedSearch(BreadthFirstSearch):
     most_states: int
+    most_steps: float
     until_cpu_s: float
+    _depth = 0
 
     def report_progress(self) -> None:
-        if self.result.states > self.most_states or time.thread_time() > self.until_cpu_s:
+        found = self.result
+        is_large = found.states > self.most_states or found.transitions > self.most_steps
+        if found.transitions > self.most_steps / 20 and self._depth != len(found.levels):
+            self._depth = len(found.levels)
+            is_large |= estimate_steps_from_growth(found) > 3 * self.most_steps
+        if is_large or time.thread_time() > self.until_cpu_s:
             raise _SearchBudgetExceeded
         super().report_progress()
 

@@ -112,6 +112,10 @@ class PropertyChecker:
         if self._skip_violated:
             self._skipped.update(broken)
 
+    def mark_reached(self, name: str) -> None:
+        """Record that a search which evaluates ``@reachable`` properties itself has met one."""
+        self._unreached.remove(name)
+
     def _filter_out_skipped(self, kind: PropertyKind, names: tuple[str, ...]) -> tuple[str, ...]:
         return tuple(name for name in names if ViolatedProperty(kind, name) not in self._skipped)
 

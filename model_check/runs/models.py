@@ -173,6 +173,7 @@ class ModelRun:
         if not isinstance(found, DiscoveredTlaModel):
             verdict = _add_warnings(verdict, [*map(UnusedCodeWarning, found.module_warnings)])
             is_own = not (is_module or is_shipped_model(found.model))
+            is_own &= verdict.evidence.remarks.is_translated
             if is_own and same_as is None and isinstance(verdict, Holds):
                 from .vacuity import warn_of_vacuous_model  # noqa: PLC0415  # for Python only
 

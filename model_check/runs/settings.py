@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, TypeVar, overload
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ..checking.check import override_model_check_options
+from ..discovery.cluster_overrides import apply_faults_to_cluster
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel
 from ..explore.search import Limits, SimulationSettings
 from ..support.resources import Resources
@@ -64,7 +65,7 @@ def apply_instance_options(model: Model, options: Options) -> Model:
         network=options.network,
         restarts=options.restarts,
     )
-    return apply_overrides(model, overrides)
+    return apply_faults_to_cluster(apply_overrides(model, overrides), options.restarts)
 
 
 def _apply_property_and_symmetry_options(model: M, options: Options) -> M:

@@ -25,6 +25,15 @@ class SearchOptions:
         },
     )
 
+    full: bool = field(
+        default=False,
+        metadata={
+            "is_flag": True,
+            "help": "Search node code without its reductions: count every state, and find a "
+            "shortest counterexample.",
+        },
+    )
+
     def search_options(self) -> dict[str, Any]:
         """Return these options by name, without the fields of a subclass."""
         return {x.name: getattr(self, x.name) for x in fields(SearchOptions)}

@@ -257,6 +257,8 @@ def _check_instance_choosing_engine(model: Model, seconds: float, least: int) ->
     limits, orbits = Limits(seconds=seconds), model.symmetry is not False
     free = (size for sort, size in model.sizes.items() if not issubclass(sort, TotalOrder))
     few = math.prod(map(math.factorial, free)) <= MOST_PERMUTATIONS
+    if least >= INTERPRETER_STATE_LIMIT and hasattr(model.protocol, "node_class"):
+        return check(model, limits=limits)  # with its reductions and its small network
     if least >= INTERPRETER_STATE_LIMIT:
         try:
             return check(replace(model, symmetry=orbits), engine=Engine.NATIVE, limits=limits)

@@ -30,6 +30,7 @@ ROAD = (
     "native.search",
     "native.tla",
     "native",
+    "nodes",
     "checking",
     "sweep",
     "observed",

@@ -118,6 +118,7 @@ def check_source(
                 limits=Limits(states=max_states),
                 report=lambda so_far: report(so_far.states),
                 coverage=True,
+                reduces=True,
             )
             answer |= _describe_verdict(Result(chosen, verdict), chosen, path)
             if isinstance(verdict, Holds | Unknown):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from functools import cached_property
@@ -36,6 +36,7 @@ __all__ = [
 ]
 
 S = TypeVar("S", bound=System)
+T = TypeVar("T")
 
 ABORTED = (StopReason.INTERRUPTED, StopReason.MEMORY, StopReason.DISK, StopReason.WORKERS)
 """After these a run reports at once, because its verdict is unknown and resources are short."""
@@ -86,6 +87,10 @@ class LoadedModel(ABC, Generic[S]):
     def context(self) -> SearchContext:
         """The context of all searches of this check. Its time limit starts on first use."""
         return SearchContext(self.plan.limits, keep_going=self.plan.keep_going, report=self.report)
+
+    def run(self, stages: Callable[[], T]) -> T:
+        """Run all stages of the check, in whatever context they need."""
+        return stages()
 
     # ------------------------------------------------------------------------------------ load
     @abstractmethod

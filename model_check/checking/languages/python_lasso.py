@@ -15,6 +15,7 @@ from ...explore.fairness import (
 from ...explore.predicate_liveness import index_of_violating_state
 from ...explore.search import Finding, Path
 from ...explore.system import LivenessInstance, PythonSystem, TemporalOperator
+from ...nodes.system import TabulatedSystem
 
 __all__ = ["explain_lasso"]
 
@@ -42,7 +43,8 @@ def explain_lasso(
     )
     if not all(account.is_fair for account in accounts):
         raise InternalError(f"the behaviour that breaks {finding.name} is not fair")
-    _confirm_lasso_in_plain_python(model, system, finding)
+    if not isinstance(system, TabulatedSystem):  # whose paths are replayed on live nodes
+        _confirm_lasso_in_plain_python(model, system, finding)
     reasons += [_explain_fairness(model, system, account) for account in accounts[:MOST_REASONS]]
     if len(accounts) > MOST_REASONS:
         reasons.append(f"and fair to {len(accounts) - MOST_REASONS} more")

@@ -1,0 +1,321 @@
+"""A cluster of node code during a check: when it is searched on tables, and what the report says.
+
+The front end's refusal of a handler does not end a check, since the tables need only plain Python.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import ExitStack
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, TypeVar, cast
+
+from ....spec.lang.cluster import check_requests
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import InternalError, SpecError, Unsupported
+from ....spec.lang.execute import Execution
+from ....spec.lang.model import Holds as ExpectHolds
+from ....spec.lang.model import Model
+from ....spec.lang.model import Violated as ExpectViolated
+from ...answers.evidence import DeadAction, Evidence
+from ...answers.phrases import pluralise
+from ...discovery.system_loading import Engine
+from ...explore.engine_takeover import search_within_budget
+from ...explore.property_checks import PropertyChecker
+from ...explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
+from ...explore.system import Transition, UnusedCodeWarning
+from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
+from ...nodes.determinism import DictOrderMatters
+from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
+from ...nodes.local_graph import NotLocal
+from ...nodes.replay import replay_in_cluster_model, replay_on_live_nodes, take_snapshot
+from ...nodes.system import ClusterState, TabulatedSystem
+from ...support.resources import NO_RESOURCES, count_processors
+from ..search_plan import Plan
+from .base import LoadedModel, search_interpreted
+from .python import LoadedProtocol
+
+if TYPE_CHECKING:
+    from ...backends.interpret import Interpreter
+    from ...nodes.search import ReducedSearch
+
+__all__ = ["LoadedCluster"]
+
+T = TypeVar("T")
+
+SMALL_STATES, SMALL_STEPS = 50_000, 400_000
+"""A search within both numbers is not reduced, so it has exact counts and shortest counterexamples.
+"""
+
+MISTAKES = (
+    Diagnostic.NOT_A_PROTOCOL, Diagnostic.FIELD_NOT_INITIALISED, Diagnostic.INVARIANT_PARAMETERS,
+    Diagnostic.STEP_INVARIANT_PARAMETERS, Diagnostic.PROPERTY_WRITES, Diagnostic.NO_SELF,
+    Diagnostic.OVERRIDE_NOT_MARKED, Diagnostic.CONST_WITHOUT_TYPE, Diagnostic.RESTART_DEFINED,
+    Diagnostic.ASSUMPTION_READS_STATE, Diagnostic.LIVENESS_PARAMETER, Diagnostic.SAME_NAME,
+    Diagnostic.DEFINED_TWICE, Diagnostic.HIDDEN_BY_BASE, Diagnostic.SAME_MEMBER,
+    Diagnostic.SOURCE_DIFFERS, Diagnostic.NODE_CLASS, Diagnostic.REQUIRE_IN_PROPERTY,
+    Diagnostic.UNKNOWN_NAME, Diagnostic.METHOD_NOT_CALLED, Diagnostic.NOT_A_TRUTH_VALUE,
+    Diagnostic.INCOMPARABLE, Diagnostic.NEVER_MEMBER, Diagnostic.TOO_DEEP,
+)  # fmt: skip
+"""The refusals that point at a mistake, which plain Python would hide or report only late."""
+
+
+class LoadedCluster(LoadedProtocol):
+    """A model of a :class:`Cluster`."""
+
+    def __init__(self, model: Model, plan: Plan) -> None:
+        super().__init__(model, plan)
+        self._refusal: SpecError | None = None
+        self._tables: TabulatedSystem | None = None
+        self._reduced: ReducedSearch | None = None
+        self._ordered_dicts = False
+        self._contexts = ExitStack()
+        self._vacuous: list[str] = []
+
+    def run(self, stages: Callable[[], T]) -> T:
+        try:
+            with self._contexts:
+                return stages()
+        except DictOrderMatters:
+            self._ordered_dicts = True
+        with self._contexts:
+            return stages()
+
+    # ------------------------------------------------------------------------------------ load
+    def _has_choice_of_engine(self) -> bool:
+        plan = self.plan
+        others = replace(plan.resources, threads=None, memory_bytes=None)
+        is_plain = replace(others, **NO_RESOURCES.search_options(), every_s=NO_RESOURCES.every_s)
+        is_open = plan.engine is Engine.AUTO or plan.is_engine_implied or plan.reduces
+        return is_open and is_plain == NO_RESOURCES
+
+    def compile(self) -> None:
+        try:
+            super().compile()
+        except SpecError as refusal:
+            codes = {x.value[0] for x in MISTAKES}
+            is_mistake = any(x.code in codes or x.code > "BP5" for x in refusal.each)
+            if is_mistake or not self._has_choice_of_engine() or why_not_tabulated(self.model):
+                raise
+            check_requests(self.model.protocol)
+            try:
+                self.system = self._tabulate(is_translated=False)
+            except NotLocal:
+                raise refusal from None
+            self._refusal, self.engine = refusal, "tables"
+            self.claims = PropertyChecker(
+                self.system, self.model.properties, deadlock=self.model.deadlock
+            )
+
+    def _tabulate(self, *, is_translated: bool) -> TabulatedSystem:
+        permutations = None
+        if is_translated and self.model.symmetry is not False:
+            permutations = list_permutations(self._interpreter.symmetry(), self.universe)
+        self._contexts.enter_context(self.universe)
+        self._tables = tabulate(
+            self.model,
+            self.universe,
+            is_translated=is_translated,
+            ordered_dicts=self._ordered_dicts,
+            permutations=permutations,
+        )
+        self._contexts.enter_context(self._tables.graph.checks.applying())
+        return self._tables
+
+    @property
+    def _interpreter(self) -> Interpreter:
+        return cast("Interpreter", self.system)
+
+    # ---------------------------------------------------------------------------------- search
+    def _wants_exact_search(self) -> bool:
+        """Whether the user asks for something that only the search of all states gives."""
+        plan, expect = self.plan, self.model.expect
+        counts = (
+            (expect.states, expect.depth, expect.orbits) if isinstance(expect, ExpectHolds) else ()
+        )
+        counts = (*counts, expect.steps if isinstance(expect, ExpectViolated) else None)
+        return (
+            plan.resources.full
+            or not (plan.is_breadth_first and self._has_choice_of_engine())
+            or (plan.limits != Limits(seconds=plan.limits.seconds) and not plan.reduces)
+            or any(x is not None for x in counts)
+        )
+
+    def _why_not_reduced(self) -> str | None:
+        claims = self.claims
+        if claims.liveness:
+            return f"{claims.liveness[0]} is a liveness property"
+        if claims.step_invariants:
+            return f"{claims.step_invariants[0]} is a step invariant; --property selects the others"
+        return "deadlock is checked" if claims.deadlock else why_not_tabulated(self.model)
+
+    def search(self) -> Exploration:
+        if self._wants_exact_search():
+            return self._search_all_states()
+        small = search_within_budget(
+            self.system,
+            claims := self.claims.fresh_copy(),
+            self.context,
+            most_states=SMALL_STATES,
+            most_steps=SMALL_STEPS,
+        )
+        if small is not None:
+            is_as_planned = self.plan.engine is Engine.AUTO and not self.model.symmetry
+            if (is_as_planned or self._refusal or small.stopped) and not self.claims.liveness:
+                self.claims = claims
+                return small
+            return self._search_all_states()
+        reason = self._why_not_reduced()
+        if reason is None:
+            try:
+                return self._search_reduced()
+            except NotLocal as error:
+                self._reduced, reason = None, str(error)
+        self.remarks = replace(self.remarks, notes=(f"the search is not reduced: {reason}",))
+        return self._search_all_states()
+
+    def _search_all_states(self) -> Exploration:
+        if self._refusal is None:
+            return super().search()
+        return search_interpreted(self.system, self.claims, self.context, self.plan.order)
+
+    def _search_reduced(self) -> Exploration:
+        from ...nodes.decoupled import load_kernel  # noqa: PLC0415  # only for a large model
+        from ...nodes.search import ReducedSearch  # noqa: PLC0415  # likewise
+
+        tables = self._tables or self._tabulate(is_translated=True)
+        claims = PropertyChecker(tables, self.model.properties)
+        search = self._reduced = ReducedSearch(
+            tables, claims, self.context, load_kernel(cached=self.plan.cache)
+        )
+        search.memory_bytes = self.plan.resources.memory_bytes
+        search.threads = self.plan.resources.threads or count_processors()
+        if self._refusal is None:
+            self._vacuous = list(self.claims.invariants_with_unmet_premise)
+            search.on_combination = partial(
+                self._look_for_premise, tables, Execution(self.model, self.universe)
+            )
+        try:
+            found = search.run()
+        except RuntimeErrorFound as error:
+            raise self._replay_error(search, error) from None
+        found.vacuous = tuple(self._vacuous)
+        found.findings = [self._replay_finding(tables, x) for x in found.findings]
+        found.actions = {}
+        self.engine, self.search_name = "tables", "decoupled"
+        return found
+
+    def _look_for_premise(
+        self, tables: TabulatedSystem, execution: Execution, name: str, locals_: Sequence[int]
+    ) -> None:
+        if name in self._vacuous:
+            snapshot = take_snapshot(execution, tables.graph.build_cluster(locals_, None))
+            if self.system.invariants_with_true_premise(self._interpreter.encode(snapshot), [name]):
+                self._vacuous.remove(name)
+
+    def walk_natively(self) -> Exploration:
+        if self._refusal is not None:
+            raise Unsupported("the front end does not translate this code")
+        return super().walk_natively()
+
+    def check_liveness_after_search(self, found: Exploration) -> Exploration:
+        if self._refusal is not None:  # plain Python, which has no orders of sets to explore
+            self.plan = replace(self.plan, engine=Engine.PYTHON)
+        return super().check_liveness_after_search(found)
+
+    # -------------------------------------------------------------------------------- validate
+    def _replay(self, tables: TabulatedSystem, path: Path) -> tuple[Path, Path]:
+        """Return a path of the tables in plain Python, and in the interpreter."""
+        plain = replay_in_cluster_model(tables, Execution(self.model, self.universe), path)
+        encode = self._interpreter.encode
+        encoded = Path(encode(plain.initial))  # type: ignore[arg-type]  # a snapshot
+        for step in plain.steps:
+            target = encode(step.target)  # type: ignore[arg-type]  # likewise
+            steps = [x for x in self.system.successors(encoded.last) if x.target == target]
+            same = [x for x in steps if self._is_same_step(x, step)] or steps
+            if not same:
+                raise InternalError("the interpreter cannot take a step that plain Python takes")
+            encoded = encoded.extended_by(same[0])
+        return plain, encoded
+
+    def _is_same_step(self, step: Transition, plain: Transition) -> bool:
+        given = tuple(self.system.arguments_by_name(step).values())
+        return (step.action, given) == (plain.action, plain.arguments)
+
+    def _replay_finding(self, tables: TabulatedSystem, finding: Finding) -> Finding:
+        if finding.path is None or self._refusal is not None:
+            return finding
+        try:
+            plain, path = self._replay(tables, finding.path)
+        except SpecError as error:  # of another step, which the search would have come to
+            raise RuntimeErrorFound(error, None) from error
+        if Execution(self.model, self.universe).holds(finding.name, plain.last):  # type: ignore[arg-type]  # a snapshot
+            raise InternalError(f"{finding.name} is true at the end of its counterexample")
+        return replace(finding, path=path)
+
+    def _replay_error(self, search: ReducedSearch, found: RuntimeErrorFound) -> RuntimeErrorFound:
+        """Return an error as plain Python reports it at the end of its path."""
+        tables, path, error = search.system, found.path, found.error
+        if path is None:
+            return found
+        try:
+            if self._refusal is not None:
+                move = search.failing_move
+                last = (
+                    None
+                    if move is None
+                    else tables.transition(move, cast("ClusterState", path.last))
+                )
+                replay_on_live_nodes(tables, path, last)
+            else:
+                found.path = None
+                plain, found.path = self._replay(tables, path)
+                if search.failing_move is not None:
+                    execution = Execution(self.model, self.universe)
+                    list(execution.steps_of(search.failing_move.label.action, plain.last))  # type: ignore[arg-type]  # a snapshot
+        except SpecError as exact:
+            error = exact if exact.span == error.span or self._refusal is None else error
+        return RuntimeErrorFound(error, found.path)
+
+    def cross_check_search(self, found: Exploration) -> None:
+        if self._refusal is None:
+            super().cross_check_search(found)
+
+    # ---------------------------------------------------------------------------------- report
+    def build_search_evidence(self, found: Exploration) -> Evidence:
+        if self._tables is None or (self._reduced is None and self._refusal is None):
+            return super().build_search_evidence(found)
+        graph, notes = self._tables.graph, list(self.remarks.notes)
+        warnings: list[UnusedCodeWarning] = []
+        remarks = self.remarks
+        if self._refusal is None:
+            warnings += warn_of_unused_code(self.model)
+        else:
+            graph.checks.check_outside_state()
+            for finding in found.findings:
+                if finding.path is not None:
+                    replay_on_live_nodes(self._tables, finding.path)
+            first = self._refusal.each[0]
+            notes += [
+                f"run as plain Python; `prove` and `bound` stop at {first.span} ({first.code})"
+            ]
+            remarks = replace(remarks, is_translated=False)
+        if self._reduced is not None:
+            notes += self._describe_reduction(self._reduced, found)
+            remarks = replace(remarks, qualifier="reduced", steps_cut=found.cut)
+        dead = [DeadAction(x, 0, ()) for x in self._tables.actions if x not in graph.enabled]
+        return replace(
+            LoadedModel.build_search_evidence(self, found),
+            dead=() if found.halted else tuple(dead),
+            warnings=(*warnings, *self.warn_of_blocking_constraints(found)),
+            remarks=replace(remarks, notes=tuple(notes)),
+        )
+
+    def _describe_reduction(self, search: ReducedSearch, found: Exploration) -> list[str]:
+        graph = search.graph
+        calls = pluralise(graph.handlers.calls, "call")
+        notes = [f"reduced search: a state has sets of local states, from {calls} of handlers"]
+        if any(x.path is not None for x in found.findings):
+            notes.append("the counterexample was shortened, but may not be the shortest")
+        return notes

@@ -1,0 +1,203 @@
+"""Run code under several orders of its sets and dicts, to see whether it can observe them.
+
+The functions are recompiled so that each place which may iterate over a collection asks
+:class:`Orders` for its elements. All collections of one size get the same permutation in one run.
+Every permutation is tried up to ``EXHAUSTIVE`` elements, and the rotations in both directions
+above that.
+"""
+
+from __future__ import annotations
+import __future__
+
+import ast
+import itertools
+import math
+from collections import Counter
+from collections.abc import ItemsView, Iterable, Iterator, KeysView, ValuesView
+from contextlib import contextmanager
+from functools import cache
+from types import CodeType, FunctionType
+from typing import Any
+
+from ...spec.lang.bytecode import compiled_functions
+from ...spec.lang.errors import SpecError
+from ...spec.lang.source import module_text
+
+__all__ = ["Orders"]
+
+EXHAUSTIVE = 4
+ORDERS = "__iteration_orders__"
+ITERATING = frozenset({
+    "list", "tuple", "iter", "enumerate", "zip", "map", "filter", "reversed", "deque", "join",
+    "extend", "extendleft", "fromkeys", "reduce", "nlargest", "nsmallest", "chain", "islice",
+    "accumulate", "combinations", "permutations", "product", "pairwise", "groupby", "takewhile",
+    "dropwhile", "zip_longest", "cycle", "batched", "starmap", "compress",
+})  # fmt: skip
+"""The functions and methods of the standard library whose results depend on an argument's order."""
+CHOOSING = frozenset({"min", "max", "sorted", "sum"})
+"""Those that iterate over their first argument, and depend on its order for ties or a sum of lists.
+"""
+DICTS: tuple[type, ...] = (dict, KeysView, ValuesView, ItemsView)
+
+
+class Orders:
+    """The order of the current run. ``largest`` is the size of the largest collection that it has
+    iterated over, and ``met_dict`` whether one was a dict."""
+
+    def __init__(self, *, permutes_dicts: bool) -> None:
+        self._unordered = (set, frozenset, *(DICTS if permutes_dicts else ()))
+        self.turn = self.largest = 0
+        self.met_dict = False
+
+    def further_turns(self) -> Iterator[int]:
+        """After a first run, set each other order that can make a difference."""
+        try:
+            while self.turn + 1 < _count_orders(self.largest):
+                self.turn += 1
+                yield self.turn
+        finally:
+            self.turn = self.largest = 0
+
+    def items(self, collection: Any) -> Any:
+        """Return the elements of a set or dict in the current order, and other values unchanged."""
+        if not isinstance(collection, self._unordered) or len(collection) < 2:
+            return collection
+        if type(collection).__name__.startswith(("OrderedDict", "odict")):
+            return collection
+        items, size = list(collection), len(collection)
+        self.largest = max(self.largest, size)
+        self.met_dict |= isinstance(collection, DICTS)
+        if size <= EXHAUSTIVE:
+            return [items[i] for i in _permutations(size)[self.turn % math.factorial(size)]]
+        first, backwards = divmod(self.turn, 2)
+        items = items[first % size :] + items[: first % size]
+        return items[::-1] if backwards else items
+
+    def loop(self, collection: Any) -> Any:
+        """Like :meth:`items`, for a loop that must not change the size of its collection."""
+        items = self.items(collection)
+        return items if items is collection else _while_size_is_constant(items, collection)
+
+    def addend(self, collection: Any) -> Any:
+        """Like :meth:`items`, for the right side of ``+=``."""
+        return collection if isinstance(collection, Counter) else self.items(collection)
+
+    def builtin(self, function: Any) -> Any:
+        """Return a function that gets its arguments in the current order, unless it is the user's
+        own function of that name."""
+        if isinstance(getattr(function, "__func__", function), FunctionType):
+            if function.__module__ != "heapq":
+                return function
+        return lambda *given, **named: function(*map(self.items, given), **named)
+
+    def pop(self, collection: Any, method: str) -> Any:
+        """Stand for ``collection.pop()`` or ``collection.popitem()``."""
+        items = self.items(collection)
+        if items is collection or isinstance(collection, set) != (method == "pop"):
+            return getattr(collection, method)()
+        if isinstance(collection, set):
+            collection.remove(items[-1])
+            return items[-1]
+        return items[-1], collection.pop(items[-1])
+
+    @contextmanager
+    def controlling(self, functions: Iterable[FunctionType]) -> Iterator[None]:
+        """Let these functions use the current order inside the block."""
+        replaced: list[tuple[FunctionType, CodeType]] = []
+        try:
+            for function in functions:
+                if (code := _recompile(function)) is not None:
+                    replaced.append((function, function.__code__))
+                    function.__globals__[ORDERS], function.__code__ = self, code
+            yield
+        finally:
+            for function, code in replaced:
+                function.__code__ = code
+
+
+def _count_orders(size: int) -> int:
+    return math.factorial(size) if size <= EXHAUSTIVE else max(24, 2 * size)
+
+
+@cache
+def _permutations(size: int) -> list[tuple[int, ...]]:
+    return list(itertools.permutations(range(size)))
+
+
+def _while_size_is_constant(items: list[Any], collection: Any) -> Iterator[Any]:
+    for item in items:
+        yield item
+        if len(collection) != len(items):
+            raise RuntimeError(f"{type(collection).__name__} changed size during iteration")
+
+
+def _recompile(function: FunctionType) -> CodeType | None:
+    try:
+        text = module_text(function)
+    except SpecError:  # typed in, and not read from a file
+        return None
+    old = function.__code__
+    flags = old.co_flags & __future__.annotations.compiler_flag
+    new = _compile_file(old.co_filename, text, flags).get((old.co_name, old.co_firstlineno))
+    return new if new is not None and new.co_freevars == old.co_freevars else None
+
+
+@cache
+def _compile_file(file: str, text: str, flags: int) -> dict[tuple[str, int], CodeType]:
+    return compiled_functions(_AskForOrder().visit(ast.parse(text)), file, flags)
+
+
+def _ask(method: str, collection: ast.expr, *more: ast.expr) -> ast.expr:
+    function = ast.Attribute(ast.Name(ORDERS, ast.Load()), method, ast.Load())
+    call = ast.copy_location(ast.Call(function, [collection, *more], []), collection)
+    return ast.fix_missing_locations(call)
+
+
+class _AskForOrder(ast.NodeTransformer):
+    def visit_For(self, node: ast.For) -> ast.AST:
+        self.generic_visit(node)
+        node.iter = _ask("loop", node.iter)
+        return node
+
+    def visit_comprehension(self, node: ast.comprehension) -> ast.AST:
+        self.generic_visit(node)
+        node.iter = _ask("items", node.iter)
+        return node
+
+    def visit_Starred(self, node: ast.Starred) -> ast.AST:
+        self.generic_visit(node)
+        if isinstance(node.ctx, ast.Load):
+            node.value = _ask("items", node.value)
+        return node
+
+    def visit_YieldFrom(self, node: ast.YieldFrom) -> ast.AST:
+        self.generic_visit(node)
+        node.value = _ask("items", node.value)
+        return node
+
+    def visit_Assign(self, node: ast.Assign) -> ast.AST:
+        self.generic_visit(node)
+        if all(isinstance(x, ast.Tuple | ast.List) or _is_slice(x) for x in node.targets):
+            node.value = _ask("items", node.value)
+        return node
+
+    def visit_AugAssign(self, node: ast.AugAssign) -> ast.AST:
+        self.generic_visit(node)
+        if isinstance(node.op, ast.Add):  # a list takes any iterable, and a Counter a Counter
+            node.value = _ask("addend", node.value)
+        return node
+
+    def visit_Call(self, node: ast.Call) -> ast.AST:
+        self.generic_visit(node)
+        name = getattr(node.func, "id", None) or getattr(node.func, "attr", None)
+        if isinstance(node.func, ast.Attribute) and name in ("pop", "popitem") and not node.args:
+            if not node.keywords:
+                return ast.copy_location(_ask("pop", node.func.value, ast.Constant(name)), node)
+        is_single = name in CHOOSING and (len(node.args) == 1 or name == "sum")
+        if name in ITERATING or is_single:
+            node.func = _ask("builtin", node.func)
+        return node
+
+
+def _is_slice(target: ast.expr) -> bool:
+    return isinstance(target, ast.Subscript) and isinstance(target.slice, ast.Slice)

@@ -1,0 +1,159 @@
+"""Build the tables of a model, and tell which models they can express."""
+
+from __future__ import annotations
+
+import itertools
+import math
+from collections.abc import Callable
+from functools import cache
+from typing import TYPE_CHECKING, Any
+
+from ...spec.lang import cluster_model
+from ...spec.lang.callees import names_in
+from ...spec.lang.cluster import cluster_of
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import SpecError
+from ...spec.lang.execute import parameter_names
+from ...spec.lang.instrumentation import instrument_class
+from ...spec.lang.model import Model
+from ...spec.lang.mutable_values import freeze_value
+from ...spec.lang.node import node_types
+from ...spec.lang.none_check import make_none_check
+from ...spec.lang.protocol import field_names, methods_of, persistence
+from ...spec.lang.source import class_span, written_hints_of
+from ...spec.lang.stored_types import stored_type
+from ...spec.lang.values import Sort, Universe
+from .determinism import DeterminismChecks, PythonChecks, find_functions
+from .effects import Effects
+from .local_graph import LOCAL_FIELDS, LocalGraph, Permutation
+from .predicates import Requests
+from .system import TabulatedSystem
+from .values import Values
+
+if TYPE_CHECKING:
+    from ..backends.symmetry import SymmetryGroup
+
+__all__ = ["list_permutations", "tabulate", "why_not_tabulated"]
+
+FIELDS = {"nodes", "sent", *LOCAL_FIELDS, "crashes", "undrawn", "outcomes_left"}
+ACTIONS = {"start", "restart", "receive", "timeout", "request"}
+MOST_PERMUTATIONS = 48
+"""Each state is compared with all its images, so a larger group is replaced by a subgroup."""
+
+
+def why_not_tabulated(model: Model) -> str | None:
+    """Say what a cluster has that is not a step of one node; None if it has nothing."""
+    cluster: Any = model.protocol
+    if own := [x for x in field_names(cluster) if x not in FIELDS]:
+        return f"the cluster has the field `{own[0]}`"
+    if own := [x for x in methods_of(cluster, "action") if x not in ACTIONS]:
+        return f"the cluster has the action `{own[0]}`"
+    plain = cluster_of(cluster.node_class)
+    if own := [x for x in field_names(cluster) if x not in field_names(plain)]:
+        if own != ["crashes"] or not hasattr(cluster, "max_crashes"):
+            return f"the cluster has the field `{own[0]}`"
+    for name in dir(plain):
+        if name not in ("init", "requests") and _is_in_model(getattr(plain, name, None)):
+            method = getattr(cluster, name)
+            if not _is_in_model(method) and not (method is None and name in ACTIONS):
+                return f"the cluster overrides `{name}`"
+    if parameter_names(cluster.init):
+        return "init() has parameters"
+    if methods_of(cluster, "refines"):
+        return "the cluster has a refinement"
+    if model.lengths is not None or model.integers is not None:
+        return "the model has `lengths` or `integers`"
+    return None
+
+
+def _is_in_model(method: Any) -> bool:
+    code = getattr(method, "__code__", None)
+    return code is not None and code.co_filename == cluster_model.__file__
+
+
+def list_permutations(group: SymmetryGroup, universe: Universe) -> list[Permutation]:
+    """Return a group of at most ``MOST_PERMUTATIONS`` symmetries of a model, the identity first.
+
+    It permutes some of the interchangeable elements of each sort; the largest sets come first.
+    """
+    blocks = [(f.sorts[0], block) for f in group.factors for block in f.blocks if len(block) > 1]
+    choices: list[list[tuple[Any, dict[int, int]]]] = []
+    for sort, whole in sorted(blocks, key=lambda x: -len(x[1])):
+        room, block = MOST_PERMUTATIONS // math.prod(map(len, choices)), whole
+        while math.factorial(len(block)) > room:
+            block = block[:-1]
+        orders = itertools.permutations(block)
+        choices.append([(sort, dict(zip(block, x, strict=True))) for x in orders])
+    found: list[Permutation] = []
+    for chosen in itertools.product(*choices):
+        given = {sort.name: list(range(group.sort_size(sort))) for sort, _ in chosen}
+        for sort, moves in chosen:
+            for old, new in moves.items():
+                given[sort.name][old] = new
+        images = group.try_extend_to_symmetry(given)
+        assert images is not None, "the elements of a block are interchangeable"
+        permutation: dict[Sort, Sort] = {}
+        for cls, elements in universe.elements.items():
+            moved = images.get(cls.__name__, range(len(elements)))
+            permutation |= {x: elements[i] for x, i in zip(elements, moved, strict=True)}
+        found.append(permutation)
+    return found
+
+
+def tabulate(
+    model: Model,
+    universe: Universe,
+    *,
+    is_translated: bool,
+    ordered_dicts: bool = False,
+    permutations: list[Permutation] | None = None,
+) -> TabulatedSystem:
+    """Return a cluster as a system on tables. Use it inside the universe and its ``graph.checks``.
+
+    Code that ``is_translated`` has the meaning that the other engines give it, and is known to be
+    deterministic. **Errors** SpecError, NotLocal.
+    """
+    cluster: Any = model.protocol
+    values = Values(ordered_dicts=ordered_dicts)
+    if is_translated:
+        instrument_class(cluster)
+        checks, eager = DeterminismChecks(cluster.node_class, values), False
+    else:
+        checks = PythonChecks(cluster, values)
+        names = {
+            x for f in find_functions(cluster.node_class, cluster) for x in names_in(f.__code__)
+        }
+        eager = not names.isdisjoint({"vars", "__dict__", "__getstate__", "pickle", "delattr"})
+    with universe:
+        graph = LocalGraph(cluster, values, checks, eager=eager, permutations=permutations or [{}])
+    if getattr(cluster, "request", None) is not None:
+        graph.requests = Requests(graph)
+    if is_translated:
+        graph.handlers.validate = _make_type_check(graph)
+    return TabulatedSystem(graph, universe)
+
+
+def _make_type_check(graph: LocalGraph) -> Callable[[Effects], SpecError | None]:
+    """Return what finds a None where the type has none, which the other engines report."""
+    types, hints = node_types(graph.node_class), written_hints_of(graph.node_class)
+    kinds = [persistence(hints[name])[0] for name in graph.nodes.names[1:]]
+    kinds = [types.id, *kinds, types.timer, types.output, types.message]
+    tests = [make_none_check(stored_type(x)) for x in kinds]
+    error = Diagnostic.NONE_USED.error(
+        class_span(graph.node_class), expression="a value", advice="add `| None` to its type"
+    )
+
+    @cache
+    def is_wrong(place: int, number: int) -> bool:
+        return tests[place](freeze_value(graph.values.copy(number), kinds[place]))
+
+    def check(effects: Effects) -> SpecError | None:
+        stored = itertools.chain(
+            effects.writes,
+            ((-3, x) for x, is_set in effects.timers if is_set),
+            ((-2, x) for x in effects.outputs),
+            ((-1, x) for _, _to, x in effects.sends),
+        )
+        return error if any(itertools.starmap(is_wrong, stored)) else None
+
+    return check

@@ -1,0 +1,291 @@
+"""The reduced search of node code: its three tasks, and the check of the properties.
+
+* The *complete search* runs on the real tables at first, and on their quotient once there is one.
+* The *completion* of the tables, which the quotient needs, runs beside the first of these.
+* A search of a *small network* finds deep bugs early, and ends when it has seen its few states.
+
+They take turns by a count of their work and not by the clock, so each run finds the same.
+While one has its turn, other threads run the kernels of the others.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from functools import cache, partial
+from typing import TYPE_CHECKING
+
+from ...spec.lang.errors import SpecError
+from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
+from ..explore.search import LimitReached, Path, Search, SearchContext, StopReason
+from ..native.kernels import decoupled_layout as at
+from .counterexample import Goal, find_behaviour
+from .decoupled import Combination, DecoupledSearch, TooNarrow
+from .predicates import Predicate
+from .quotient import Completion, Quotient
+from .system import ClusterState, Move, TabulatedSystem
+from .tables import Tables, ViewsChanged
+
+if TYPE_CHECKING:
+    from concurrent.futures import Executor
+
+    from ..native.machine.runtime import Code
+
+__all__ = ["ReducedSearch"]
+
+# Work is counted in units of about a microsecond.
+CALL, ENTRY, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 2, 6, 25, 0.1, 0.015
+TURN = 20_000
+HEAD_START = 100_000
+"""The complete search has this much work to itself, which is all that most models need."""
+SMALL_SHARE = 3
+"""The small network gets this many times the work of the other tasks, since it ends soonest."""
+SMALL_NETWORK_BYTES = 1 << 30
+LOCAL_STATE_BYTES, ENTRY_BYTES = 1000, 12
+
+
+class _Task:
+    """A decoupled search that starts again when its tables have outgrown it."""
+
+    def __init__(self, start: Callable[[], DecoupledSearch], work: float = 0) -> None:
+        self.start, self.work = start, work
+        self.search = start()
+
+
+class ReducedSearch(Search):
+    """Checks the invariants and the ``@reachable`` properties. **Errors** NotLocal.
+
+    ``on_combination`` is told of each state in which an invariant is evaluated. ``moves`` has the
+    moves of each path that is returned.
+    """
+
+    system: TabulatedSystem
+    head_start: float = HEAD_START
+    tries_small_network = True
+    threads = 1
+    _plain: _Task
+    memory_bytes: int | None = None
+    on_combination: Callable[[str, Sequence[int]], None] | None = None
+
+    def __init__(
+        self, system: TabulatedSystem, claims: PropertyChecker, context: SearchContext, code: Code
+    ) -> None:
+        super().__init__(system, claims, context)
+        self.graph, self._code = system.graph, code
+        names = (*claims.invariants, *claims.reachables)
+        self.tables = Tables(self.graph, [system.predicates[x] for x in names])
+        self.moves: dict[Path, list[Move]] = {}
+        self.failing_move: Move | None = None
+        """The step after the current path that raises an error, if one does."""
+        self._counted = 0.0
+        self._pool: Executor | None = None
+        self._merged: _Task | None = None
+        self._small: _Task | None = None
+        self._completion: Completion | None = None
+        self._completing = self._patience = 0.0
+        self._alphabet_is_closed: Callable[[], bool] = lambda: False
+        self._error_path: Path | None = None
+
+    # ----------------------------------------------------------------------------------- turns
+    def _work(self) -> float:
+        return self._counted + CALL * self.graph.handlers.calls + ENTRY * self.graph.entries
+
+    def explore(self) -> None:
+        with ExitStack() as stack:
+            if self.threads > 1:
+                from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # slow to load
+
+                self._pool = stack.enter_context(ThreadPoolExecutor(self.threads - 1))
+            while True:
+                with suppress(ViewsChanged):
+                    return self._take_turns()
+                self._merged = None
+
+    def _take_turns(self) -> None:
+        start = partial(DecoupledSearch, self._code, self.tables)
+        self._plain = _Task(start, -self.head_start)
+        self._small = _Task(partial(start, forgets=True)) if self.tries_small_network else None
+        self._completion, self._completing = None, 0.0
+        while True:
+            complete, small = self._merged or self._plain, self._small
+            if small is not None and small.work < SMALL_SHARE * min(
+                complete.work, self._completing
+            ):
+                with self._running_kernels_of(complete):
+                    if self._advance(small) or small.search.size_bytes > SMALL_NETWORK_BYTES:
+                        self._small = None
+            elif self._merged is None and self._plain.work > self._completing:
+                with self._running_kernels_of(complete, small):
+                    self._complete_tables()
+            else:
+                with self._running_kernels_of(small if complete.work > 0 else None):
+                    if self._advance_complete_search():
+                        return
+            self._require_memory(self._plain, self._small, self._merged)
+            if self.limits.states is not None and self.result.states > self.limits.states:
+                raise LimitReached(StopReason.STATES)
+            self.report_progress()
+
+    @contextmanager
+    def _running_kernels_of(self, *tasks: _Task | None) -> Iterator[None]:
+        """Let other searches go on during a turn, as far as they can without Python. With one
+        thread they do so before it, so that the results are the same."""
+        waiting = [(x, x.search.count(at.EFFORT)) for x in tasks if x is not None]
+        runs = [partial(x.search.run_kernel, int(TURN / EFFORT)) for x, _ in waiting]
+        futures = [run() if self._pool is None else self._pool.submit(run) for run in runs]
+        try:
+            yield
+        finally:
+            for future in filter(None, futures):
+                future.result()
+        for task, effort in waiting:
+            task.work += EFFORT * (task.search.count(at.EFFORT) - effort)
+        self.finish()
+
+    def _advance_complete_search(self) -> bool:
+        """Give the complete search a turn, and return whether its result is final."""
+        merged = self._merged
+        if merged is None:
+            return self._advance(self._plain)
+        is_finished = self._advance(merged)
+        self._completing = merged.work
+        if self._alphabet_is_closed():
+            return is_finished
+        if is_finished or merged.work > self._patience:  # it has gathered enough new messages
+            self._merged, self._plain.work = None, max(self._plain.work, merged.work)
+        return False
+
+    def _complete_tables(self) -> None:
+        """Give the completion a turn, and start a search on the quotient once it is done."""
+        completion = self._completion = self._completion or Completion(self.tables)
+        before = self._work()
+        is_done = completion.advance(lambda: self._work() < before + TURN)
+        self._completing += self._work() - before + 1
+        if is_done:
+            self._completion = None
+        if is_done and completion.is_current:
+            quotient = Quotient(completion)
+            cost = REFINEMENT * quotient.rounds * len(completion.locals) * completion.widths[0]
+            self._completing += cost
+            self._patience = self._completing + 3 * cost
+            start = partial(DecoupledSearch, self._code, self.tables, quotient)
+            self._merged = _Task(start, self._completing)
+            self._alphabet_is_closed = lambda: completion.is_current
+
+    def _advance(self, task: _Task) -> bool:
+        """Give a search one turn, and return whether it has finished."""
+        before = self._work()
+        while not task.search.is_finished and self._work() < before + TURN:
+            search = task.search
+            effort, loaded = search.count(at.EFFORT), search.loaded
+            try:
+                found = search.advance(int(TURN / EFFORT))
+            except TooNarrow:
+                task.search = task.start()
+                continue
+            self._counted += EFFORT * (search.count(at.EFFORT) - effort) + LOAD
+            self._counted += LOAD * (search.loaded - loaded) + EVALUATION * len(found)
+            for i, combination in enumerate(found):
+                self._check(search, combination)
+                if i % 1024 == 1023:
+                    self.report_progress()
+        task.work += self._work() - before
+        return task.search.is_finished
+
+    def _require_memory(self, *tasks: _Task | None) -> None:
+        graph = self.graph
+        used = LOCAL_STATE_BYTES * len(graph.states) + ENTRY_BYTES * graph.entries
+        used += sum(x.search.size_bytes for x in tasks if x is not None)
+        if used > (self.memory_bytes or _default_memory_bytes()):
+            raise LimitReached(StopReason.MEMORY)
+
+    def finish(self) -> None:
+        if hasattr(self, "_plain"):
+            result, count = self.result, (self._merged or self._plain).search.count
+            result.states, result.transitions = count(at.STORED), count(at.STEPS)
+            result.frontier, result.initial = count(at.WAITING), 1
+            result.cut = bool(count(at.BEYOND))
+
+    # ------------------------------------------------------------------------------ properties
+    def _check(self, search: DecoupledSearch, found: Combination) -> None:
+        """Evaluate a predicate on a new combination of views. **Errors** ViewsChanged."""
+        if found.predicate == 1:
+            if any(found.views):
+                raise self._find_failing_step(search, found)
+            return
+        bounds = self.tables.bounds
+        predicate = (
+            self.tables.predicates[found.predicate - 2] if found.predicate else bounds.constraint
+        )
+        if found.predicate and predicate.name not in self.tables.open:
+            return
+        locals_ = [predicate.examples[x] for x in found.views]
+        try:
+            is_true = predicate.holds(locals_) if found.predicate else bounds.confirm(locals_)
+        except SpecError:
+            search.require_same_views()
+            goal = Goal(locals_, predicate.view, lambda x: _raises(predicate, x))
+            self._error_path = self._find_path(search, found, goal)
+            raise
+        search.require_same_views()
+        name = predicate.name
+        if not found.predicate:
+            return
+        if name in self.claims.reachables:
+            if is_true:
+                self.tables.open.remove(name)
+                self.claims.mark_reached(name)
+        elif not is_true:
+            self.tables.open.remove(name)
+            goal = Goal(locals_, predicate.view, lambda x: not predicate.holds(x.locals))
+            path = self._find_path(search, found, goal)
+            self.record_violations([ViolatedProperty(PropertyKind.INVARIANT, name)], lambda: path)
+            search.require_same_views()
+        elif self.on_combination is not None:
+            self.on_combination(name, locals_)
+
+    def _find_failing_step(self, search: DecoupledSearch, found: Combination) -> SpecError:
+        graph = self.graph
+        failed = search.list_phases(found)[-1].target
+        error = graph.error_of(failed)
+        assert error is not None
+        locals_ = list(graph.initial)
+        locals_[found.node] = failed
+        goal = Goal(locals_, graph.error_of, lambda x: error in map(graph.error_of, x.locals))
+        *moves, self.failing_move = self.moves[self._find_path(search, found, goal)]
+        self._error_path = self._follow(moves)
+        return error
+
+    def _find_path(self, search: DecoupledSearch, found: Combination, goal: Goal) -> Path:
+        phases = search.list_phases(found)
+        return self._follow(find_behaviour(self.system, self.tables.bounds, phases, goal))
+
+    def _follow(self, moves: list[Move]) -> Path:
+        (state,) = self.system.initial()
+        path = Path(state)
+        for move in moves:
+            after = self.system.take(state, move)
+            assert after is not None
+            path, state = path.extended_by(self.system.transition(move, after)), after
+        self.moves[path] = moves
+        return path
+
+    def current_path(self) -> Path | None:
+        return self._error_path
+
+
+@cache
+def _default_memory_bytes() -> int:
+    try:
+        from ..native.search.memory_budget import total_memory_bytes  # noqa: PLC0415  # not in a browser
+    except ImportError:
+        return 1 << 30
+    return total_memory_bytes() * 3 // 4
+
+
+def _raises(predicate: Predicate, state: ClusterState) -> bool:
+    try:
+        predicate.holds(state.locals)
+    except SpecError:
+        return True
+    return False

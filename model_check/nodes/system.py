@@ -1,0 +1,230 @@
+"""The cluster model on tables of local steps, as a transition system with no reduction."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple, cast
+
+from ...spec.lang.execute import enumerate_type, parameter_names
+from ...spec.lang.protocol import field_names, methods_of
+from ...spec.lang.source import hints_of
+from ...spec.lang.values import Map, Set, Universe
+from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
+from .local_graph import Edge, Label, LocalGraph, NotLocal
+from .predicates import Constraint, Predicate
+
+__all__ = ["ClusterState", "Move", "TabulatedSystem"]
+
+PARAMETERS = {
+    "receive": ("node", "sender", "message"),
+    "timeout": ("node", "timer"),
+    "request": ("node", "request"),
+}
+
+
+class ClusterState(NamedTuple):
+    """The local state of each node, and the messages that have been sent."""
+
+    locals: tuple[int, ...]
+    sent: frozenset[int]
+
+
+class Move(NamedTuple):
+    """A step of a node. ``outcome`` numbers the results of its random choices."""
+
+    node: int
+    label: Label
+    outcome: int = 0
+
+
+class TabulatedSystem:
+    """A :class:`~..explore.system.PythonSystem` for any node code."""
+
+    key: Callable[[State], State] | None = None
+    refinements: tuple[str, ...] = ()
+
+    def __init__(self, graph: LocalGraph, universe: Universe) -> None:
+        self.graph, self.universe, cluster = graph, universe, graph.cluster
+        self.actions = tuple(methods_of(cluster, "action"))
+        self.invariants = tuple(methods_of(cluster, "invariant"))
+        self.step_invariants = tuple(methods_of(cluster, "step_invariant"))
+        self.reachables = tuple(methods_of(cluster, "reachable"))
+        self._terminals = tuple(methods_of(cluster, "terminal"))
+        self._forms = {
+            x: form for form in TemporalOperator for x in methods_of(cluster, form.value)
+        }
+        self.liveness = tuple(self._forms)
+        names = (*self.invariants, *self.step_invariants, *self.reachables, *self._terminals)
+        self.predicates = {
+            x: Predicate(graph, x, [getattr(cluster, x)]) for x in (*names, *self.liveness)
+        }
+        self._constraint = Constraint(graph)
+        self._reading_sent: set[Predicate] = set()
+        self._edges: dict[int, dict[Label, list[Edge]]] = {}
+
+    # ------------------------------------------------------------------------------- steps
+    def initial(self) -> Sequence[ClusterState]:
+        return [ClusterState(tuple(self.graph.initial), frozenset())]
+
+    def steps_of(self, local: int, messages: Iterable[int]) -> Iterator[tuple[Label, list[Edge]]]:
+        """Yield the steps of a local state that need no message, and those on some messages."""
+        known = self._known_edges(local)
+        yield from [x for x in known.items() if x[0].action != "receive"]
+        for message in messages:
+            yield (label := Label("receive", message)), self.edges(local, label)
+
+    def _known_edges(self, local: int) -> dict[Label, list[Edge]]:
+        if local not in self._edges:
+            found: dict[Label, list[Edge]] = {}
+            for label, edge in self.graph.spontaneous(local):
+                found.setdefault(label, []).append(edge)
+            self._edges[local] = found
+        return self._edges[local]
+
+    def edges(self, local: int, label: Label) -> list[Edge]:
+        known = self._known_edges(local)
+        if label not in known and label.action == "receive":
+            known[label] = self.graph.receive(local, label.argument)
+        return known.get(label, [])
+
+    def after(self, state: ClusterState, node: int, edge: Edge) -> ClusterState | None:
+        """Return the state after a step; None if it would exceed the limit on restarts."""
+        locals_ = (*state.locals[:node], edge[0], *state.locals[node + 1 :])
+        if self.graph.has_too_many_crashes(locals_):
+            return None
+        batch = self.graph.batches[edge[1]]
+        return ClusterState(locals_, state.sent.union(batch) if batch else state.sent)
+
+    def take(self, state: ClusterState, move: Move) -> ClusterState | None:
+        """Return the state after a move, which may have an error; None if it is disabled."""
+        if move.label.action == "receive" and move.label.argument not in state.sent:
+            return None
+        edges = self.edges(state.locals[move.node], move.label)
+        return self.after(state, move.node, edges[move.outcome]) if edges[move.outcome :] else None
+
+    def transition(self, move: Move, target: ClusterState) -> Transition:
+        """A message, timer or request is given by its number, and a node as itself."""
+        graph, (action, argument) = self.graph, move.label
+        given: tuple[Any, ...] = () if argument < 0 else (argument,)
+        if action == "receive":
+            source, _, value = graph.messages[argument]
+            given = graph.ids[source], value
+        return Transition(action, (graph.ids[move.node], *given), target)
+
+    def successors(self, state: State) -> Sequence[Transition]:
+        now, graph, found = cast("ClusterState", state), self.graph, list[Transition]()
+        sent = sorted(now.sent)
+        for node, local in enumerate(now.locals):
+            inbox = [x for x in sent if graph.messages[x].to == node]
+            for label, edges in self.steps_of(local, inbox):
+                for edge in edges:
+                    if (target := self.after(now, node, edge)) is not None:
+                        if graph.errors and (error := graph.error_of(edge[0])) is not None:
+                            raise error
+                        found.append(self.transition(Move(node, label), target))
+        return found
+
+    # -------------------------------------------------------------------------- properties
+    def _holds(self, predicate: Predicate, state: State) -> bool:
+        now = cast("ClusterState", state)
+        if predicate not in self._reading_sent:
+            try:
+                return predicate.holds(now.locals)
+            except NotLocal:
+                self._reading_sent.add(predicate)
+        return all(self._call(predicate, method, now) for method in predicate.methods)
+
+    def _call(self, reader: Predicate, method: Any, state: State, *arguments: Any) -> Any:
+        return reader.call_on(method, self.whole(state), *arguments)
+
+    def whole(self, state: State) -> Any:
+        """Return a state as an instance of the cluster, with real nodes."""
+        return self.graph.build_cluster(*cast("ClusterState", state))
+
+    def is_within_constraints(self, state: State) -> bool:
+        return self._holds(self._constraint, state)
+
+    def is_terminal(self, state: State) -> bool:
+        return any(self._holds(self.predicates[x], state) for x in self._terminals)
+
+    def broken_invariants(self, state: State, only: Container[str] | None = None) -> Sequence[str]:
+        names = (x for x in self.invariants if only is None or x in only)
+        return [x for x in names if not self._holds(self.predicates[x], state)]
+
+    def broken_step_invariants(
+        self, state: State, target: State, only: Container[str] | None = None
+    ) -> Sequence[str]:
+        readers = (self.predicates[x] for x in self.step_invariants if only is None or x in only)
+        return [x.name for x in readers if not self._call(x, *x.methods, state, self.whole(target))]
+
+    def satisfied_reachability_properties(
+        self, state: State, names: Iterable[str]
+    ) -> Sequence[str]:
+        return [x for x in names if self._holds(self.predicates[x], state)]
+
+    def liveness_instances(self, name: str) -> Sequence[LivenessInstance]:
+        (method,) = self.predicates[name].methods
+        domains = [enumerate_type(hints_of(method)[x]) or () for x in parameter_names(method)]
+        return [LivenessInstance(name, self._forms[name], x) for x in itertools.product(*domains)]
+
+    def evaluate_premise_and_conclusion(
+        self, claim: LivenessInstance, state: State
+    ) -> tuple[bool, bool]:
+        reader = self.predicates[claim.name]
+        found = self._call(reader, reader.methods[0], state, *claim.arguments)
+        is_pair = claim.form is TemporalOperator.LEADS_TO
+        return (bool(found[0]), bool(found[1])) if is_pair else (True, bool(found))
+
+    def liveness_arguments_by_name(self, claim: LivenessInstance) -> Mapping[str, Any]:
+        names = parameter_names(self.predicates[claim.name].methods[0])
+        return dict(zip(names, claim.arguments, strict=True))
+
+    def invariants_with_premise(self) -> Sequence[str]:
+        return ()
+
+    def invariants_with_true_premise(self, state: State, names: Iterable[str]) -> Sequence[str]:
+        return ()
+
+    def broken_initial_refinements(self, state: State) -> Sequence[str]:
+        return ()
+
+    def broken_refinements(self, state: State, target: State) -> Sequence[str]:
+        return ()
+
+    def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
+        raise KeyError(name)
+
+    def guard_statistics_of_action(
+        self, action: str, states: Iterable[State]
+    ) -> Sequence[GuardStatistics]:
+        return []
+
+    # ----------------------------------------------------------------------------- showing
+    def _shown(self, number: int) -> Any:
+        return self.graph.values.shown(self.graph.values.packed[number])
+
+    def show(self, state: State) -> Mapping[str, Any]:
+        graph, (locals_, sent) = self.graph, cast("ClusterState", state)
+        ids, states = graph.ids, [graph.states[x] for x in locals_]
+        nodes = [object.__new__(graph.node_class) for _ in ids]
+        for node, numbers in zip(nodes, states, strict=True):
+            vars(node).update(zip(graph.nodes.names, map(self._shown, numbers), strict=False))
+
+        def pairs(slot: int) -> Set[Any]:
+            return Set((me, x) for me in ids for x in self._shown(states[me.index][slot]))
+
+        messages = (graph.messages[x] for x in sent)
+        shown = {
+            "nodes": Map(dict(zip(ids, nodes, strict=True))),
+            "sent": Set((ids[a], ids[b], self._shown(x)) for a, b, x in messages),
+            "timers": pairs(graph.timers),
+            "outputs": pairs(graph.outputs),
+            "started": graph.whole_field("started", locals_),
+            "crashes": graph.count_crashes(locals_),
+        }
+        return {name: shown.get(name, 0) for name in field_names(graph.cluster)}
+
+    def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
+        given = [self._shown(x) if type(x) is int else x for x in transition.arguments]
+        return dict(zip(PARAMETERS.get(transition.action, ("node",)), given, strict=True))

@@ -1,0 +1,177 @@
+"""What the decoupled search reads of single nodes: their steps, views and zones."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import Enum, auto
+from typing import NamedTuple
+
+from ...spec.lang.errors import SpecError
+from .local_graph import Edge, LocalGraph
+from .predicates import Constraint, Predicate
+
+__all__ = ["Bounds", "Description", "Locality", "MessageClasses", "Tables", "ViewsChanged"]
+
+MessageClasses = tuple[int, ...]
+"""For each column, the first one whose message has the same effects in every future of a local
+state. Those of the class 0 have none."""
+
+
+class ViewsChanged(Exception):
+    """A predicate reads more than was assumed, or a constraint is less local. The search has to
+    start again, but the tables stay valid."""
+
+
+class Locality(Enum):
+    """What the constraints are assumed to be. The search checks that in every state."""
+
+    EACH_NODE = auto()
+    """A conjunction of conditions on single nodes."""
+    PARTLY = auto()
+    """Such a conjunction, and a condition on several nodes."""
+    NONE = auto()
+
+
+class Description(NamedTuple):
+    """What the search has to know of a local state, besides its steps."""
+
+    node: int
+    zone: int
+    views: tuple[int, ...]
+
+
+class Bounds:
+    """The constraints and the limit on restarts.
+
+    A *zone* is a set of local states between which they do not distinguish. Its number is odd if
+    they are outside the bounds whatever the other nodes do, as after an error.
+    """
+
+    def __init__(self, graph: LocalGraph) -> None:
+        self.graph, self.constraint = graph, Constraint(graph)
+        self.locality = Locality.EACH_NODE
+        self._zones: dict[tuple[int, ...], int] = {}
+        self.examples: dict[int, int] = {}
+        """A local state of each zone."""
+
+    @property
+    def is_zoned(self) -> bool:
+        """Whether it takes the zones of all nodes to tell if a state is within the bounds."""
+        return self.locality is not Locality.EACH_NODE or self.graph.max_crashes is not None
+
+    def is_excluded(self, local: int) -> bool:
+        return self.locality is not Locality.NONE and self.constraint.excludes(local)
+
+    def zone(self, local: int) -> int:
+        graph, constraint = self.graph, self.constraint
+        state = graph.states[local]
+        is_out = graph.error_of(local) is not None or self.is_excluded(local)
+        view = -1 if self.locality is Locality.EACH_NODE else constraint.view(local)
+        key = state[graph.crashes], state[graph.error], constraint.version, view
+        zone = 2 * self._zones.setdefault(key, len(self._zones)) + is_out
+        self.examples.setdefault(zone, local)
+        return zone
+
+    def place(self, zones: Sequence[int]) -> int:
+        """Return 0 for zones that are within the bounds, 1 for those outside, and 2 for those that
+        no step may enter."""
+        locals_ = [self.examples[x] for x in zones]
+        if self.graph.has_too_many_crashes(locals_):
+            return 2
+        if any(x & 1 for x in zones) or self.locality is Locality.EACH_NODE:
+            return int(any(x & 1 for x in zones))
+        try:
+            return int(not self.constraint.holds(locals_))
+        except SpecError:  # the check of that state reports it
+            return 1
+
+    def confirm(self, locals_: Sequence[int]) -> bool:
+        """Return whether a reachable state is within the constraints.
+
+        **Errors** ViewsChanged if that contradicts the assumed locality; SpecError.
+        """
+        is_inside = self.constraint.holds(locals_)
+        is_excluded = any(map(self.is_excluded, locals_))
+        if is_inside and is_excluded:
+            self.locality = Locality.NONE
+        elif self.locality is Locality.EACH_NODE and not (is_inside or is_excluded):
+            self.locality = Locality.PARTLY
+        else:
+            return is_inside
+        raise ViewsChanged
+
+
+class Tables:
+    """The real local states. Each message that the search has seen sent has a *column* in the table
+    of its recipient. Column 0 has the steps that need no message."""
+
+    def __init__(self, graph: LocalGraph, predicates: Sequence[Predicate]) -> None:
+        self.graph, self.bounds = graph, Bounds(graph)
+        self.predicates = list(predicates)
+        self.open = {x.name for x in predicates}
+        """The predicates whose result is not known yet. The views of the others are all 0."""
+        self.inboxes: list[list[int]] = [[-1] for _ in graph.ids]
+        """The message of each column."""
+        self.columns: dict[int, int] = {}
+        self.results: list[tuple[Edge, ...]] = []
+        """The distinct entries of the tables. No effect is an edge to the same local state."""
+        self.rows: dict[int, list[int]] = {}
+        self._result_numbers: dict[tuple[Edge, ...], int] = {}
+
+    @property
+    def initial(self) -> Sequence[int]:
+        return self.graph.initial
+
+    @property
+    def version(self) -> object:
+        """Changes whenever the descriptions of local states do."""
+        readers = (self.bounds.constraint, *self.predicates)
+        return self.bounds.locality, [(x.name, x.version) for x in readers]
+
+    def admit(self, message: int) -> int:
+        """Return the column of a message. A new one gets one together with its images."""
+        if message not in self.columns:
+            for image in dict.fromkeys(self.graph.message_images(message)):
+                inbox = self.inboxes[self.graph.messages[image].to]
+                self.columns[image] = len(inbox)
+                inbox.append(image)
+        return self.columns[message]
+
+    def describe(self, local: int) -> Description:
+        """The first view is that of the constraints, and the second is 0 unless it has an error."""
+        graph, zone = self.graph, self.bounds.zone(local)
+        error = graph.values.packed[graph.states[local][graph.error]]
+        views = [self.bounds.constraint.view(local), 0 if error is None else error + 1]
+        views += [x.view(local) if x.name in self.open else 0 for x in self.predicates]
+        return Description(graph.node_of[local], zone, tuple(views))
+
+    def images(self, local: int) -> Sequence[int]:
+        return self.graph.images(local)
+
+    def message_classes(self, local: int) -> MessageClasses | None:
+        """None, since nothing is known of the futures of a local state."""
+        return None
+
+    def edges(self, local: int, column: int) -> Sequence[Edge]:
+        return self.results[self.fill(local, (column,))[column]]
+
+    def fill(self, local: int, columns: Sequence[int]) -> list[int]:
+        """Compute some entries of a row, given in ascending order, and return the row."""
+        graph, numbers = self.graph, self._result_numbers
+        row = self.rows.setdefault(local, [])
+        row += [-1] * (columns[-1] + 1 - len(row))
+        inbox, stay = self.inboxes[graph.node_of[local]], (local, 0)
+        for column in columns:
+            if row[column] >= 0:
+                continue
+            edges = (
+                graph.receive(local, inbox[column])
+                if column
+                else [stay, *(edge for _, edge in graph.spontaneous(local))]
+            )
+            result = tuple(dict.fromkeys(edges) if len(edges) > 1 else edges or [stay])
+            if (number := numbers.get(result)) is None:
+                number = numbers[result] = len(self.results)
+                self.results.append(result)
+            row[column] = number
+        return row
