@@ -43,6 +43,7 @@ redirects = {
     "how_to/auto": "prove.html#infer-the-lemmas",
     "explanation/comparison": "../theory/comparison.html",
     "how_to/ask": "explore.html#find-an-example-behaviour",
+    "how_to/export": "import.html#export-a-specification",
     "how_to/index": "../index.html",
     "how_to/invariant": "prove.html#find-an-inductive-invariant",
     "how_to/large": "slow.html#search-a-large-model",
