@@ -51,6 +51,7 @@ redirects = {
     "reference/benchmarks": "evidence.html",
     "reference/counts": "testing.html#counts",
     "reference/index": "../index.html",
+    "reference/threats": "../themes/security.html#the-cluster-s-threat-model",
     "theory/index": "what_a_search_shows.html",
     "theory/proofs": "../how_to/prove.html",
     "theory/the_long_run": "../how_to/progress.html",
