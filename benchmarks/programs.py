@@ -27,8 +27,6 @@ MOST = 5_000_000
 def histories(settings: Settings) -> list[Row]:
     """Each of many histories by itself: the slowest is what somebody may have to wait for."""
     worst = repeated(lambda: max(map(time_history_check, range(HISTORIES))), settings.repeats)
-    bar_s = 1.0
-    times = worst.map(lambda x: bar_s / x)
     return [
         Row(
             f"the slowest of {HISTORIES} histories of a register, {OPERATIONS} operations of "
@@ -36,7 +34,6 @@ def histories(settings: Settings) -> list[Row]:
             worst.shown(3, "s"),
             "1 s",
             "0.3 s",
-            note=f"a second is {times.shown(1, 'times')} that",
         )
     ]
 

@@ -5,15 +5,16 @@ FOLDER --tlc-class-path JARS``. FOLDER has a copy of each repository that a mode
 ``owner+name``. JARS are ``tla2tools.jar`` and ``CommunityModules.jar``. Each tool runs once, a
 search on one thread. Neither checks for deadlocks, and TLC checks liveness only at the end.
 
-**Selection.** No model was chosen by our speed, and only etcd's was profiled or used for tuning.
-Searches of three SIMULATED models were, too, and relatives of three SEARCHED ones: another instance
-of DistributedTransaction, and later versions of the Kafka and VSR specifications. The phases of
-the POOL's other folders were timed, earlier versions of ``ceph`` among them, but nothing was tuned.
-The candidates are the files ``X.cfg`` beside an ``X.tla`` in the POOL, in the order of the SHA-256
-of their paths. One is left out if it is refused, has a violation or is the Toolbox's copy of
-another, or if a list has two of its repository already. Native code learned to take recursive
-actions because it had declined ``delta_lake``, and a VIEW is confirmed with a larger budget because
-``ceph`` had exceeded it.
+**Tuning.** The engine was tuned on etcd's model, on searches of three SIMULATED models, and on
+relatives of three SEARCHED ones: another instance of DistributedTransaction, and later versions of
+the Kafka and VSR specifications. Their rows say so. The phases of the POOL's other folders were
+timed, earlier versions of ``ceph`` among them, but nothing was tuned.
+
+**Selection.** No model was chosen by our speed. The candidates are the files ``X.cfg`` beside an
+``X.tla`` in the POOL, in the order of the SHA-256 of their paths. One is left out if it is refused,
+has a violation or is the Toolbox's copy of another, or if a list has two of its repository already.
+Native code learned to take recursive actions because it had declined ``delta_lake``, and a VIEW is
+confirmed with a larger budget because ``ceph`` had exceeded it.
 
 - SEARCHED: the first ten with an invariant and no liveness property that take TLC at least 20
   seconds. If that is over 70, a CONSTRAINT bounds the depth, so that it takes 20 to 70.
@@ -74,11 +75,15 @@ POOL = {
 
 @dataclass(frozen=True)
 class RealModel:
-    """A module, by its path without the suffix, and the changes to its configuration."""
+    """A module, by its path without the suffix, and the changes to its configuration.
+
+    ``tuning`` marks the rows of a model that had a part in tuning the engine.
+    """
 
     path: str
     depth: int | None = None
     constants: Mapping[str, str] = field(default_factory=dict[str, str])
+    tuning: str = ""
 
     def __str__(self) -> str:
         repository, *inside = self.path.split("/")
@@ -87,7 +92,8 @@ class RealModel:
             f"{value.count(',') + 1} {name}" if "{" in value else f"{name} = {value}"
             for name, value in self.constants.items()
         ]
-        return ", ".join([shown, *changes, *[f"depth {self.depth}"] * bool(self.depth)])
+        label = ", ".join([shown, *changes, *[f"depth {self.depth}"] * bool(self.depth)])
+        return f"{label} ({self.tuning})" if self.tuning else label
 
     @contextmanager
     def copy_from(self, checkouts: Path) -> Iterator[Path]:
@@ -110,16 +116,19 @@ EXTENDS {}, Naturals, TLC
 WithinDepth == TLCGet("level") <= {}
 ====
 """
+TUNED, RELATIVE_TUNED = "tuned", "tuned on a relative"
 SEARCHED = (
     RealModel(
         "Vanlightly+kafka-tlaplus/kafka_data_replication/kraft/v3.5/kafka_replication_v3_5",
         depth=10,
+        tuning=RELATIVE_TUNED,
     ),
-    RealModel("pingcap+tla-plus/DistributedTransaction/Test2", depth=13),
+    RealModel("pingcap+tla-plus/DistributedTransaction/Test2", depth=13, tuning=RELATIVE_TUNED),
     RealModel("pingcap+tla-plus/ConcurrentPercolator/Test1", depth=14),
     RealModel(
         "Vanlightly+vsr-tlaplus/vsr-revisited/paper/analysis/03-state-transfer/VR_STATE_TRANSFER",
         depth=9,
+        tuning=RELATIVE_TUNED,
     ),
     RealModel("Vanlightly+kafka-tlaplus/kraft/kip_996/kraft_kip_996", depth=2),
     RealModel("afonsonf+ceph-consensus-spec/src/ceph", depth=21),
@@ -151,13 +160,13 @@ LIVENESS = (
 )
 SIMULATED = (
     RealModel("pingcap+tla-plus/CollapseRollbacks/Test2"),
-    RealModel("pingcap+tla-plus/Percolator/Test2"),
+    RealModel("pingcap+tla-plus/Percolator/Test2", tuning=TUNED),
     RealModel("Cjen1+consensus-tlaplus/Paxos/MC"),
-    RealModel("Vanlightly+table-formats-tlaplus/hudi/v5_spec/basic_cow/hudi"),
-    RealModel("pingcap+tla-plus/DistributedTransaction/Test5"),
+    RealModel("Vanlightly+table-formats-tlaplus/hudi/v5_spec/basic_cow/hudi", tuning=TUNED),
+    RealModel("pingcap+tla-plus/DistributedTransaction/Test5", tuning=TUNED),
 )
 UNBOUNDED = [replace(model, depth=None) for model in SEARCHED if model.depth][:3]
-TRACE = RealModel("etcd-io+raft/tla/Traceetcdraft")
+TRACE = RealModel("etcd-io+raft/tla/Traceetcdraft", tuning=TUNED)
 """At commit cdfbeed. TLC needs many minutes for its whole example log."""
 TRACE_EVENTS, MEMORY_STATES = 1000, 2_000_000
 TLC_SIMULATES_S, OURS_SIMULATES_S, STEPS = 10, 2, 100

@@ -14,10 +14,10 @@ Made by `python -m benchmarks first-run-bounded --repeats 1` on Linux, AMD EPYC,
 
 | what | measured |
 | --- | --- |
-| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 | 11 times in CPU time: 1.24 s, TLC 14.0 s; 30,907 states |
-| TLA+, depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 13 | 38 times in CPU time: 0.64 s, TLC 24.1 s; 70,059 states |
+| TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 (tuned on a relative) | 11 times in CPU time: 1.24 s, TLC 14.0 s; 30,907 states |
+| TLA+, depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 13 (tuned on a relative) | 38 times in CPU time: 0.64 s, TLC 24.1 s; 70,059 states |
 | TLA+, depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 40 times in CPU time: 0.70 s, TLC 27.7 s; 235,751 states |
-| TLA+, depth bound, kernel cached: Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 | 26 times in CPU time: 0.70 s, TLC 18.3 s; 36,564 states |
+| TLA+, depth bound, kernel cached: Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 (tuned on a relative) | 26 times in CPU time: 0.70 s, TLC 18.3 s; 36,564 states |
 | TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 24 times in CPU time: 2.59 s, TLC 62.0 s; 916 states |
 | TLA+, depth bound, kernel cached: afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 9 times in CPU time: 1.98 s, TLC 18.7 s; 73,550 states |
 | TLA+, depth bound, kernel cached: tlaplus+azure-cosmos-tla: simple-model/MCCosmosDBWithAllReads, depth 4 | 36 times in CPU time: 0.86 s, TLC 30.7 s; 70,940 states |
@@ -29,7 +29,7 @@ Made by `python -m benchmarks first-run-long --repeats 1` on Linux, AMD EPYC, Py
 
 | what | measured |
 | --- | --- |
-| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 17 | 87 times in CPU time: 1.59 s, TLC 137.9 s; 434,582 states |
+| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 17 (tuned on a relative) | 87 times in CPU time: 1.59 s, TLC 137.9 s; 434,582 states |
 | TLA+, larger depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 23 | 74 times in CPU time: 2.04 s, TLC 151.2 s; 1,638,964 states |
 | TLA+, larger depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 21 | 50 times in CPU time: 2.96 s, TLC 146.6 s; 481,044 states |
 | TLA+, larger depth bound, kernel cached: beside TLC, median of 3 | 74 times in CPU time; worst 50 |
@@ -75,24 +75,24 @@ Made by `python -m benchmarks real-simulation --repeats 1` on Linux, Intel(R) Xe
 | what | measured |
 | --- | --- |
 | pingcap+tla-plus: CollapseRollbacks/Test2 | 147 times in CPU time: 3,044,938 steps a second, TLC 20,741 |
-| pingcap+tla-plus: Percolator/Test2 | 149 times in CPU time: 1,405,152 steps a second, TLC 9,440 |
+| pingcap+tla-plus: Percolator/Test2 (tuned) | 149 times in CPU time: 1,405,152 steps a second, TLC 9,440 |
 | Cjen1+consensus-tlaplus: Paxos/MC | 15 times in CPU time: 1,095,138 steps a second, TLC 71,583 |
-| Vanlightly+table-formats-tlaplus: basic_cow/hudi | 384 times in CPU time: 968,010 steps a second, TLC 2,519 |
-| pingcap+tla-plus: DistributedTransaction/Test5 | 38 times in CPU time: 159,372 steps a second, TLC 4,167 |
+| Vanlightly+table-formats-tlaplus: basic_cow/hudi (tuned) | 384 times in CPU time: 968,010 steps a second, TLC 2,519 |
+| pingcap+tla-plus: DistributedTransaction/Test5 (tuned) | 38 times in CPU time: 159,372 steps a second, TLC 4,167 |
 | simulation, median of 5 | 147 times in CPU time; worst 15 |
 
 Made by `python -m benchmarks real-trace --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| etcd-io+raft: tla/Traceetcdraft | 14 times in CPU time: 3.28 s, TLC 45 s; 1,031 states, for the first 1000 events |
+| etcd-io+raft: tla/Traceetcdraft (tuned) | 14 times in CPU time: 3.28 s, TLC 45 s; 1,031 states, for the first 1000 events |
 
 Made by `python -m benchmarks real-memory --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5 | 128 bytes a state: 244 MiB for 2,000,000 states |
-| pingcap+tla-plus: DistributedTransaction/Test2 | 86 bytes a state: 164 MiB for 2,000,000 states |
+| Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5 (tuned on a relative) | 128 bytes a state: 244 MiB for 2,000,000 states |
+| pingcap+tla-plus: DistributedTransaction/Test2 (tuned on a relative) | 86 bytes a state: 164 MiB for 2,000,000 states |
 | pingcap+tla-plus: ConcurrentPercolator/Test1 | 208 bytes a state: 378 MiB for 1,905,970 states |
 | peak memory, median of 3 | 128 bytes a state; worst 208 |
 
@@ -251,7 +251,7 @@ Made by `python -m benchmarks histories` on Linux, AMD EPYC, Python 3.11.7:
 
 | what | measured |
 | --- | --- |
-| the slowest of 100 histories of a register, 170 operations of 5 clients, CPU (a second is 84.2 times (51.9-116.4) that) | 0.014 s (0.009-0.019) |
+| the slowest of 100 histories of a register, 170 operations of 5 clients, CPU | 0.014 s (0.009-0.019) |
 
 Made by `python -m benchmarks porcupine --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks import real_models
-from benchmarks.process import Failed
+from benchmarks.__main__ import TABLEfrom benchmarks.process import Failed
 from benchmarks.real_models import RealModel
 from benchmarks.row import Settings
 from benchmarks.tlc_oracle import our_answer
@@ -51,3 +51,9 @@ def test_a_failed_model_loses_no_other_row(checkouts: Path) -> None:
 def test_real_models_say_what_they_need() -> None:
     (row,) = real_models.search(Settings())
     assert row.figure == "not measured: needs --checkouts and --tlc-class-path"
+
+
+def test_the_stored_rows_mark_the_models_used_for_tuning() -> None:
+    stored = TABLE.read_text(encoding="utf-8")
+    models = [*real_models.SEARCHED, *real_models.UNBOUNDED, *real_models.SIMULATED]
+    assert [x for x in (*models, real_models.TRACE) if f" {x} |" not in stored] == []
