@@ -26,8 +26,8 @@ and searches short:
 
 - The answer to AppendEntries says up to which index the logs match. In the paper, the caller knows
   that from its own request.
-- AppendEntries carries at most one entry, for a longer one is as good as several of these. It is
-  empty when there is nothing to send, as a heartbeat is.
+- AppendEntries carries at most one entry. A message with several entries has the same effect as
+  several messages with one each. With nothing to send, the message is empty, like a heartbeat.
 - A refusal lowers nextIndex, but not down to what is known to match: refusals may arrive late.
 - A candidate may move to any higher term and not only to the next, as in :mod:`.election`, where
   the reason is given.
