@@ -104,12 +104,12 @@ def writes(
         both = zip(ours, rates, strict=True)
         return row(name, *(f"{x:,.0f} ({mine / x:.2f}x)" if x else "0" for (mine, _), x in both))
 
-    yield row("writes a second (and ours over that); clients:", *counts)
+    yield row("writes a second, by number of clients", *counts)
     yield row(*["---"] * (len(counts) + 1))
     yield row("ballotproof", *(f"{x:,.0f}" for x, _ in ours))
     probed = [disk(folder, n, min(seconds, 1), slow_ms) for n in counts]
     if slow_ms:
-        yield beside(f"what syncs allow that are slowed by {slow_ms:g} ms", probed)
+        yield beside(f"what syncs allow, each slowed by {slow_ms:g} ms", probed)
         return
     yield beside("what the disk's syncs allow", probed)
     with empty_server(cluster.authority.parent) as at:
