@@ -5,7 +5,8 @@ from pathlib import Path
 import pytest
 
 from benchmarks import real_models
-from benchmarks.__main__ import TABLEfrom benchmarks.process import Failed
+from benchmarks.__main__ import TABLE
+from benchmarks.process import Failed
 from benchmarks.real_models import RealModel
 from benchmarks.row import Settings
 from benchmarks.tlc_oracle import our_answer
