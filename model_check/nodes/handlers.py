@@ -21,7 +21,7 @@ from .determinism import DeterminismChecks
 from .effects import Effects, Fields, Input
 from .values import Packed, Values
 
-__all__ = ["Handlers", "LazyNodes", "as_spec_error"]
+__all__ = ["NO_EFFECT", "Handlers", "LazyNodes", "as_spec_error"]
 
 
 def as_spec_error(error: Exception | SystemExit) -> SpecError:
@@ -122,6 +122,10 @@ Tree = tuple[int, dict[int, "Tree"]] | list[Effects]
 """A field to read, with a subtree for each of its values; or the possible effects of a call."""
 
 
+NO_EFFECT = [Effects()]
+"""This very list stands for every call that does nothing, as most do."""
+
+
 class Handlers:
     """The handlers of a node class as a function on numbers. Use it inside the model's universe."""
 
@@ -160,6 +164,7 @@ class Handlers:
         found = self._checks.run_handler(partial(self.call, fields, given), given.handler, fields)
         if self.validate is not None:
             found = [Effects(error=e) if (e := self.validate(x)) else x for x in found]
+        found = NO_EFFECT if found == NO_EFFECT else found
         branches, key = self._trees.setdefault(given, {}), 0
         for slot in dict.fromkeys(self._nodes.reads):
             tree = branches.setdefault(key, (slot, {}))

@@ -17,7 +17,7 @@ from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
 from .effects import Effects, Input
-from .handlers import Handlers, LazyNodes, as_spec_error
+from .handlers import NO_EFFECT, Handlers, LazyNodes, as_spec_error
 from .values import Values
 
 __all__ = ["LOCAL_FIELDS", "Edge", "Label", "LocalGraph", "Message", "NotLocal", "Permutation"]
@@ -212,6 +212,17 @@ class LocalGraph:
         self.enabled.add("receive")
         return self._run(local, state, self._inputs[message])
 
+    def receive_each(self, local: int, messages: Sequence[int]) -> list[tuple[Edge, ...]]:
+        """The same for several messages, where no step counts as a step without an effect."""
+        state, stay = self.states[local], ((local, 0),)
+        if state[self.started] != self._true or not self._receives or not messages:
+            return [stay] * len(messages)
+        self.enabled.add("receive")
+        self.entries += len(messages)
+        effects, inputs = self.handlers.effects, self._inputs
+        found = [effects(state, inputs[x]) for x in messages]
+        return [stay if x is NO_EFFECT else (*self._edges(local, state, x),) or stay for x in found]
+
     def spontaneous(self, local: int) -> Iterator[tuple[Label, Edge]]:
         """Yield the steps of a node that need no message."""
         state, cluster = self.states[local], self.cluster
@@ -257,8 +268,11 @@ class LocalGraph:
 
     def _run(self, local: int, state: tuple[int, ...], given: Input) -> list[Edge]:
         self.entries += 1
+        return self._edges(local, state, self.handlers.effects(state, given))
+
+    def _edges(self, local: int, state: tuple[int, ...], outcomes: list[Effects]) -> list[Edge]:
         edges = []
-        for effects in self.handlers.effects(state, given):
+        for effects in outcomes:
             writes, timers, outputs, sends, error = effects
             after = state
             if writes or timers or outputs or error:
@@ -342,6 +356,13 @@ class LocalGraph:
             numbers = (self._number(x, self.node_image(node, i)) for i, x in enumerate(states))
             self._images[local] = tuple(numbers)
         return self._images[local]
+
+    def batch_image(self, batch: int, turn: int) -> int:
+        images = (self.message_images(x)[turn] for x in self.batches[batch])
+        sends = frozenset[tuple[int, int, int]](self.messages[x] for x in images)
+        return (
+            self._batch_numbers[sends] if sends in self._batch_numbers else self._add_batch(sends)
+        )
 
     def message_images(self, message: int) -> list[int]:
         source, to, value = self.messages[message]

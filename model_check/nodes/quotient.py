@@ -49,7 +49,7 @@ class Completion:
             if described.zone & 1:
                 continue
             width = self.widths[described.node]
-            for result in dict.fromkeys(tables.fill(local, range(width))[:width]):
+            for result in dict.fromkeys(tables.fill_orbit(local, width)[:width]):
                 if result not in self._followed:
                     self._followed.add(result)
                     for target, _ in tables.results[result]:

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 __all__ = ["ReducedSearch"]
 
 # Work is counted in units of about a microsecond.
-CALL, ENTRY, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 2, 6, 25, 0.1, 0.015
+CALL, ENTRY, LOCAL, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 1, 25, 10, 25, 0.1, 0.02
 TURN = 20_000
 HEAD_START = 100_000
 """The complete search has this much work to itself, which is all that most models need."""
@@ -88,7 +88,9 @@ class ReducedSearch(Search):
 
     # ----------------------------------------------------------------------------------- turns
     def _work(self) -> float:
-        return self._counted + CALL * self.graph.handlers.calls + ENTRY * self.graph.entries
+        graph = self.graph
+        own = CALL * graph.handlers.calls + ENTRY * graph.entries + LOCAL * len(graph.states)
+        return self._counted + own
 
     def explore(self) -> None:
         with ExitStack() as stack:
@@ -159,7 +161,9 @@ class ReducedSearch(Search):
         """Give the completion a turn, and start a search on the quotient once it is done."""
         completion = self._completion = self._completion or Completion(self.tables)
         before = self._work()
+        rows = len(completion.descriptions)
         is_done = completion.advance(lambda: self._work() < before + TURN)
+        self._counted += LOAD * (len(completion.descriptions) - rows)
         self._completing += self._work() - before + 1
         if is_done:
             self._completion = None

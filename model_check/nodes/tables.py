@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import Enum, auto
+from functools import cache
 from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError
@@ -117,6 +118,8 @@ class Tables:
         """The distinct entries of the tables. No effect is an edge to the same local state."""
         self.rows: dict[int, list[int]] = {}
         self._result_numbers: dict[tuple[Edge, ...], int] = {}
+        self._batch_image = cache(graph.batch_image)
+        self._column_sources = cache(self._find_column_sources)
 
     @property
     def initial(self) -> Sequence[int]:
@@ -155,23 +158,47 @@ class Tables:
     def edges(self, local: int, column: int) -> Sequence[Edge]:
         return self.results[self.fill(local, (column,))[column]]
 
+    def _number_result(self, result: tuple[Edge, ...]) -> int:
+        if (number := self._result_numbers.get(result)) is None:
+            number = self._result_numbers[result] = len(self.results)
+            self.results.append(result)
+        return number
+
     def fill(self, local: int, columns: Sequence[int]) -> list[int]:
         """Compute some entries of a row, given in ascending order, and return the row."""
-        graph, numbers = self.graph, self._result_numbers
-        row = self.rows.setdefault(local, [])
+        graph, row = self.graph, self.rows.setdefault(local, [])
         row += [-1] * (columns[-1] + 1 - len(row))
-        inbox, stay = self.inboxes[graph.node_of[local]], (local, 0)
-        for column in columns:
-            if row[column] >= 0:
-                continue
-            edges = (
-                graph.receive(local, inbox[column])
-                if column
-                else [stay, *(edge for _, edge in graph.spontaneous(local))]
-            )
-            result = tuple(dict.fromkeys(edges) if len(edges) > 1 else edges or [stay])
-            if (number := numbers.get(result)) is None:
-                number = numbers[result] = len(self.results)
-                self.results.append(result)
-            row[column] = number
+        if not columns[0] and row[0] < 0:
+            edges = [(local, 0), *(edge for _, edge in graph.spontaneous(local))]
+            row[0] = self._number_result(tuple(dict.fromkeys(edges)))
+        if missing := [x for x in columns if row[x] < 0]:
+            inbox, known = self.inboxes[graph.node_of[local]], self._result_numbers.get
+            results = graph.receive_each(local, [inbox[x] for x in missing])
+            for column, result in zip(missing, results, strict=True):
+                row[column] = known(result) or self._number_result(result)
         return row
+
+    def fill_orbit(self, local: int, width: int) -> list[int]:
+        """Compute the first entries of a row. Those of its images follow without the handlers."""
+        graph, row = self.graph, self.rows.get(local, [])
+        if len(row) >= width and -1 not in row[:width]:
+            return row
+        row = self.fill(local, range(width))
+        for turn, image in enumerate(graph.images(local)):
+            if image != local:
+                moved = {x: self._find_result_image(x, turn) for x in dict.fromkeys(row[:width])}
+                sources = self._column_sources(graph.node_of[local], turn, width)
+                self.rows.setdefault(image, [])[:width] = [moved[row[x]] for x in sources]
+        return row
+
+    def _find_result_image(self, result: int, turn: int) -> int:
+        edges, images = self.results[result], self.graph.images
+        return self._number_result(
+            tuple([(images(x)[turn], self._batch_image(batch, turn)) for x, batch in edges])
+        )
+
+    def _find_column_sources(self, node: int, turn: int, width: int) -> list[int]:
+        """Return for each column of a node's image the column whose image it is."""
+        images = (self.graph.message_images(x)[turn] for x in self.inboxes[node][1:width])
+        places = [0, *(self.columns[x] for x in images)]
+        return sorted(range(width), key=places.__getitem__)
