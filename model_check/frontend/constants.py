@@ -7,6 +7,7 @@ from typing import Any
 
 from ...spec.lang.errors import Span
 from ...spec.lang.stored_types import adopt_record_class
+from ...spec.lang.values import TotalOrder
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from .annotations import error_factory
@@ -58,6 +59,10 @@ def translate_python_constant(m: MethodContext, value: Any, span: Span) -> n.Exp
         return make_literal(m, value, span)
     if type(value) in (str, bytes):
         return make_string_literal(m, value, span)
+    if isinstance(value, TotalOrder) and value.index == 0:
+        order = m.declared.annotations.translate_sort_class(type(value))
+        assert isinstance(order, ir.ElementSort)
+        return n.LeastElement(order, span=span)
     if adopt_record_class(type(value)):
         sort = m.declared.annotations.translate_record_class(type(value), error_factory(span))
         return None if mutable_part_sorts(sort) else translate_initial_value(m, value, sort, span)

@@ -35,6 +35,7 @@ from ...spec.lang.values import Sort
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.sorts import NEVER, is_subsort
+from ..ir.walk import statements_in
 from .analysis.cross_step_aliases import CrossStepSharingFacts
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
@@ -46,6 +47,7 @@ from .diagnostics.advice import (
 from .python_sorts import (
     DictSort,
     FrozenDictSort,
+    MutableRecordSort,
     UnorderedListSort,
     can_hashing_raise,
     is_hashable,
@@ -197,6 +199,7 @@ class MethodContext:
         self.parameters: set[str] = set()
         self.choices: list[n.Parameter] | None = None  # those among ties, in an action
         self.evaluated: dict[ast.expr, n.Expr] = {}  # translated before their statement
+        self.drawn: dict[ast.Call, n.Expr] = {}  # see `constructs.draws`
         self.assigned_early: set[ast.NamedExpr] = set()
         self.after_name: str | None = None
         self.reads_after = after
@@ -227,6 +230,13 @@ class MethodContext:
     def is_in_value_returning_helper(self) -> bool:
         """Whether the statements become part of a helper that has a value."""
         return self.outermost_caller.pure is None and self.outermost_caller.result is not None
+
+    @property
+    def is_node_method(self) -> bool:
+        """Whether this is a method of a node class."""
+        receiver = self.callee.receiver
+        cls = receiver and self.declared.annotations.python_class_of_sort(receiver)
+        return hasattr(cls, "__node__")
 
     def assignable_locals(self, scope: Scope) -> set[str]:
         """Return the IR names of the locals whose value may change."""
@@ -478,6 +488,21 @@ class MethodContext:
         """Discard the narrowed sorts of these state fields."""
         for name in fields:
             scope.forget_narrowing(f"{self.self_name}.{name}")
+
+    def paths_through_objects(self, scope: Scope) -> set[str]:
+        """Return the narrowed paths that may go through a field of a mutable object."""
+        records = self.declared.annotations.records.values()
+        mutable = [x for x in records if isinstance(x, MutableRecordSort)]
+        steps = {x: x.removeprefix(f"{self.self_name}.").split(".")[1:] for x in scope.narrowed}
+        return {x for x in steps if any(r.field(name) for r in mutable for name in steps[x])}
+
+    def forget_assigned_attributes(self, body: Iterable[n.Stmt], scope: Scope) -> None:
+        """Discard the narrowing of the attributes that a callee's statements may assign."""
+        for s in statements_in(body) if self.paths_through_objects(scope) else ():
+            if (change := self.declared.changes.get(id(s.span))) is not None:
+                scope.forget_attribute(change.replaces or "")
+            elif isinstance(s, n.EffectCall):
+                self.forget_assigned_attributes(self.declared.functions[s.function].body, scope)
 
     # ------------------------------------------------------------------------------- mutable fields
     def mutable_field_kind(self, e: n.Expr) -> str | None:

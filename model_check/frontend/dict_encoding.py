@@ -12,7 +12,8 @@ from typing import TypeGuard
 from ...spec.lang.errors import Span
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from ..ir.walk import map_children, map_statement_expressions
+from ..ir.object_fields import substitute
+from ..ir.walk import map_children, map_statement_expressions, variable_names
 from .builders import (
     fresh_variable,
     make_bool_literal,
@@ -149,6 +150,14 @@ def rewrite_dicts_as_maps(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...
                 return n.MapPut(rewrite(g.domain), rewrite(key), rewrite(value), total, span=e.span)
             case n.Call() if given := match_dict_lookup(d, e):
                 return n.MapGet(rewrite(given[0]), rewrite(given[1]), e.sort, span=e.span)
+            case n.LetIn(name, n.TupleItem(n.Var(name=loop.name)) as key, body):
+                return rewrite(substitute(body, n.Var(name, key.sort), key))
+            case n.Fold(n.FoldOp.ANY, n.Eq(n.TupleItem(n.Var(pair), 0), key), [g]) if (
+                isinstance(g.domain.sort, DictSort)
+                and (g.name, g.where) == (pair, None)
+                and pair not in variable_names(key)
+            ):  # `key in d` reads one entry
+                return n.MapGet(rewrite(g.domain), rewrite(key), e.sort, span=e.span)
             case n.TupleItem(n.Var(name=loop.name), i) if isinstance(loop.domain.sort, DictSort):
                 opaque = n.Unwrap(e, e.sort, span=e.span)  # the value is no part of the key
                 return opaque if i else n.Var(loop.name, e.sort, span=e.span)

@@ -42,7 +42,7 @@ from .dispatch import (
     translate_expression,
     translate_value_or_condition,
 )
-from .python_sorts import mutable_part_sorts
+from .python_sorts import UnorderedListSort, mutable_part_sorts
 from .scope import LocalBinding, NameAllocator, Scope
 from .strict_evaluation import force_evaluation
 
@@ -145,6 +145,7 @@ def translate_effect_call(
                         scope.rebind(argument.id, LocalBinding(local.expr))
     args = _translate_arguments(m, callee, function, node, scope)
     m.forget_narrowing(function.writes, scope)  # the call invalidates the narrowing of these fields
+    m.forget_assigned_attributes(function.body, scope)
     return [n.EffectCall(function.name, args, span=m.span(node))]
 
 
@@ -457,6 +458,10 @@ def _result_sort(m: MethodContext) -> ir.Sort | None:
         raise Diagnostic.HELPER_WITHOUT_RETURN_TYPE.error(span_of(m.method), name=m.name)
     if returns is None or returns is type(None):
         return None
+    if isinstance(
+        sort := inferred_sort(m.declared.annotations, m.method, RESULT), UnorderedListSort
+    ):
+        return m.declared.annotations.note_python_sort_used(sort)
     return m.declared.annotations.translate_value_type(returns, m.error_factory(m.node.returns))
 
 

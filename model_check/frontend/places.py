@@ -127,6 +127,7 @@ def lower_in_place_change(
     while (found := _split_last_selector(d, place)) is not None:
         new, place = _rebuild_with_replaced_part(d, place, new, scope, at), found[0]
     d.changes[id(at)] = InPlaceChange(at, changed, str(sort), root, path, replaces, stored)
+    scope.forget_attribute(replaces or "")
     if isinstance(root, n.Field):
         m.check_may_write(node)
         return m.make_field_assignment(root.name, new, at)

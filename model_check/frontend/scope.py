@@ -93,6 +93,12 @@ class Scope:
         for text in self.narrowings_under(path):
             del self.narrowed[text]
 
+    def forget_attribute(self, name: str) -> None:
+        """Discard the narrowing of each path through an attribute that was assigned in some object.
+        Any name may stand for that object."""
+        for text in [x for x in self.narrowed if name in x.split(".")[1:]]:
+            del self.narrowed[text]
+
     def narrowings_under(self, path: str) -> dict[str, Sort]:
         """Return the narrowed sorts of a name or attribute path, and of the paths below it."""
         return {t: s for t, s in self.narrowed.items() if t == path or t.startswith(f"{path}.")}

@@ -2,25 +2,35 @@
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Iterator
+from copy import copy
 from enum import Enum
 from functools import cache
+from inspect import getattr_static
+from math import prod
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
 from . import cluster_model
+from .callees import named_objects, names_in, reachable_functions
 from .diagnostics import Diagnostic
+from .draws import DRAWS, count_options, draws_in
 from .errors import Span
 from .instantiation import instantiate
-from .node import Node, node_types, overrides
+from .node import HANDLERS, Node, node_types, overrides
 from .protocol import Protocol
+from .resolution import resolve_expression
 from .restriction import restrict, trust
-from .source import called_from, class_span, hints_of, show_type
+from .source import called_from, class_span, hints_of, method_ast, show_type, statements_in
 from .stored_types import nested_types
-from .values import Map, Set, Sort
+from .values import Const, Map, Set, Sort
 
 __all__ = ["Cluster", "check_requests", "is_in_cluster_model"]
 
 N_co = TypeVar("N_co", bound="Node[Any, Any]", covariant=True)
+
+MAX_OUTCOMES = 128
+"""The most random outcomes of a handler. Each of its steps is tried once for each."""
 
 WITHOUT_ACTION = {
     "restart": "no node restarts",
@@ -115,22 +125,70 @@ def cluster_of(node_class: type[Any]) -> type[Any]:
         Output=types.output,
         new_node=node_class,
         request_type=types.request,
+        outcome_count=_count_outcomes(node_class),
     )
+    parents = [cluster_of(x) for x in node_class.__bases__ if Node in x.__mro__[1:]]
     layers = {
+        model.DrawsOnMessage: bool(_draws_of(node_class, "on_message")),
+        model.DrawsOnTimeout: bool(_draws_of(node_class, "on_timeout")),
+        model.DrawsOnRequest: bool(_draws_of(node_class, "on_request")),
+        model.DrawsOnStart: bool(_draws_of(node_class, "on_start")),
+        model.Choices: any(hasattr(x, "draw_below") for x in parents),
         model.Startup: overrides(node_class, "on_start"),
         model.Outputs: types.output is not None,
         model.ElementRequests: _is_enumerated(types.request),
+        model.BoolRequests: types.request is bool,
         model.Requests: types.request is not None,
         model.Timers: types.timer is not None,
         model.Nodes: True,
     }
-    parents = [cluster_of(x) for x in node_class.__bases__ if Node in x.__mro__[1:]]
     members = {"__module__": model.__name__, "__qualname__": "Nodes", "node_class": node_class}
+    members |= _copy_constants(node_class)
     members["__doc__"] = model.Nodes.__doc__
     if not overrides(node_class, "on_message"):
         members["receive"] = None
     bases = (*(layer for layer, is_needed in layers.items() if is_needed), *parents, Cluster)
     return type(f"Cluster[{node_class.__name__}]", bases, members)
+
+
+def _copy_constants(node_class: type[Any]) -> dict[str, Const[Any]]:
+    """Return the constants of a node class, for its cluster: models bind those of a protocol."""
+    found = {name: getattr_static(node_class, name) for name in dir(node_class)}
+    return {name: copy(x) for name, x in found.items() if isinstance(x, Const)}
+
+
+def _draws_of(node_class: type[Any], handler: str) -> list[ast.Call]:
+    """Return the calls of ``random`` in a handler, and in the functions that it may call."""
+    functions = reachable_functions(node_class)
+    if not any(DRAWS.keys() & set(names_in(f.__code__)) for f in functions):
+        return []
+    reached = [f for f in functions if f.__name__ == handler]
+    for caller in reached:  # the list grows during iteration
+        names, objects = set(names_in(caller.__code__)), named_objects(caller)
+        called = (f for f in functions if f.__name__ in names or f in objects)
+        reached += [f for f in called if f not in reached]
+    return [
+        call
+        for f in reached
+        for statement in statements_in(method_ast(f))
+        if isinstance(statement, ast.stmt)
+        for call in draws_in(statement, method_ast(f))
+        if resolve_expression(f, call.func) in DRAWS.values()
+    ]
+
+
+def _count_outcomes(node_class: type[Any]) -> int:
+    """Return how many outcomes a handler can have if it evaluates each of its draws once."""
+    count = max(prod(map(count_options, _draws_of(node_class, x))) for x in HANDLERS)
+    if count > MAX_OUTCOMES:
+        raise Diagnostic.NODE_CLASS.error(
+            class_span(node_class),
+            cls=node_class.__name__,
+            problem=f"has a handler with {count:,} random outcomes, and the most is {MAX_OUTCOMES}",
+            advice="draw from fewer options; draw a delay in the call of set_timer(), where the "
+            "model ignores it",
+        )
+    return count
 
 
 def is_in_cluster_model(at: Span | None) -> bool:
@@ -152,7 +210,7 @@ def check_requests(cluster: Any) -> None:
     for part in parts:  # the list grows during iteration
         for hint in hints_of(part).values() if hasattr(part, "__record__") else ():
             parts += (x for x in nested_types(hint) if x not in parts)
-    is_finite = kind is not bool and not any(x in parts for x in (int, str, bytes, ...))
+    is_finite = not any(x in parts for x in (int, str, bytes, ...))
     if code.co_filename == cluster_model.__file__ and not is_finite:
         raise Diagnostic.NODE_CLASS.error(
             class_span(cluster),

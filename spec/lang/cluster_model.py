@@ -26,6 +26,7 @@ Request: TypeAlias = Any
 Output: TypeAlias = Any
 new_node: Any = None
 request_type: Any = None
+outcome_count = 1
 
 
 class Nodes(Protocol):
@@ -120,6 +121,13 @@ class ElementRequests(Requests):
         return frozenset(request_type)
 
 
+class BoolRequests(Requests):
+    """The same, if a request is a bool."""
+
+    def requests(self, node: Id) -> frozenset[Request]:
+        return frozenset({False, True})
+
+
 class Outputs(Nodes):
     """The layer for a node class that declares the type of its outputs."""
 
@@ -157,3 +165,79 @@ class Startup(Nodes):
     def _crash(self, node: Id) -> None:
         super()._crash(node)
         self.nodes[node].on_start()
+
+
+class Choices(Nodes):
+    """The layer for a node class that calls ``random`` (:mod:`.draws`).
+
+    An action whose handler may draw has a further parameter. Its digits, in a mixed radix, are the
+    numbers that the handler draws. Both fields are 0 between steps.
+    """
+
+    undrawn: int  # the digits that are left
+    outcomes_left: int  # the product of the radices that they can still have
+
+    max_outcomes = outcome_count
+
+    def init(self) -> None:
+        super().init()
+        self.undrawn = 0
+        self.outcomes_left = 0
+
+    def _begin_draws(self, draw: int) -> None:
+        self.undrawn = draw
+        self.outcomes_left = self.max_outcomes
+
+    def _end_draws(self) -> None:
+        require(self.undrawn == 0)  # one value of the parameter for each outcome
+        self.outcomes_left = 0
+
+    def draw_below(self, count: int) -> int:
+        assert count <= self.outcomes_left
+        number = self.undrawn % count
+        self.undrawn //= count
+        self.outcomes_left //= count
+        return number
+
+
+class DrawsOnMessage(Choices):
+    @action
+    def receive(self, node: Id, sender: Id, message: Message, draw: int) -> None:  # type: ignore[override]  # one more
+        require(draw in range(self.max_outcomes))
+        self._begin_draws(draw)
+        super().receive(node, sender, message)
+        self._end_draws()
+
+
+class DrawsOnTimeout(Choices, Timers):
+    @action
+    def timeout(self, node: Id, timer: Timer, draw: int) -> None:  # type: ignore[override]  # one more
+        require(draw in range(self.max_outcomes))
+        self._begin_draws(draw)
+        super().timeout(node, timer)
+        self._end_draws()
+
+
+class DrawsOnRequest(Choices, Requests):
+    @action
+    def request(self, node: Id, request: Request, draw: int) -> None:  # type: ignore[override]  # one more
+        require(draw in range(self.max_outcomes))
+        self._begin_draws(draw)
+        super().request(node, request)
+        self._end_draws()
+
+
+class DrawsOnStart(Choices, Startup):
+    @action
+    def start(self, node: Id, draw: int) -> None:  # type: ignore[override]  # one more
+        require(draw in range(self.max_outcomes))
+        self._begin_draws(draw)
+        super().start(node)
+        self._end_draws()
+
+    @action
+    def restart(self, node: Id, draw: int) -> None:  # type: ignore[override]  # one more
+        require(draw in range(self.max_outcomes))
+        self._begin_draws(draw)
+        super().restart(node)
+        self._end_draws()

@@ -792,6 +792,16 @@ class Diagnostic(Enum):
         "this `while` has not ended after {limit} iterations",
         "make sure that it ends; write a longer loop as `for i in range(...)` with `break`",
     )
+    TIE = (
+        "BP522",
+        "{name}() finds {one} and {other} equally good, so its result depends on their order",
+        "add what tells them apart to the key, or take the {name}() of the parts that you use",
+    )
+    TOO_MANY_OUTCOMES = (
+        "BP523",
+        "the model cannot try every result of this random choice: {problem}",
+        "{advice}",
+    )
     # ------------------------------------------------------------------------ BP6xx models
     SORT_WITHOUT_SIZE = (
         "BP601",

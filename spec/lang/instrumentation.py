@@ -5,6 +5,7 @@ end, because in protocols it comes from ``log[i - 1]`` at the first entry. So th
 recompiled from their source with a check on each index and slice. Recompilation also makes
 ``implies(p, q)`` short-circuit like ``and``, counts the depth of a ``@recursive`` helper and the
 iterations of a ``while``, and lets a step choose the order of a set for ``max`` (:mod:`.ties`).
+In a model, it replaces calls of ``random`` (:mod:`.draws`) and silences loggers.
 """
 
 from __future__ import annotations
@@ -22,13 +23,15 @@ from weakref import WeakSet
 from .bytecode import compiled_functions
 from .callees import reachable_functions
 from .diagnostics import Diagnostic
+from .draws import count_options, draws_in, is_draw, prepare_draw
 from .errors import SpecError
+from .logging_calls import LEVELS, silence_in_model
 from .mistakes import NegativeBound
 from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
 from .source import module_text
-from .ties import best_elements, chosen_first, is_keyed_call
+from .ties import best_elements, chosen_first, is_keyed_call, only_best, source_of_values
 
 __all__ = [
     "BEST_ELEMENTS",
@@ -45,6 +48,7 @@ CHECKED_INDEX, CHECKED_SLICE = "__item_from_start__", "__part_from_start__"
 ENTER_RECURSION = "__one_call_deeper__"
 CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
 CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
+ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
@@ -125,6 +129,7 @@ class _Instrumenter(ast.NodeTransformer):
     def __init__(self, implications: frozenset[str], limit: Limit | None = None) -> None:
         self.implications = implications
         self.limit = limit
+        self.sources: dict[ast.AST, list[ast.expr]] = {}  # of keyed calls: `self`, the collection
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return node
@@ -146,6 +151,15 @@ class _Instrumenter(ast.NodeTransformer):
         return node
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
+        parts = list(ast.walk(node))
+        for call in filter(is_keyed_call, parts if node.args.args else ()):
+            assert isinstance(call, ast.Call)
+            if (source := source_of_values(node, call.args[0])) is not None:
+                is_view = isinstance(source, ast.Call | ast.SetComp)
+                owner = ast.Name(node.args.args[0].arg, ast.Load())
+                self.sources[call] = [owner, ast.Dict([], []) if is_view else source]
+        if any(map(is_draw, parts)):
+            _prepare_draws(node)
         node.body = list(map(self.visit, node.body))
         first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
         if self.limit is not None and self.limit[0] == first:
@@ -170,7 +184,14 @@ class _Instrumenter(ast.NodeTransformer):
         if is_keyed_call(node):
             position: Any = node.lineno, node.col_offset
             node.args = [_call(CHOSEN_FIRST, [node.args[0], ast.Constant(position)], node)]
+        if node in self.sources:
+            arguments = [node.func, *self.sources[node], *node.args]
+            call = ast.Call(ast.Name(ONLY_BEST, ast.Load()), arguments, node.keywords)
+            return ast.fix_missing_locations(ast.copy_location(call, node))
         match node:
+            case ast.Call(ast.Attribute(ast.Name() as owner, level)) if level in LEVELS:
+                node.func = _call(SILENCE, [owner, ast.Constant(level)], node.func)
+                return node
             case ast.Call(ast.Name(name), [premise, conclusion], []) if (
                 name in self.implications and not any(isinstance(x, ast.Starred) for x in node.args)
             ):
@@ -199,6 +220,19 @@ class _Instrumenter(ast.NodeTransformer):
         return _call(CHECKED_SLICE, [node.value, *given, ast.Constant(computed)], node)
 
 
+def _prepare_draws(function: ast.FunctionDef) -> None:
+    """Make each statement draw before it begins: ``f = prepare_draw(random.choice, 2); f(...)``."""
+    blocks = (getattr(x, name, None) for x in ast.walk(function) for name in ("body", "orelse"))
+    for block in [x for x in blocks if isinstance(x, list)]:
+        for statement in list(block):
+            for call in draws_in(statement, function):
+                name = f"__draw_{call.lineno}_{call.col_offset}__"
+                drawn = _call(PREPARE_DRAW, [call.func, ast.Constant(count_options(call))], call)
+                first = ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], drawn), call)
+                block.insert(block.index(statement), ast.fix_missing_locations(first))
+                call.func = ast.copy_location(ast.Name(name, ast.Load()), call.func)
+
+
 def instrument_statements(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
     """Return an instrumented copy of some statements of a method."""
     return [_Instrumenter(_aliases_of_implies(method)).visit(s) for s in copy.deepcopy(body)]
@@ -225,6 +259,9 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             CHOSEN_FIRST: chosen_first,
             BEST_ELEMENTS: best_elements,
             INTERVAL: _interval,
+            ONLY_BEST: only_best,
+            PREPARE_DRAW: prepare_draw,
+            SILENCE: silence_in_model,
         }
     )
     return names

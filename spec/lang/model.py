@@ -311,7 +311,7 @@ def is_class(given: object, base: type[K]) -> TypeGuard[type[K]]:
     return isinstance(given, type) and issubclass(given, base)
 
 
-def constants_of(protocol: type[Protocol]) -> dict[str, Const[Any]]:
+def constants_of(protocol: type[Any]) -> dict[str, Const[Any]]:
     """Return the constants that the protocol and those it refines declare, base class first."""
     found: dict[str, Const[Any]] = {}
     for cls in reversed(protocol.__mro__):

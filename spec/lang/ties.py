@@ -3,6 +3,9 @@
 Python returns the first of several best elements, and a set has no defined order. So the result
 becomes a further parameter of the action, and every best element is tried. Plain Python runs the
 user's own call with the chosen element moved to the front.
+
+A handler of node code has no such parameter. There, a tie between different values is a run-time
+error, so the result never depends on the order.
 """
 
 from __future__ import annotations
@@ -16,13 +19,23 @@ from functools import lru_cache
 from types import GenericAlias
 from typing import Any, NamedTuple, cast, get_args, get_origin
 
+from .diagnostics import Diagnostic
 from .errors import SpecError
 from .protocol import Disabled, Protocol, persistence
 from .resolution import local_names, resolve_expression
-from .source import hints_of, method_ast, written_hints_of
+from .source import called_from, hints_of, method_ast, written_hints_of
 from .values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 
-__all__ = ["CHOSEN", "TieChoice", "best_elements", "chosen_first", "is_keyed_call", "tie_choices"]
+__all__ = [
+    "CHOSEN",
+    "TieChoice",
+    "best_elements",
+    "chosen_first",
+    "is_keyed_call",
+    "only_best",
+    "source_of_values",
+    "tie_choices",
+]
 
 Position = tuple[int, int]
 
@@ -88,6 +101,60 @@ def best_elements(
         return [None]
     extremum(listed, key=key)  # an error if there is none
     return [x for x in listed if extremum([x, *listed], key=key) is x]
+
+
+def source_of_values(function: ast.AST, values: ast.expr) -> ast.expr | None:
+    """Return the collection whose order the argument of a keyed call has: a view of a dict, or a
+    dotted name. Return None if that is not evident."""
+    match values:
+        case ast.Call(ast.Attribute(_, "keys" | "values" | "items"), [], []) | ast.SetComp():
+            return values
+        case (
+            ast.ListComp(_, [ast.comprehension(_, inner)])
+            | ast.GeneratorExp(_, [ast.comprehension(_, inner)])
+            | ast.Call(ast.Name("list"), [inner], [])
+        ):
+            return source_of_values(function, inner)
+        case ast.Name(name):
+            stores = (x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id == name)
+            match [x for x in stores if isinstance(x.ctx, ast.Store)]:
+                case [store] if (value := _value_assigned_to(function, store)) is not None:
+                    is_view = (
+                        isinstance(value, ast.ListComp | ast.Call) and value.lineno < values.lineno
+                    )
+                    return (is_view and source_of_values(function, value)) or values
+                case _:
+                    return values
+        case ast.Attribute(ast.Name()):
+            return values
+        case _:
+            return None
+
+
+def _value_assigned_to(function: ast.AST, target: ast.Name) -> ast.expr | None:
+    assignments = (x for x in ast.walk(function) if isinstance(x, ast.Assign))
+    return next((x.value for x in assignments if x.targets == [target]), None)
+
+
+def only_best(
+    extremum: Callable[..., Any], owner: object, source: object, values: Any, **keywords: Any
+) -> Any:
+    """Call ``max`` or ``min`` in a method of ``owner``. ``source`` is the value of
+    :func:`source_of_values`, or an empty dict for a view.
+
+    **Errors** BP522 for a tie between different values of a node's set or dict.
+    """
+    is_sort = isinstance(source, type) and issubclass(source, Sort)
+    is_unordered = isinstance(source, set | frozenset | dict) or (
+        is_sort and not issubclass(cast("Any", source), TotalOrder)
+    )
+    if not (is_unordered and hasattr(owner, "__node__") and extremum in (max, min)):
+        return extremum(values, **keywords)
+    first, *others = best_elements(extremum, values, keywords["key"], "default" in keywords)
+    if tied := [x for x in others if x != first]:
+        one, other = sorted(map(repr, (first, tied[0])))
+        raise Diagnostic.TIE.error(called_from(), name=extremum.__name__, one=one, other=other)
+    return first
 
 
 def tie_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:

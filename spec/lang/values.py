@@ -167,7 +167,7 @@ class TotalOrder(Sort):
     @classmethod
     def first(cls) -> Self:
         """Return the least element."""
-        return elements(cls)[0]
+        return cls.element(0)
 
     def _index_of_comparable(self, other: object) -> int:
         if type(other) is not type(self):

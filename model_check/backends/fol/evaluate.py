@@ -17,6 +17,7 @@ from functools import cache, cached_property, partial
 from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir.sorts import (
@@ -898,10 +899,15 @@ class SymbolicEvaluator:
     def raise_unsupported(self, node: n.Node, what: str) -> NoReturn:
         """Raise Unsupported at the location of a node."""
         excerpt = "" if node.span is n.NOWHERE else f"\n{node.span.excerpt()}"
-        raise Unsupported(
-            f"{node.span}: no first-order form: {what}{excerpt}\n    = `prove --bounded` supports "
-            "it, for the instances of the proof"
-        )
+        other = "`prove --bounded` supports it, for the instances of the proof"
+        if self.is_node_code:
+            other = "`check`, `sweep` and `run` support it"
+        raise Unsupported(f"{node.span}: no first-order form: {what}{excerpt}\n    = {other}")
+
+    @cached_property
+    def is_node_code(self) -> bool:
+        """Whether the specification is a cluster of nodes."""
+        return any(is_in_cluster_model(f.span) for f in self.spec.fields)
 
 
 # -------------------------------------------------------------------------------------- helpers

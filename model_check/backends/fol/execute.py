@@ -8,18 +8,21 @@ one, its weakest precondition, and no frame conditions are needed.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import assert_never
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError
+from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
+from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
 from .loops import REFUSAL, encode_loop
+from .merge_loops import key_of_round
 from .search_loops import rewrite_search_loop
 from .signature import NoFirstOrderEncodingError
 from .terms import Term
@@ -46,6 +49,11 @@ from .values import (
 __all__ = ["SymbolicActionResult", "execute_symbolically"]
 
 BEFOREHAND = "compute the new value by a comprehension or `max`, and assign it once"
+NODE_LOOPS = (
+    "a loop whose rounds depend on each other. The prover reads loops that send, output, count, "
+    "append to a log, or set one entry of a dict for each key; otherwise handle one element in "
+    "each message or timeout, or use a slice or a comprehension"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -242,6 +250,25 @@ class _SymbolicExecutor:
 
     # ------------------------------------------------------------------------------- loops
     def execute_loop(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
+        """Execute a loop as it is, or else the simpler statements to which it can be rewritten."""
+        collected, conditions = len(self.ev.obligations), len(self.ev.context)
+        try:
+            return self.execute_iterations(s, run, path)
+        except Unsupported:
+            del self.ev.obligations[collected:], self.ev.context[conditions:]
+            if (block := rewrite_loop(s, run.env.names)) is not None:
+                with suppress(Unsupported):
+                    after = run
+                    for x in block:
+                        after = self.execute_statement(x, after, path)
+                    fields = {f: after.env.fields[f] for f in run.env.fields}
+                    names = {x: after.env.names[x] for x in run.env.names}
+                    return replace(after, env=replace(after.env, names=names, fields=fields))
+            if self.ev.is_node_code:
+                self.ev.raise_unsupported(s, NODE_LOOPS)
+            raise
+
+    def execute_iterations(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute all iterations at once: each field gets their combined effect.
 
         The iterations must write different locations, and must not read what others write.
@@ -568,11 +595,9 @@ def _puts_entry_for_round(loop: n.Loop, s: n.Assign) -> bool:
     if len(writes) > 1 or any(isinstance(x, n.Loop) for x in inside):
         return False
     match s.value:
-        case n.WithElement(
-            n.Fold(n.FoldOp.SET, entry, (g,)), n.Tuple((n.Var(loop.name) as key, _))
-        ):
+        case n.WithElement(n.Fold(n.FoldOp.SET, entry, (g,)), n.Tuple((key, _))):
             others = n.Not(n.Eq(n.TupleItem(entry, 0, key.sort), key))
-            return (entry, g.domain, g.where) == (
+            return key_of_round(loop, key) and (entry, g.domain, g.where) == (
                 n.Var(g.name, g.sort),
                 n.Field(s.field, g.domain.sort),
                 others,

@@ -9,24 +9,21 @@ from ...ir import sorts as ir
 from ..coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import translate_expression, translate_value_or_condition
-from ..python_sorts import MutableRecordSort
 from ..scope import Scope, dotted_path
 
 __all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path", "split_isinstance_by_class"]
 
 
 def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
-    """Return the dotted path of a name or attribute, unless its value could change without an
-    assignment to that path: it goes through a property or a mutable object."""
+    """Return the dotted path of a name or attribute, unless it goes through a property. For
+    one through a mutable object, see :meth:`~..scope.Scope.forget_attribute`."""
     path, records = dotted_path(node), m.declared.annotations.records
     for name in (path or "").split(".")[1:]:
         if any(
             isinstance(getattr_static(x, name), property) for x in (m.declared.protocol, *records)
         ):
             return None
-    steps = (path or "").split(".")[1 + (path or "").startswith(f"{m.self_name}.") :]
-    mutable = [x for x in records.values() if isinstance(x, MutableRecordSort)]
-    return None if any(x.field(name) for x in mutable for name in steps) else path
+    return path
 
 
 def split_isinstance_by_class(m: MethodContext, test: ast.expr, scope: Scope) -> ast.expr | None:

@@ -36,7 +36,7 @@ from ..dispatch import (
     translate_expression,
     translate_value_or_condition,
 )
-from ..places import ELEMENT, make_alias_to_place
+from ..places import ELEMENT, make_alias_to_place, save_in_temporary
 from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, Scope
 from . import networks
@@ -449,6 +449,8 @@ def _unpack_tuple(
     if isinstance(value, ast.Tuple) and _can_assign_sequentially(m, target.elts, value.elts, scope):
         pairs = zip(target.elts, value.elts, strict=True)
         return [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
+    if (saved := _assign_after_saving_values(m, target, value, scope, node)) is not None:
+        return saved
     e = translate_expression(m, value, scope)
     name = "_".join(getattr(x, "id", "item") for x in target.elts)
     whole = n.Var(scope.names.fresh(name), e.sort, span=m.span(value))
@@ -469,6 +471,31 @@ def _unpack_tuple(
         if not (isinstance(part, ast.Name) and part.id == "_" and not reads_name(m, "_")):
             result += _assign_to_target(m, part, m.wrap_ir_in_ast_node(item, part), scope, node)
     return result
+
+
+def _assign_after_saving_values(
+    m: MethodContext, target: ast.Tuple, value: ast.expr, scope: Scope, node: ast.stmt
+) -> list[n.Stmt] | None:
+    """Translate ``a, b = x, y`` by saving the immutable values first; return None if the others
+    cannot then be assigned in turn."""
+    if not isinstance(value, ast.Tuple) or any(isinstance(x, ast.Starred) for x in value.elts):
+        return None
+    result: list[n.Stmt] = []
+    values: list[ast.expr] = []
+    names = scope.names.copy()
+    for item in value.elts:
+        e = translate_expression(m, item, scope)
+        is_object = mutable_part_sorts(e.sort) or m.mutable_field_kind(e)
+        if is_object or is_mutable_set(item, scope) or has_unknown_element_sort(e.sort):
+            values.append(item)
+        else:
+            values.append(m.wrap_ir_in_ast_node(save_in_temporary(m, e, scope, result), item))
+    has_objects = any(x in value.elts for x in values)
+    if not has_objects or not _can_assign_sequentially(m, target.elts, values, scope):
+        scope.names.restore(names)
+        return None
+    pairs = zip(target.elts, values, strict=True)
+    return result + [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
 
 
 def _split_sequence_for_unpacking(

@@ -29,6 +29,7 @@ from ..strict_evaluation import make_type_test_evaluate_operand
 from . import networks
 from .calls import is_super
 from .collections import translate_iterable
+from .logging_calls import translate_logging_call
 from .names import resolve_method
 
 STATE_OPERATIONS = ("add", "discard", "remove", "send", "receive")
@@ -41,6 +42,8 @@ def translate_expression_statement(m: MethodContext, node: ast.Expr, scope: Scop
             return []  # as `pass`
         case ast.Call(func=func) as call if m.resolve_object(func, scope) is require:
             return _translate_require(m, call, scope)
+        case ast.Call() as call if (logged := translate_logging_call(m, call, scope)) is not None:
+            return logged
         case ast.Call(func=ast.Attribute(value=of, attr=name) as func) as call:
             if is_super(m, of, scope):
                 return translate_effect_call(

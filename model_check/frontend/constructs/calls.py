@@ -78,10 +78,12 @@ from .dicts import (
     translate_frozen_dict,
 )
 from .division import translate_ceil_or_floor
+from .draws import is_random_function, translate_draw
 from .lists import translate_count_or_index
 from .names import resolve_method, resolve_record_member
 from .networks import make_deliverable_messages_expr, resolve_network_field
 from .node_code import recovery_as_constructor
+from .only_best import is_over_collection_of_node, translate_only_best
 from .set_functions import READERS, make_record_copy_with_keywords, translate_dataclass_replace
 
 __all__ = ["is_super", "translate_map_comprehension"]
@@ -93,6 +95,8 @@ LIBRARY_FUNCTIONS = (dataclasses.replace, copy.deepcopy, deque, Counter, math.ce
 def translate_call(
     m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
+    if is_random_function(m, m.resolve_object(node.func, scope)):
+        return translate_draw(m, node, scope)
     match node.func:
         case ast.Name(id=name) if name not in scope.locals:
             return _translate_global_call(m, name, node, scope, expect)
@@ -119,6 +123,8 @@ def _translate_global_call(
     """Translate a call of a global name."""
     value = m.resolve_object(node.func, scope)
     if (known := builtin_name(value)) is not None:
+        if is_over_collection_of_node(m, node, scope):
+            return translate_only_best(m, known, node, scope)
         return BUILTINS[known](m, node, scope, expect)
     if value is FrozenDict:
         return translate_frozen_dict(m, node, scope, expect)

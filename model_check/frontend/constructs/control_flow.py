@@ -13,6 +13,7 @@ from ....spec.lang.errors import ErrorCollector, Span, SpecError
 from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.object_fields import split_object_fields
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
@@ -41,7 +42,7 @@ from ..jumps import (
     lower_search_loop_to_any,
     replace_jumps,
 )
-from ..python_sorts import MutableSetSort
+from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort
 from ..scope import Scope
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
@@ -178,9 +179,7 @@ def _translate_for_without_else(
         return [*before, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
     if not is_ordered_domain(found.domain):
-        body = rewrite_dicts_as_maps(m.declared, loop)
-        reason = find_order_dependence(loop.name, body, kept, m.declared.functions.__getitem__)
-        if reason is not None:
+        if (reason := _explain_order_dependence(m, loop, kept)) is not None:
             shown = ast.unparse(node.iter)
             error = m.make_error(
                 Diagnostic.LOOP_ORDER,
@@ -188,8 +187,23 @@ def _translate_for_without_else(
                 reason=reason,
                 domain=shown,
             )
-            raise error.advised(advise_on_unordered_loop(node, reason))
+            raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, shown))
     return [*before, loop]
+
+
+def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) -> str | None:
+    """Explain why the iterations of a loop interfere, or return None."""
+    function = m.declared.functions.__getitem__
+    body = rewrite_dicts_as_maps(m.declared, loop)
+    reason = find_order_dependence(loop.name, body, kept, function)
+    if reason is not None and (split := split_object_fields(loop, function)) is not None:
+        reason = _explain_order_dependence(m, split.loop, kept)
+    return reason.replace("self.nodes.", "self.") if reason and m.is_node_method else reason
+
+
+def _advise_node(m: MethodContext, domain: str) -> str | None:
+    advice = f"loop over `sorted({domain})`, or let each round set only its own entry of a dict"
+    return advice if m.is_node_method else None
 
 
 def _defined_locals(m: MethodContext, scope: Scope) -> set[str]:
@@ -253,6 +267,7 @@ def _translate_loop(
 ) -> n.Loop:
     """Translate a loop whose body may still have jumps, and update the scope for what follows."""
     changed = {*_assigned_names(body), *_possibly_assigned_field_paths(m, body, scope)}
+    changed |= m.paths_through_objects(scope)
     note_locals_bound_to_sets(node, scope)
     scope.maybe_unassigned |= _guarded_case_capture_names(body) & scope.locals.keys()
     jumps = any(isinstance(x, ast.Break | ast.Continue) for s in body for x in ast.walk(s))
@@ -384,8 +399,27 @@ def _translate_return_value(
     elif m.pure == "leads_to" and isinstance(node, ast.Tuple) and len(node.elts) == 2:
         parts = [translate_value_or_condition(m, x, scope, ir.BOOL) for x in node.elts]
         result = n.Tuple(tuple(parts), sort, span=m.span(node))
+    elif isinstance(sort, ListSort | UnorderedListSort):
+        return _translate_returned_list(m, node, sort, scope)
     else:
         return translate_expression(m, node, scope, sort)
     m.returns_truth_only |= any(map(m.is_usable_only_as_condition, parts))
     m.returned_locals.update(possible_result_variables(result))
     return result
+
+
+def _translate_returned_list(
+    m: MethodContext, node: ast.expr, sort: ListSort | UnorderedListSort, scope: Scope
+) -> n.Expr:
+    """Translate a returned list. If it has no order, the helper is translated again with that as
+    its result."""
+    if isinstance(sort, UnorderedListSort):
+        return m.coerce(translate_expression(m, node, scope), sort, node)
+    try:
+        return translate_expression(m, node, scope, sort)
+    except SpecError:
+        with suppress(SpecError):
+            found = translate_expression(m, node, scope).sort
+            if isinstance(found, UnorderedListSort) and found.of == sort.of:
+                record_possible_sort(m.declared.annotations, m.method, RESULT, found)
+        raise

@@ -37,6 +37,7 @@ from ..dispatch import register_expression, translate_expression
 from ..functions import translate_value_returning_call
 from ..python_sorts import mutable_part_sorts
 from ..scope import Scope
+from ..strict_evaluation import force_evaluation
 
 __all__ = [
     "make_record_field_access",
@@ -160,7 +161,22 @@ def translate_attribute(
         return translate_value_returning_call(
             m, callee, _wrap_in_call_node(node), scope, False, node.value
         )
+    if (constant := _translate_constant_of_node(m, of, node)) is not None:
+        return force_evaluation(of, constant)
     return make_record_field_access(m, of, node.attr, node)
+
+
+def _translate_constant_of_node(m: MethodContext, of: n.Expr, node: ast.Attribute) -> n.Expr | None:
+    """Translate an attribute of a node class that is no field: a ``Const``, or a fixed value."""
+    cls = m.declared.annotations.python_class_of_sort(of.sort)
+    if cls is None or not hasattr(cls, "__node__") or not isinstance(of.sort, ir.RecordSort):
+        return None
+    if of.sort.field(node.attr) is not None:
+        return None
+    value = getattr_static(cls, node.attr)
+    if isinstance(value, Const) and node.attr in m.declared.constants:
+        return n.Constant(node.attr, m.declared.constants[node.attr], span=m.span(node))
+    return _translate_python_object(m, value, m.span(node))
 
 
 def _wrap_in_call_node(node: ast.Attribute) -> ast.Call:

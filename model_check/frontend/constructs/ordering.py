@@ -32,6 +32,7 @@ from .collections import iterable_to_generators, translate_to_generators_and_ele
 __all__ = [
     "build_insertion_sort",
     "make_lexicographic_comparison",
+    "split_key_function",
     "translate_min_max_by_key",
     "translate_nondeterministic_tie_break",
 ]  # fmt: skip
@@ -100,19 +101,24 @@ def _parse_keyword_arguments(
     return {k.arg or "": k.value for k in node.keywords}
 
 
-def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scope) -> Key:
-    """Return the function that builds the key of an element: a lambda's body, or a call."""
+def split_key_function(m: MethodContext, node: ast.expr) -> tuple[str, ast.expr]:
+    """Return a name for an element, and its key: a lambda's body, or a call."""
     match node:
-        case None:
-            return lambda x: x
         case ast.Lambda(ast.arguments([], [ast.arg(name)], None, [], [], None, []), body):
-            pass
+            return name, body
         case ast.Name() | ast.Attribute(ast.Name()):  # see `_force_method_lookup`
             name = "the element"
             call = ast.Call(node, [ast.copy_location(ast.Name(name, ast.Load()), node)], [])
-            body = ast.copy_location(call, node)
+            return name, ast.copy_location(call, node)
         case _:
             raise m.unsupported_error(node, "this key", "write `key=lambda x: ...`")
+
+
+def _translate_key_function(m: MethodContext, node: ast.expr | None, scope: Scope) -> Key:
+    """Return the function that builds the key of an element."""
+    if node is None:
+        return lambda x: x
+    name, body = split_key_function(m, node)
 
     def key_of(x: n.Expr) -> n.Expr:
         inner = scope.fork_with_binding(name, x)
@@ -225,6 +231,11 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
         ast.copy_location(ast.Tuple(node.args, ast.Load()), node) if node.args[1:] else node.args[0]
     )
     rounds, value, ordered = _iterable_to_single_generator(m, values, scope)
+    if "key" in given and not ordered and m.is_node_method:
+        advice = f"give {name}() a set or dict, its `.values()`, or a comprehension over one"
+        raise m.make_error(
+            Diagnostic.ORDER_DEPENDENT, node, name=name, values=ast.unparse(values), advice=advice
+        )
     if "key" in given and not ordered:
         advice = (
             f"take the best key first, `top = {name}(<key of x> for x in ...)`; then use `top`, or "

@@ -12,6 +12,7 @@ import inspect
 
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.draws import DRAWS, count_options, draws_in
 from ....spec.lang.errors import SpecError
 from ....spec.lang.source import span_of
 from ...ir import nodes as n
@@ -55,7 +56,7 @@ def translate_leading_effects(
 ) -> tuple[list[n.Stmt], bool]:
     """Translate the side effects with which a statement begins. Return their statements, and
     whether nothing else is left of it."""
-    result: list[n.Stmt] = []
+    result = _translate_draws(m, node, scope)
     whole = node.value if isinstance(node, ast.Expr) else None
     if isinstance(node, ast.Assign):
         m.evaluated.pop(node.value, None)
@@ -77,6 +78,22 @@ def translate_leading_effects(
     if isinstance(node, ast.Assign):
         result += _translate_setdefault_target(m, node, scope)
     return result, False
+
+
+def _translate_draws(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.Stmt]:
+    """Draw a number for each random choice of a statement (:mod:`.draws`)."""
+    draw = getattr_static(m.declared.protocol, "draw_below")
+    result: list[n.Stmt] = []
+    for call in draws_in(node, m.node) if draw else ():
+        if m.resolve_object(call.func, scope) in DRAWS.values():
+            m.check_may_write(call)
+            count = ast.copy_location(ast.Constant(count_options(call)), call)
+            drawing = ast.copy_location(ast.Call(call.func, [count], []), call)
+            statements, number = _inline_helper_call(m, Callee(draw), None, drawing, scope)
+            assert number is not None
+            result += statements
+            m.drawn[call] = number
+    return result
 
 
 def _translate_setdefault_target(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
@@ -242,6 +259,7 @@ def _inline_helper_call(
     m.reads.update(inner.reads)
     m.writes.update(inner.writes)
     m.forget_narrowing(inner.writes, scope)
+    m.forget_assigned_attributes(body, scope)
     inner.errors.merge_into(m.errors)
     m.skipped_statements += inner.skipped_statements
     returned = None if result is None else fresh_variable(scope, "result", result, at)

@@ -167,6 +167,7 @@ def _warn_of_uncalled_helpers(
                 continue
             if hasattr(protocol, "node_class") and name in (
                 *EFFECTS,
+                "draw_below",
                 "inbox",
                 "requests",
                 "_crash",

@@ -38,6 +38,18 @@ def quoted(code: str, wrong: Idiom | str, old: str, new: str) -> Hint:
     return Hint(code, wrong, f"`{new}`", old, new)
 
 
+PEER = """
+import random
+from ballotproof import Cluster, Model, Node, Sort
+class Id(Sort): pass
+class Peer(Node[Id, int]):
+    k: int = 0
+    def on_request(self, request: bool) -> None:
+        {}
+class Peers(Cluster[Peer]):
+    max_outcomes = 2
+MODELS = [Model(name="m", protocol=Peers, sizes=dict.fromkeys([Id], 1))]
+"""
 XS = Idiom(fields="xs: list[int]\nys: list[int]", init="self.xs = [1]\nself.ys = []")
 UP = Idiom(fields="up: Set[int]", init="self.up = Set()")
 GREW = "len(self.log) == 3 + self.n"
@@ -168,7 +180,6 @@ HINTS = [
     Hint("BP208", Idiom(fields="net: list[Node]", init="self.net = []", step="for a in Node: self.net.append(a)", claim="self.n == 0 or len(self.net) == 3"), "`net: set[...]`", "list[Node]", "set[Node]", (("= []", "= set()"), (".append", ".add"))),
     Hint("BP208", Idiom(step="up = []\nfor a in Node: up.append(a)\nrequire(len(up) == 3)"), "`up = [... for a in Node if ...]`", "for a in Node: up.append(a)", "up2 = [a for a in Node]", (("up = []", "pass"), ("len(up)", "len(up2)"))),
     Hint("BP339", Idiom(methods="def level(self) -> bool:\n    for a, b in combinations(Node, 2):\n        if self.acked[a] < self.acked[b]: return False\n    return True", claim="self.level()"), "`for a in Node` and `for b in Node`", "for a, b in combinations(Node, 2):", "for a in Node:\n          for b in Node:"),
-    Hint("BP326", Idiom(methods="def up(self) -> list[Node]:\n    return [a for a in Node]", claim="len(self.up()) == 3"), "declare `set[Node]`", "list[Node]", "set[Node]", (("[a for a in Node]", "set([a for a in Node])"),)),
     Hint("BP111", Idiom(methods="def make(self, term, **extra):\n    return Entry(term, **extra)", claim="self.make(1, value=2).value == 2"), "pass it on by name", "term, **extra):", "term, value=0):", (("**extra", "value=value"),)),
     Hint("BP301", Idiom(top="from collections import defaultdict\n@dataclass\nclass T:\n    c: dict[int, int] = field(default_factory=lambda: defaultdict(int))", fields="t: T", init="self.t = T()", claim="self.t.c[0] == 0"), "`.get(k, 0)`", "lambda: defaultdict(int)", "dict", ((".c[0]", ".c.get(0, 0)"),)),
     Hint("BP301", Idiom(top="@dataclass\nclass T:\n    term: int", fields="d: dict[int, T]", init="self.d = {0: T(0), 1: T(5)}", step="best = min(self.d.values(), key=lambda t: t.term)\nbest.term += 1", claim="self.d[0].term == self.n"), "`k = min(d, key=lambda k: ...)`", "best = min(self.d.values(), key=lambda t: t.term)", "k = min(self.d, key=lambda k: self.d[k].term)", (("best.term", "self.d[k].term"),)),
@@ -244,6 +255,8 @@ HINTS = [
     Hint("BP519", Idiom(claim="any(self.log[i] == 3 for i in {0, 5})"), "guard the condition", "self.log[i] == 3", "len(self.log) > i and self.log[i] == 3"),
     Hint("BP520", framed("require(self.n < 2)", "assert self.n < 2"), "`require(...)` instead of `assert`", "assert self.n < 2", "require(self.n < 2)"),
     Hint("BP521", Idiom(step="k = 0\nwhile k < 33: k += 1\nrequire(k == 33)"), "`for i in range(...)` with `break`", "while k < 33: k += 1", "for i in range(40):\n            if not k < 33: break\n            k += 1"),
+    Hint("BP522", PEER.format("d = {0: 7, 1: 7}; self.k = min(self.k + max(d, key=lambda x: d[x]), 2)"), "add what tells them apart to the key", "x: d[x])", "x: (d[x], x))"),
+    quoted("BP523", PEER.format("for _ in range(2): self.k = min(self.k + random.choice([0, 1]), 2)"), "max_outcomes = 2", "max_outcomes = 4"),
     Hint("BP601", framed("{Node: 3}", "{}"), "`Node: 2`", "sizes={}", "sizes={Node: 2}"),
     Hint("BP602", framed("Node: 3", "Node: 0"), "at least one element", "Node: 0", "Node: 1"),
     Hint("BP603", with_model("quorums={Quorum: at_least(4)}", QUORUM), "a quorum system that is not empty", "at_least(4)", "at_least(2)"),

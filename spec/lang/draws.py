@@ -1,0 +1,138 @@
+"""Calls of ``random`` in node code, as a nondeterministic choice.
+
+A host calls the real function. In the cluster model, each statement first draws a number for each
+of its calls (:class:`~.cluster_model.Choices`), and the call returns the option with that number.
+The instrumented Python and the front end both find the calls here, so they draw in the same order.
+"""
+
+from __future__ import annotations
+
+import ast
+import random
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+from .diagnostics import Diagnostic
+from .mutable_values import current_host
+from .source import called_from
+
+__all__ = [
+    "COMPUTED_OPTIONS",
+    "DRAWS",
+    "count_options",
+    "delay_calls",
+    "draws_in",
+    "is_draw",
+    "prepare_draw",
+]
+
+DRAWS: dict[str, Callable[..., Any]] = {
+    "choice": random.choice,
+    "randint": random.randint,
+    "randrange": random.randrange,
+}
+
+COMPUTED_OPTIONS = 6
+"""The most options of a call whose arguments are not literals. Each multiplies the steps tried."""
+
+Function = ast.FunctionDef | ast.AsyncFunctionDef
+
+
+def is_draw(node: ast.AST) -> bool:
+    """Return whether a node is spelt as a call of one of the ``DRAWS``."""
+    match node:
+        case ast.Call(ast.Attribute(ast.Name("random"), name) | ast.Name(name), [_, *_], []):
+            return name in DRAWS
+        case _:
+            return False
+
+
+def delay_calls(function: Function) -> set[ast.AST]:
+    """Return the calls whose result only becomes the delay of a timer, which the model ignores."""
+    parts: set[ast.AST] = set()
+    for node in ast.walk(function):
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", "") == "set_timer":
+            for delay in (*node.args[1:], *(k.value for k in node.keywords if k.arg == "delay_ms")):
+                parts.update(_terms(delay))
+    loaded = (x for x in ast.walk(function) if isinstance(x, ast.Name) and x not in parts)
+    used_otherwise = {x.id for x in loaded if isinstance(x.ctx, ast.Load)}
+    for node in ast.walk(function):
+        match node:
+            case ast.Assign([ast.Name(name)], value) if name not in used_otherwise:
+                parts.update(_terms(value))
+            case _:
+                pass
+    return {x for x in parts if isinstance(x, ast.Call)}
+
+
+def _terms(node: ast.expr) -> Iterator[ast.expr]:
+    if isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add | ast.Mult):
+        yield from (*_terms(node.left), *_terms(node.right))
+    else:
+        yield node
+
+
+def draws_in(statement: ast.stmt, function: Function) -> list[ast.Call]:
+    """Return the calls for which a statement draws: those that it evaluates at most once, outside
+    its nested blocks."""
+    repeated = (ast.stmt, ast.Lambda, ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
+    work: list[ast.AST] = [] if isinstance(statement, ast.While) else [statement]
+    for node in work:  # the list grows during iteration
+        work += (x for x in ast.iter_child_nodes(node) if not isinstance(x, repeated))
+    calls = [x for x in work if isinstance(x, ast.Call) and is_draw(x)]
+    return [x for x in calls if x not in delay_calls(function)]
+
+
+def count_options(call: ast.Call) -> int:
+    """Return an upper bound of the number of results of a call."""
+    match call.args:
+        case [ast.List(items) | ast.Tuple(items)] if not any(
+            isinstance(x, ast.Starred) for x in items
+        ):
+            return max(1, len(items))
+        case _:
+            try:
+                name = ast.unparse(call.func).rpartition(".")[2]
+                return max(1, len(_options(name, *map(ast.literal_eval, call.args))))
+            except (ValueError, TypeError, OverflowError):
+                return COMPUTED_OPTIONS
+
+
+def _options(name: str, *arguments: Any) -> Sequence[Any]:
+    if name == "choice":
+        (options,) = arguments
+        return list(options)
+    if name == "randint":
+        low, high = arguments
+        return range(low, high + 1)
+    return range(*arguments)
+
+
+def prepare_draw(function: Callable[..., Any], count: int) -> Callable[..., Any]:
+    """Return what a statement calls in place of ``function``, which has at most ``count`` results.
+    In the cluster model, this draws the number of the result."""
+    name = next((name for name, x in DRAWS.items() if x is function), None)
+    cluster: Any = current_host.get(None)
+    if name is None or not hasattr(cluster, "draw_below"):
+        return function
+    if count > cluster.outcomes_left:
+        raise Diagnostic.TOO_MANY_OUTCOMES.error(
+            called_from(),
+            problem=f"the step has more than {cluster.max_outcomes} outcomes",
+            advice=f"write `max_outcomes = {cluster.max_outcomes * count}` in the cluster",
+        )
+    number: int = cluster.draw_below(count)
+
+    def drawn(*arguments: Any) -> Any:
+        options = _options(name, *arguments)
+        if len(options) > count:
+            raise Diagnostic.TOO_MANY_OUTCOMES.error(
+                called_from(),
+                problem=f"it has {len(options)} options",
+                advice=f"give it at most {count}, or write its arguments as literals",
+            )
+        if not options:
+            return function(*arguments)  # raises the error
+        return options[min(number, len(options) - 1)]
+
+    return drawn

@@ -1,0 +1,123 @@
+"""The formulas of a rewritten loop give the states that running it gives.
+
+A request sets a node's log, and the loop then runs on every combination of a few logs, positions
+and entries. A loop that only resembles an idiom must be refused, at its own line.
+"""
+
+import textwrap
+
+import pytest
+
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.spec.lang.errors import Unsupported
+
+from ....agree import two_engines
+from .test_agrees_with_running import Comparison
+
+FRAME = """
+from ballotproof import *
+from ballotproof import Cluster, Node
+class Id(Sort): pass
+@record
+class Case:
+    log: tuple[int, ...]
+    start: int
+    entries: tuple[int, ...]
+@record
+class Vote:
+    ballot: int
+class N(Node[Id, int, int]):
+    log: list[int] = []
+    done: int = 0
+    last: int = 0
+    seen: set[int] = set()
+    best: dict[int, int] = dict()
+    votes: dict[int, Vote] = dict()
+    def size(self) -> int:
+        return len(self.log)
+    def on_request(self, r: Case) -> None:
+        self.log = list(r.log)
+        self.done = r.start
+{loop}
+class C(Cluster[N]):
+    def requests(self, node: Id) -> frozenset[Case]:
+        return frozenset({cases})
+MODELS = [Model(name="m", protocol=C, sizes={{Id: 1}})]
+"""
+CASES = [
+    f"Case({log}, {start}, {entries})"
+    for log in ((), (1,), (1, 2, 1))
+    for start in (0, 1, 2)
+    for entries in ((), (1,), (2, 2), (1, 2))
+]
+EACH = "for i, e in enumerate(r.entries, start=r.start):\n"
+OTHER = "self.best = {0: 1, 1: 2}\nother = {1: r.start + 1, 2: 0}\n"
+
+READ = {
+    "delete, then append": EACH
+    + " if i < len(self.log) and self.log[i] != e:\n  del self.log[i:]\n"
+    " if i >= len(self.log):\n  self.log.append(e)",
+    "nested tests": EACH + " if len(self.log) > i:\n  if self.log[i] != e:\n"
+    "   self.log = self.log[:i]\n   self.log.append(e)\n else:\n  self.log.append(e)",
+    "continue, and a helper": EACH
+    + " if i < self.size() and self.log[i] == e:\n  continue\n self.log = self.log[:i] + [e]",
+    "a counter from 1": "k = r.start\nfor e in r.entries:\n k += 1\n"
+    " if k > len(self.log) or self.log[k - 1] != e:\n  self.log = self.log[: k - 1] + [e]\n"
+    "self.last = k",
+    "only missing entries": EACH + " if i >= len(self.log):\n  self.log.append(e)",
+    "append all, and output": "for e in r.entries:\n self.log.append(e)\n self.output(e)",
+    "apply": "while self.done < len(self.log):\n self.done += 1\n"
+    " self.output(self.log[self.done - 1])",
+    "apply to a state": "while len(self.log) > self.done and self.done <= 1:\n"
+    " e = self.log[self.done]\n self.last = e\n self.seen.add(e)\n self.done += 1",
+    "count down": "while self.done > 0:\n self.output(self.done)\n self.done -= 1",
+    "a range that the loop changes": "for i in range(self.done, len(self.log)):\n"
+    " self.output(i)\n self.done = i + 1",
+    "a literal": "for k in (1, self.done, 0):\n self.done = self.done * 2 - k",
+    "a literal with break": "for k in range(3):\n if self.done > 1:\n  break\n self.done += k",
+    "merge": OTHER + "for k, v in other.items():\n"
+    " if k not in self.best or v > self.best[k]:\n  self.best[k] = v",
+    "merge in two cases": OTHER + "for k in other:\n if k not in self.best:\n  self.best[k] = 0\n"
+    " elif other[k] > self.best.get(k, 0):\n  self.best[k] = other[k]",
+    "merge records": "self.votes = {1: Vote(1)}\nother = {1: Vote(r.start), 2: Vote(0)}\n"
+    "for k, v in other.items():\n if k not in self.votes or v.ballot > self.votes[k].ballot:\n"
+    "  self.votes[k] = v",
+    "an entry from a helper": "for k in frozenset({0, 1}):\n self.best[k] = self.size()",
+}
+REFUSED = {
+    "overwrite": EACH + " if i < len(self.log):\n  self.log[i] = e\n else:\n  self.log.append(e)",
+    "cut without appending": EACH + " if i < len(self.log) and self.log[i] != e:\n"
+    "  del self.log[i:]\n elif i >= len(self.log):\n  self.log.append(e)",
+    "cut elsewhere": EACH + " if i < len(self.log) and self.log[i] != e:\n  del self.log[i + 1 :]\n"
+    " if i >= len(self.log):\n  self.log.append(e)",
+    "append some": "for e in r.entries:\n if e > 1:\n  self.log.append(e)",
+    "append while short": "for e in r.entries:\n if len(self.log) < 2:\n  self.log.append(e)",
+    "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
+    "a limit that moves": "while self.done < self.last:\n self.done += 1\n self.last -= 1",
+    "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
+    "another round's entry": "for k in range(r.start):\n"
+    " self.best[k] = self.best.get(k - 1, 0) + 1",
+}
+
+
+def compare(loop):
+    cases = "{" + ", ".join(CASES) + "}"
+    source = FRAME.format(loop=textwrap.indent(loop, " " * 8), cases=cases)
+    with two_engines.loaded(source) as (model,):
+        assert two_engines.compare(model, states=2).codes == set()
+        comparison = Comparison(model, EncodingOptions(integers="looked up", named=True))
+        (state,) = comparison.system.initial()
+        (request,) = (x for x in comparison.spec.actions if x.name == "request")
+        return comparison.steps_of(request, state, comparison.structure(state))
+
+
+@pytest.mark.parametrize("loop", READ.values(), ids=READ)
+def test_the_formulas_agree_with_running(loop):
+    assert compare(loop) == len(CASES)
+
+
+@pytest.mark.parametrize("loop", REFUSED.values(), ids=REFUSED)
+def test_another_loop_is_named_at_its_line(loop):
+    with pytest.raises(Unsupported, match=r":25:\d+: no first-order form: a loop whose") as error:
+        compare(loop)
+    assert "--bounded" not in str(error.value)
