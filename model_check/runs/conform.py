@@ -158,6 +158,7 @@ def build_model_from_log_header(head: LogHeader, spec: str | None) -> Model:
     overrides = Overrides(
         sizes=tuple(f"{name}={n}" for name, n in head.sizes.items()),
         constants=tuple(f"{name}={format_constant(x)}" for name, x in head.constants.items()),
+        quorums=tuple(f"{name}={x}" for name, x in head.quorums.items()),
         network=head.network or None,
         restarts=head.restarts,
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Annotated
@@ -27,7 +28,7 @@ PORTS = range(20_000, 32_000)
 take the port of a node while it is down."""
 
 
-class ClusterFile(Struct, frozen=True):
+class ClusterFile(Struct, frozen=True, omit_defaults=True):
     """The settings that a cluster keeps for life. ``program`` is the identity of what it runs."""
 
     program: str
@@ -35,6 +36,8 @@ class ClusterFile(Struct, frozen=True):
     ports: Annotated[tuple[Annotated[int, Meta(gt=0, lt=65536)], ...], Meta(min_length=1)]
     insecure: bool
     trace: bool
+    constants: tuple[str, ...] = ()
+    quorums: tuple[str, ...] = ()
 
     @property
     def addresses(self) -> tuple[Address, ...]:
@@ -43,6 +46,14 @@ class ClusterFile(Struct, frozen=True):
     @property
     def names(self) -> list[str]:
         return [format_server_name(n) for n in range(len(self.ports))]
+
+    def refuse_other_options(self, constants: Sequence[str], quorums: Sequence[str]) -> None:
+        """Refuse --const and --quorum unless they repeat the cluster's. **Errors** InvalidUsage."""
+        if other := {*constants, *quorums} - {*self.constants, *self.quorums}:
+            raise InvalidUsage(
+                f"the cluster was not started with {min(other)}; leave it out, or name a new "
+                "folder with --data"
+            )
 
     def load_credentials(self, folder: Path, server: str | None) -> TlsContexts:
         """Load the credentials of a node, or of a client if ``server`` is None."""
@@ -68,11 +79,20 @@ def read_cluster_file(folder: Path) -> ClusterFile:
 
 
 def create_cluster_folder(
-    folder: Path, program: str, nodes: int, port: int | None, *, insecure: bool, trace: bool
+    folder: Path,
+    program: str,
+    nodes: int,
+    port: int | None,
+    *,
+    insecure: bool,
+    trace: bool,
+    constants: tuple[str, ...] = (),
+    quorums: tuple[str, ...] = (),
 ) -> None:
     """Create the folder. ``NAME.new`` marks a node that may still create its store; one that has
     lost its store must not start afresh. **Errors** InvalidUsage."""
-    made = ClusterFile(program, new_cluster(), _choose_ports(nodes, port), insecure, trace)
+    ports = _choose_ports(nodes, port)
+    made = ClusterFile(program, new_cluster(), ports, insecure, trace, constants, quorums)
     try:
         if not insecure:
             generate_certificates(folder / "certs", [*made.names, CLIENT], made.cluster)

@@ -44,6 +44,8 @@ class LocalCluster(ClusterClient):
         trace: bool = False,
         timeout: float = 10.0,
         options: Sequence[str] = (),
+        constants: Sequence[str] = (),
+        quorums: Sequence[str] = (),
     ) -> None:
         self.target, self.folder, self.options = str(target), Path(data), options
         if (why := explain_unsupported_platform()) is not None:
@@ -52,7 +54,10 @@ class LocalCluster(ClusterClient):
             raise InvalidUsage("a cluster has at least one node")
         exists = any(self.folder.glob("*"))
         nodes = nodes or (len(read_cluster_file(self.folder).ports) if exists else 3)
-        self.program = load_program(self.target, nodes)
+        if exists:
+            (kept := read_cluster_file(self.folder)).refuse_other_options(constants, quorums)
+            constants, quorums = kept.constants, kept.quorums
+        self.program = load_program(self.target, nodes, constants=constants, quorums=quorums)
         for warning in self.program.warnings:
             print(f"warning: {warning}", file=sys.stderr)
         if trace:
@@ -62,7 +67,14 @@ class LocalCluster(ClusterClient):
         identity = self.program.identity
         if not exists:
             create_cluster_folder(
-                self.folder, identity, nodes, port, insecure=insecure, trace=trace
+                self.folder,
+                identity,
+                nodes,
+                port,
+                insecure=insecure,
+                trace=trace,
+                constants=tuple(constants),
+                quorums=tuple(quorums),
             )
         found = self.settings = read_cluster_file(self.folder)
         if (why := self.program.explain_refusal(found.program)) is not None:

@@ -54,6 +54,8 @@ class RunOptions:
     log: Path | None
     tick_ms: float
     snapshot_entries: int | None
+    constants: tuple[str, ...] = ()
+    quorums: tuple[str, ...] = ()
 
     def refuse(self, names: str, why: str) -> None:
         for name in names.split():
@@ -68,6 +70,20 @@ class RunOptions:
     "--data",
     type=DIRECTORY,
     help=f"The folder of the cluster; with --peer, of this node.  [default: {DEFAULT_FOLDER}]",
+)
+@click.option(
+    "--const",
+    "constants",
+    multiple=True,
+    metavar="NAME=VALUE",
+    help="A constant of the Node class.  [default: as in its first model]",
+)
+@click.option(
+    "--quorum",
+    "quorums",
+    multiple=True,
+    metavar="SORT=SYSTEM",
+    help="Its quorums, such as Quorum=at_least:3.  [default: as in its first model]",
 )
 @click.option("--port", type=click.IntRange(1, 65535), help="The first port; by default free ones.")
 @click.option("--trace", is_flag=True, help="Write NAME.ndjson into the folder, for `conform`.")
@@ -135,11 +151,20 @@ def run_one_node(o: RunOptions, name: str) -> None:
     else:
         if o.trace and not local.trace:
             raise InvalidUsage(f"the cluster in {folder} was started without --trace; leave it out")
+        local.refuse_other_options(o.constants, o.quorums)
         security, cluster = local.load_credentials(folder, name), local.cluster
         data, trace = folder / name, local.trace
         new = (folder / f"{name}.new").exists() and not (data / "identity").exists()
     log = o.log or (folder / f"{name}.ndjson" if trace else None)
-    program = load_program(o.target, len(names), o.snapshot_entries, diagnoses=not is_child())
+    chosen = local or o
+    program = load_program(
+        o.target,
+        len(names),
+        o.snapshot_entries,
+        diagnoses=not is_child(),
+        constants=chosen.constants,
+        quorums=chosen.quorums,
+    )
     if log is not None and program.trace is None:
         raise InvalidUsage(f"{o.target} writes no trace; leave out --trace and --log")
     for warning in program.warnings:
@@ -155,6 +180,7 @@ def run_local_cluster(o: RunOptions) -> None:
     cluster = LocalCluster(
         o.target, o.nodes, o.data or DEFAULT_FOLDER,
         port=o.port, insecure=o.insecure, trace=o.trace, options=options,
+        constants=o.constants, quorums=o.quorums,
     )  # fmt: skip
     signals: list[int] = []
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):

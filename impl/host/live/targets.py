@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from .multi_paxos_host import SNAPSHOT_ENTRIES, multi_paxos_program
@@ -16,7 +17,13 @@ IMPL = Path(__file__).resolve().parents[2]
 
 
 def load_program(
-    target: str, servers: int, snapshot_entries: int | None = None, *, diagnoses: bool = True
+    target: str,
+    servers: int,
+    snapshot_entries: int | None = None,
+    *,
+    diagnoses: bool = True,
+    constants: Sequence[str] = (),
+    quorums: Sequence[str] = (),
 ) -> HostedProgram:
     """Return a shipped core by its name or path, or the node class of a file. Without
     ``diagnoses`` it has no warnings, and loads faster.
@@ -26,6 +33,8 @@ def load_program(
     name = target.removeprefix("ballotproof.").removeprefix("impl.")
     if (path := Path(target).resolve()).exists() and IMPL in path.parents:
         name = ".".join(path.relative_to(IMPL).with_suffix("").parts)
+    if (constants or quorums) and name in ("paxos.multi", "paxos.single_decree", "raft"):
+        raise InvalidUsage("--const and --quorum are for a Node class; leave them out")
     if name == "paxos.multi":
         return multi_paxos_program(servers, snapshot_entries or SNAPSHOT_ENTRIES)
     if snapshot_entries is not None:
@@ -36,4 +45,4 @@ def load_program(
         return raft_program(servers)
     from ...refine.nodes.host import node_program  # noqa: PLC0415  # slow to load
 
-    return node_program(target, servers, diagnoses=diagnoses)
+    return node_program(target, servers, diagnoses=diagnoses, constants=constants, quorums=quorums)

@@ -36,9 +36,16 @@ RETRY_MS = 10
 """The least delay of a timer whose step was refused, so that it does not occupy a processor."""
 
 
-def node_program(target: str, servers: int, *, diagnoses: bool = True) -> HostedProgram:
+def node_program(
+    target: str,
+    servers: int,
+    *,
+    diagnoses: bool = True,
+    constants: Sequence[str] = (),
+    quorums: Sequence[str] = (),
+) -> HostedProgram:
     """Return the program of a file's node class. **Errors** UsageError, SpecError."""
-    code = NodeClass(target, servers)
+    code = NodeClass(target, servers, constants, quorums)
     request = code.types.request
     warnings: tuple[str, ...] = ()
     if diagnoses:

@@ -11,12 +11,13 @@ from types import ModuleType
 from typing import Any
 
 from ....model_check.discovery.discover import find_models, import_target_module
+from ....model_check.discovery.model_overrides import Overrides, apply_overrides
 from ....model_check.observed.logs.typed_json import TypedJson, describe_type, field_types
 from ....spec.lang.errors import UsageError
-from ....spec.lang.model import Model, is_class, sorts_of
+from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types
 from ....spec.lang.source import class_span
-from ....spec.lang.values import Sort, SubsetOf, Universe
+from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
 from .schema import check_size, reachable_types, refuse_namesakes
 
@@ -35,11 +36,15 @@ class NodeClass:
     ``identity`` spells out the durable fields, for the store. ``layout`` is a digest of what the
     peers must share, and ``protocol`` what peers of version 0.2 compare. ``cluster`` is the target
     of a Cluster of this class, if the file has one. ``json`` names every element as the model does.
+    ``constants`` and ``quorums`` are options of the command line, which change the first model.
 
     **Errors** UsageError, SpecError.
     """
 
-    def __init__(self, target: str, servers: int) -> None:
+    def __init__(
+        self, target: str, servers: int, constants: Sequence[str] = (), quorums: Sequence[str] = ()
+    ) -> None:
+        self.overrides = Overrides(constants=constants, quorums=quorums)
         place, _, name = target.partition("::")
         module = import_target_module(place)
         cls: Any = _find_node_class(module, place, name)
@@ -94,7 +99,17 @@ class NodeClass:
             sorted(self._spell_sorts(kinds).items()),
             sorted(quorums),
         )
-        return _digest(repr(agreed))
+        constants = sorted((x, repr(v)) for x, v in self.json_constants().items())
+        return _digest(repr((agreed, constants) if constants else agreed))
+
+    def json_constants(self) -> dict[str, Any]:
+        """Return the JSON form of the constants that the nodes read."""
+        found = {x: self.universe.constants[x] for x in constants_of(self.cls)}
+        with self.universe:
+            return {
+                x: self.json.encode([*v.items()] if isinstance(v, Map) else v)
+                for x, v in found.items()
+            }
 
     def make_codec(self, spelling: Mapping[str, Sequence[Any]] | None) -> TypedJson:
         """Return the codec of a writer whose ``spelling`` may differ; None stands for version 0.2,
@@ -117,15 +132,17 @@ class NodeClass:
         return None
 
     def _make_universe(self, servers: int) -> Universe:
-        """Size every sort. A sort of quorums is as in the first model of the cluster."""
+        """Size every sort. Quorums and constants are as in the first model of the cluster."""
         modules = [sys.modules.get(c.__module__) for c in self.cls.__mro__]
         named = [x for module in modules if module for x in vars(module).values()]
         declared = [x for x in _subclasses(Sort) if x.__module__ != Sort.__module__]
         sizes = {x: SORT_SIZE for x in declared if not issubclass(x, SubsetOf)}
         sizes[self.types.id] = servers
         elements = {x: tuple(map(x.element, range(size))) for x, size in sizes.items()}
-        if self.cluster and any(x is y for x in declared if x not in sizes for y in named):
-            model = find_models(self.cluster)[0].model
+        has_quorums = any(x is y for x in declared if x not in sizes for y in named)
+        constants: dict[str, Any] = {}
+        if self.overrides or constants_of(self.cls) or (self.cluster and has_quorums):
+            model = self._choose_model(servers)
             used = [*sorts_of(self.cluster_class), *model.quorums]
             for sort in (x for x in used if is_class(x, SubsetOf)):
                 if (size := sizes[sort.base()]) > MOST_MEMBERS:
@@ -134,10 +151,25 @@ class NodeClass:
                         f"{MOST_MEMBERS} members, not {size}; run fewer nodes, or count instead, "
                         f"as in `2 * len(votes) > len({sort.base().__name__})`"
                     )
-            elements |= (
-                replace(model, sizes={x: sizes[x] for x in self.sized_sorts}).universe().elements
+            bound = replace(model, sizes={x: sizes[x] for x in self.sized_sorts}).universe()
+            elements, constants = elements | bound.elements, bound.constants
+        return Universe(elements, constants)
+
+    def _choose_model(self, servers: int) -> Model:
+        """Return the first model with the options applied. Its constants may suit only its size."""
+        if not self.cluster:
+            raise UsageError(
+                f"constants and quorums need a model; add one of a `Cluster[{self.cls.__name__}]`"
             )
-        return Universe(elements)
+        model = find_models(self.cluster)[0].model
+        given = {x.partition("=")[0] for x in self.overrides.constants}
+        unset = [x for x in constants_of(self.cls) if x not in given]
+        if unset and (size := model.sizes.get(self.types.id)) != servers:
+            raise UsageError(
+                f"the first model sets {unset[0]} for {size} nodes, and this cluster has "
+                f"{servers}; add --const {unset[0]}=VALUE"
+            )
+        return apply_overrides(model, self.overrides)
 
 
 def _digest(text: str) -> str:

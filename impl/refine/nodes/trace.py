@@ -35,12 +35,15 @@ class NodeTraceFormat:
             )
         self.code = code
         place, _, name = code.cluster.partition("::")
-        self.head = {
+        self.head: dict[str, Any] = {
             "spec": f"{Path(place).resolve() if Path(place).is_file() else place}::{name}",
             "sizes": {x.__name__: len(code.universe.elements[x]) for x in code.sized_sorts},
             "restarts": RESTARTS,
             "unseen": [],
         }
+        for key in ("constants", "quorums"):
+            if options := getattr(code.overrides, key):
+                self.head[key] = dict(x.split("=", 1) for x in options)
 
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
         code = self.code

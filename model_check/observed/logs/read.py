@@ -31,7 +31,7 @@ from ..json_objects import JsonObjectReader
 __all__ = ["LogHeader", "LogLine", "MergedLogs", "read_logs"]
 
 
-HEADER_KEYS = ("spec", "sizes", "constants", "network", "restarts", "unseen", "note")
+HEADER_KEYS = ("spec", "sizes", "constants", "quorums", "network", "restarts", "unseen", "note")
 LINE_KEYS = ("step", "with", "state", "at", "note")
 
 
@@ -45,6 +45,7 @@ class LogHeader(msgspec.Struct):
     restarts: int | None = None
     unseen: list[str] | None = None
     place: str = ""
+    quorums: dict[str, str] = {}
 
 
 class LogLine(msgspec.Struct, rename={"arguments": "with"}):
