@@ -31,6 +31,7 @@ class MistakePage(Page):
             if len(module.protocols) > 1:  # a single class would only repeat the page's lead
                 yield f"### {protocol.name}"
                 yield self.prose(protocol.doc)
+            yield from self.node_code(protocol)
             if protocol.fields:
                 yield self.changed_fields(protocol)
             for method in protocol.methods:

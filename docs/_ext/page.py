@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+import inspect
 from collections.abc import Iterator
 
 from library import (
@@ -58,6 +59,12 @@ class Page:
             largest = max(m.expect.states or 0 for m in holds if isinstance(m.expect, Holds))
             said.append(f"{plural(len(module.models), 'model')}, up to {largest:,} states")
         return "{.facts}\n" + " · ".join(dict.fromkeys(said))
+
+    def node_code(self, protocol: ProtocolText) -> Iterator[str]:
+        """The class of a cluster's nodes, if this file defines it."""
+        cls = getattr(protocol.cls, "node_class", None)
+        if cls is not None and cls.__module__ == protocol.cls.__module__:
+            yield code(inspect.getsource(cls).rstrip())
 
     def overridden(
         self, protocol: ProtocolText, method: Method

@@ -121,6 +121,9 @@ class ProtocolPage(Page):
             bases = [c for c in protocol.cls.__bases__ if c in self.library.text]
             links = " and ".join(map(self.library.link, bases or [protocol.parent]))
             yield f"`{protocol.name}` extends {links}, and inherits all that is not shown here."
+        if node_code := [*self.node_code(protocol)]:
+            yield f"{level} What a node does"
+            yield from node_code
         if protocol.fields:
             only_constants = all(f.constant for f in protocol.fields)
             yield f"{level} {'Constants' if only_constants else 'State'}"

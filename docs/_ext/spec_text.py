@@ -24,6 +24,7 @@ from typing import Any
 
 import ballotproof.spec
 from ballotproof.spec.lang import Holds, Model, Protocol
+from ballotproof.spec.lang.cluster import Cluster
 from ballotproof.spec.lang.protocol import fields_of, methods_of, persistence
 from ballotproof.spec.lang.values import Sort, SubsetOf, TotalOrder
 
@@ -123,7 +124,8 @@ class ProtocolText:
     def parent(self) -> type[Protocol] | None:
         """The protocol it extends, if it is a variant."""
         base = self.cls.__bases__[0]
-        return base if base is not Protocol and issubclass(base, Protocol) else None
+        is_library = base is Protocol or Cluster in base.__bases__
+        return base if not is_library and issubclass(base, Protocol) else None
 
     @property
     def refined(self) -> dict[str, type[Protocol]]:

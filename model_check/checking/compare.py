@@ -31,6 +31,7 @@ from ..support.resources import NO_RESOURCES
 from ..validation.inclusion import validate_trace_inclusion
 from .coverage import measure_coverage_of_run
 from .languages.python_search import search_natively
+from .node_variants import with_node_type_of
 from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusionChecker
 
 __all__ = ["ProtocolComparison", "base_protocol_of", "same_instance_for_protocol"]
@@ -48,6 +49,7 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
     """
 
     def __init__(self, base: Model, mine: Model) -> None:
+        base = with_node_type_of(base, mine)
         there, here = fields_of(base.protocol), fields_of(mine.protocol)
         if lacking := [name for name in there if name not in here]:
             raise UsageError(

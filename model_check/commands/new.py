@@ -11,11 +11,15 @@ import sys
 import textwrap
 from collections.abc import Iterable, Iterator
 from pathlib import Path
+from typing import Any
 
 import click
 
 from ...spec import lang
+from ...spec.lang.cluster import Cluster
 from ...spec.lang.errors import UsageError
+from ...spec.lang.model import Model
+from ...spec.lang.node import HANDLERS, Node
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..discovery.discover import find_models
@@ -130,6 +134,32 @@ class {name}(Cluster[{name}Node]):
 
 MODELS = [Model(name="3 nodes", protocol={name}, sizes={{Id: 3}})]
 '''
+NODE_VARIANT = '''\
+"""{node}, with another {method}."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+{imports}
+
+
+class {name}Node({node}):
+    """{node}, but for one rule."""
+
+{source}
+
+
+class {name}({cluster}, Cluster[{name}Node]):
+    """The properties of {cluster}, for these nodes."""
+
+
+MODELS = [
+    replace(model, protocol={name}, expect=None)
+    for model in KNOWN
+    if model.protocol is {cluster}{quick}
+]
+'''
 NODE_NAMES = ("Ask", "Cluster", "Grant", "Id")
 
 
@@ -176,11 +206,20 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
         )
         return 0
     protocol = resolve_base_protocol(base)
-    if (node_class := getattr(protocol, "node_class", None)) is not None:
-        raise UsageError(
-            f"{protocol.__name__} is a cluster; write `class {own}Node({node_class.__name__})` "
-            f"and `class {own}({protocol.__name__}, Cluster[{own}Node])`"
+    if hasattr(protocol, "node_class"):
+        source, changed, methods = generate_node_variant(own, protocol, change)
+        write_new_files({file: source, test_file: test})
+        click.echo(
+            f"{file} and {test_file} are written. {own}Node has {changed} to be changed, and "
+            f"{own} has the properties.\n\n"
+            f"  ballotproof check {target}            explore it\n"
+            f"  ballotproof compare {target}          how it differs from {protocol.__name__}\n"
+            f"  ballotproof prove {target}            every size\n"
+            f"  ballotproof run {target} --nodes 3    three processes\n"
+            f"  pytest {test_target}                  the check as a test\n\n"
+            f"Methods (--change): {', '.join(methods)}"
         )
+        return 0
     actions = methods_of(protocol, "action")
     helpers = [
         name
@@ -232,19 +271,60 @@ def write_new_files(files: dict[Path, str]) -> None:
         write_text(file, text, "x", folders=True)
 
 
-def generate_variant_source(name: str, protocol: type[Protocol], action: str) -> str:
-    """Generate a subclass with a copy of one action, and with the models of the protocol."""
-    method = getattr(protocol, action)
+def copy_method(method: Any) -> tuple[str, list[tuple[str, object, str]]]:
+    """Return the text of a method for a subclass, and the globals that it names, with their
+    values and module."""
     home = sys.modules[method.__module__]
     source = textwrap.dedent(inspect.getsource(method)).rstrip()
     if "super" in method.__code__.co_names:
         source = replace_body_with_super_call(source)
-    models = getattr(sys.modules[protocol.__module__], "MODELS", ())
-    slow = [model.slow for model in models if model.protocol is protocol]
-    if not slow:
-        raise UsageError(f"the file of {protocol.__name__} has no MODELS of it to begin with")
     names = {node.id for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Name)}
-    used = [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
+    return source, [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
+
+
+def own_models_of(protocol: type[Protocol]) -> list[Model]:
+    """Return the models of a protocol in its file. **Errors** UsageError if there is none."""
+    models = getattr(sys.modules[protocol.__module__], "MODELS", ())
+    if not (own := [model for model in models if model.protocol is protocol]):
+        raise UsageError(f"the file of {protocol.__name__} has no MODELS of it to begin with")
+    return own
+
+
+def generate_node_variant(
+    name: str, cluster: type[Any], change: str | None
+) -> tuple[str, str, list[str]]:
+    """Generate a subclass of a cluster's node class with a copy of one method, and its cluster.
+    Return the text, the name of that method, and the names of all. **Errors** UsageError."""
+    node = cluster.node_class
+    classes = (c for c in reversed(node.__mro__) if Node in c.__mro__[1:])
+    members = {k: x for c in classes for k, x in vars(c).items() if not k.startswith("_")}
+    methods = [k for k, x in members.items() if inspect.isfunction(x)]
+    changed = change or next((x for x in methods if x in HANDLERS), "")
+    if changed not in methods:
+        advice = did_you_mean_hint_unquoted(changed, methods)
+        raise UsageError(f"{node.__name__} has no method {changed!r}; {advice}")
+    source, used = copy_method(members[changed])
+    used += [(node.__name__, node, node.__module__), ("Cluster", Cluster, "ballotproof")]
+    if taken := {name, f"{name}Node"} & {cluster.__name__, *(x for x, _, _ in used)}:
+        raise UsageError(f"the base has a {min(taken)} already; choose another name")
+    is_all_slow = all(model.slow for model in own_models_of(cluster))
+    text = NODE_VARIANT.format(
+        name=name,
+        node=node.__name__,
+        cluster=cluster.__name__,
+        method=changed,
+        imports="\n".join(import_lines(used, cluster)),
+        source=textwrap.indent(source, "    "),
+        quick="" if is_all_slow else " and not model.slow",
+    )
+    return text, changed, methods
+
+
+def generate_variant_source(name: str, protocol: type[Protocol], action: str) -> str:
+    """Generate a subclass with a copy of one action, and with the models of the protocol."""
+    method = getattr(protocol, action)
+    source, used = copy_method(method)
+    slow = [model.slow for model in own_models_of(protocol)]
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
     extensions = subclasses_needed_by_models(name, protocol)
     used += [(x.__name__, x, x.__module__) for x in extensions]
@@ -336,7 +416,10 @@ def import_lines(
     """Generate one import per module for the used names, the protocol and its models."""
     of = {protocol.__module__: [protocol.__name__]}
     for name, value, home in used:
-        if name in lang.__all__:
+        if inspect.ismodule(value):
+            yield f"import {value.__name__}" + f" as {name}" * (name != value.__name__)
+            continue
+        if name in lang.__all__ or value is Cluster:
             source = "ballotproof"
         else:
             own = getattr(value, "__module__", None)

@@ -28,6 +28,7 @@ from ..answers.variant_comparison import (
 )
 from ..checking.check import RuntimeErrorWithTrace, check, property_names, raise_if_interrupted
 from ..checking.compare import ProtocolComparison, same_instance_for_protocol
+from ..checking.node_variants import with_nodes_of
 from ..checking.trace_inclusion import InclusionResult
 from ..discovery.tla_model import (
     AnyModel,
@@ -289,5 +290,5 @@ def build_distinguishing_run(
 def explain_rejected_step(other: Model, run: Behaviour) -> Iterator[str]:
     """Explain why the other protocol rejects the last step, if the run has all of its fields."""
     if fields_of(other.protocol).keys() <= run.last.keys():
-        last = replay(other, run).states[-1]
+        last = replay(other, with_nodes_of(other, run)).states[-1]
         yield from (f"     there: {reason}" for reason in last.reasons)

@@ -88,6 +88,9 @@ MAX_ROUNDS = 8
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
 
+FEW_OPEN = 5
+"""With at most this many open obligations, inherited lemmas get a thorough try before a search."""
+
 FIRST_TURNS, LAST_TURNS = 2, 10
 """The turns of random search before lemmas are inferred, and before the attempt is given up. A
 turn takes about a second."""
@@ -307,7 +310,7 @@ class _InferenceRun:
             return self.build_refuted_result(replace(found.broken, claims=claims))
         if found.false:
             return self.build_inference_result(source, self.build_empty_proof_result(found))
-        has_lemmas = self.start.inherited or self.optional
+        has_lemmas, is_nearly_proved = self.start.inherited or self.optional, False
         if has_lemmas:
             source = replace(
                 source, hard=hints_with_own_invariants(self.start, self.conditions, dropped)
@@ -315,6 +318,12 @@ class _InferenceRun:
             if not (result := self.prove(source, self.quick_prover_settings)).unproved:
                 return self.build_incomplete_result("")
             self.proved = proved_hypotheses(result.conditions, result.results)
+            is_nearly_proved = len(result.unproved) <= FEW_OPEN
+        is_cluster = hasattr(self.start.proof.of, "node_class")
+        if self.start.inherited and is_cluster and is_nearly_proved:
+            # A handler is a large step, whose hardest obligations need more than the quick pass.
+            if not self.prove(source, self.settings).unproved:
+                return self.build_incomplete_result("")
         if self.start.inherited and (violation := self.continue_swarm_search(FIRST_TURNS)):
             return self.build_refuted_result(violation)
         return None

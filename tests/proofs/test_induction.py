@@ -59,6 +59,8 @@ UNBOUNDED = (
     "impl.paxos.multi",
     "impl.paxos.single_decree",
     "impl.raft",
+    "nodes.paxos",
+    "nodes.raft",
     "paxos.reconfiguration",
     "raft.abstract",
     "raft.deployed",

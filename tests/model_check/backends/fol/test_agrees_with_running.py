@@ -77,6 +77,8 @@ TOO_LARGE = (
     "impl.paxos.multi",
     "impl.paxos.single_decree",
     "impl.raft",
+    "nodes.paxos",
+    "nodes.raft",
     "paxos.reconfiguration",
     "raft.deployed",
     "raft.layers",
@@ -87,10 +89,11 @@ TOO_LARGE = (
 
 
 def models() -> list[FoundModel]:
-    """One quick model of each protocol, proofs included: they have ghosts."""
+    """One quick model of each protocol, proofs included: they have ghosts. The messages of Raft's
+    node code have too many ints to try all values."""
     chosen: dict[type, FoundModel] = {}
     for f in shipped_models():
-        if f.model.network is None and not f.model.slow:
+        if f.model.network is None and not f.model.slow and f.module != "nodes.raft":
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
         for m in () if p.module in TOO_LARGE else p.proof.instances:

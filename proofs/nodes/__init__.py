@@ -1,0 +1,1 @@
+"""Proofs of the protocols that are written as node code."""

@@ -1,0 +1,1 @@
+"""Node code: textbook protocols, each one class that is checked, proved and run."""

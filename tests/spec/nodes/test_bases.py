@@ -1,0 +1,118 @@
+"""The bases as a user meets them: variants are checked, compared and proved, and nodes run."""
+
+import time
+from contextlib import suppress
+
+import pytest
+
+from ballotproof.impl.refine.nodes.node_class import NodeClass
+from ballotproof.running import InvalidUsage, LocalCluster, NoAnswer
+from ballotproof.spec.lang.errors import UsageError
+from ballotproof.spec.nodes import paxos, raft
+
+from ...docs.command import run_here
+
+PROMISE = "m.ballot > self.promised"
+
+COINS = """
+import random
+from ballotproof import Cluster, Const, Model, Node, Sort, invariant
+class Id(Sort, prefix="s"): pass
+class Coin(Node[Id, int, int]):
+    base = Const[int]()
+    def on_request(self, request: bool) -> None:
+        self.output(self.base + random.choice([0, 1]))
+class Coins(Cluster[Coin]):
+    @invariant
+    def small(self) -> bool:
+        return all(x <= self.base + 1 for _, x in self.outputs)
+MODELS = [Model(name="m", protocol=Coins, sizes={Id: 2}, constants={"base": 4})]
+"""
+
+
+def write_variant(folder, old, new):
+    assert (
+        run_here(["new", "mine", "--base", "nodes.paxos", "--change", "on_prepare"], folder)[0] == 0
+    )
+    text = (folder / "mine.py").read_text("utf-8")
+    assert text.count(old) == 1
+    (folder / "mine.py").write_text(text.replace(old, new), "utf-8")
+
+
+def test_a_variant_with_a_bug_is_refuted_and_differs_from_its_base(tmp_path):
+    write_variant(tmp_path, "Promise(m.ballot, self.accepted)", "Promise(m.ballot, None)")
+    assert run_here(["check", "mine.py"], tmp_path)[0] == 12
+    said = run_here(["compare", "mine.py", "--no-proof", "--jobs", "1"], tmp_path)[1]
+    assert "Mine does what PaxosCluster forbids" in said, said
+
+
+@pytest.mark.slow
+def test_a_safe_variant_is_proved_from_the_lemmas_of_its_base(tmp_path):
+    write_variant(tmp_path, PROMISE, "m.ballot.round > self.promised.round")
+    code, said = run_here(["prove", "mine.py", "--jobs", "1"], tmp_path)
+    assert (code, "has the lemmas of PaxosProof" in said) == (0, True), said
+
+
+def test_new_names_the_methods_of_the_node(tmp_path):
+    code, said = run_here(["new", "mine", "--base", "nodes.raft", "--change", "comit"], tmp_path)
+    assert (code, "Raft has no method 'comit'" in said, "commit" in said) == (64, True, True)
+
+
+def test_a_host_takes_constants_and_quorums_from_the_model_or_the_options(tmp_path):
+    (file := tmp_path / "coins.py").write_text(COINS, "utf-8")
+    usual, chosen = NodeClass(str(file), 2), NodeClass(str(file), 2, ["base=7"])
+    assert (usual.universe.constants, chosen.universe.constants) == ({"base": 4}, {"base": 7})
+    assert usual.layout != chosen.layout
+    with pytest.raises(UsageError, match="add --const base=VALUE"):
+        NodeClass(str(file), 3)
+    every = NodeClass("nodes.paxos", 3, quorums=["Quorum=at_least:3"])
+    assert [len(q) for q in every.universe.elements[paxos.Quorum]] == [3]
+
+
+def assert_conforms(cluster, folder):
+    code, said = run_here(["conform", *map(str, cluster.traces), "--invariants"], folder)
+    assert code == 0, said
+
+
+def first_answer(cluster, request, nodes):
+    """Ask the nodes in turn, as a client does that knows no leader."""
+    until = time.monotonic() + 120
+    while time.monotonic() < until:
+        for name in nodes:
+            with suppress(NoAnswer):
+                return cluster.request(request, to=name)
+    raise TimeoutError
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_running_node_draws_and_reads_its_constant(tmp_path):
+    (file := tmp_path / "coins.py").write_text(COINS, "utf-8")
+    with LocalCluster(file, 1, tmp_path / "data", trace=True, constants=["base=7"]) as cluster:
+        assert {cluster.request(True) for _ in range(40)} == {7, 8}
+    assert_conforms(cluster, tmp_path)
+    with pytest.raises(InvalidUsage, match="not started with base=1"):
+        LocalCluster(file, 1, tmp_path / "data", constants=["base=1"])
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_paxos_keeps_its_value_when_all_nodes_are_killed(tmp_path):
+    with LocalCluster("nodes.paxos", 3, tmp_path / "data", trace=True, timeout=2) as cluster:
+        assert first_answer(cluster, paxos.Propose("v1"), ["s1"]) == "v1"
+        cluster.kill("s1", "s2", "s3")
+        cluster.start("s2", "s3")
+        assert first_answer(cluster, paxos.Propose("v2"), ["s3"]) == "v1"
+    assert_conforms(cluster, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_raft_keeps_its_log_when_all_nodes_are_killed(tmp_path):
+    with LocalCluster("nodes.raft", 3, tmp_path / "data", trace=True, timeout=0.5) as cluster:
+        first = first_answer(cluster, raft.Submit("c1"), cluster.names)
+        cluster.kill("s1", "s2", "s3")
+        cluster.start("s2", "s3")
+        assert first_answer(cluster, raft.Submit("c2"), ["s2", "s3"]) == first
+    assert (first["index"], first["entry"]["command"]) == (1, "c1")
+    assert_conforms(cluster, tmp_path)
