@@ -621,7 +621,10 @@ class Replica:
             p.index <= index and p.configuration.voters for p in self.core.configurations
         )
 
-    def compact(self) -> None:
+    def compact(self, *, keeps_entries: bool = True) -> None:
         self.refresh_committed_log_summary()
-        self.log_bytes = 0
+        self.log_bytes, config = 0, self.core.config
+        if not keeps_entries:
+            self.core = replace(self.core, config=replace(config, keep_entries=0))
         self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))
+        self.core = replace(self.core, config=config)

@@ -17,6 +17,7 @@ from msgspec import Struct, msgpack
 
 from ..address import format_server_name
 from ..cluster.coroutine_tasks import Waiter
+from ..cluster.errors import EtcdError
 from ..cluster.messages import Pulse
 from ..cluster.node import Node
 from ..core import NodeId
@@ -30,6 +31,8 @@ __all__ = ["OutcomeConfirmation"]
 log = logging.getLogger(__name__)
 
 MOST_QUESTIONS = 64
+PROBES = 16
+"""How many earlier receipts are compared at once, after one has differed."""
 
 
 class Greeting(Struct, frozen=True, array_like=True, tag=0):
@@ -63,6 +66,8 @@ class OutcomeConfirmation:
         """The last entry after which a majority is known to have had this replica's state."""
         self.problem: str | None = None
         self._disputed_index = self._asked_index = 0
+        self._disputes: set[int] = set()
+        self._adopted_index = 0
         self._caught_up_index: int | None = None
         self._may_skip = False
         self._eager_until = 0
@@ -129,6 +134,10 @@ class OutcomeConfirmation:
 
     def on_state_machine_changed(self) -> None:
         machine = self.machine
+        if machine.adopted_index > self._adopted_index:
+            self._adopted_index = machine.adopted_index
+            while self._held:  # these answers come from a state that is discarded
+                self._held.popleft()[1].end_with_result(EtcdError.TIMEOUT())
         if self.node.first.flights or self.node.now < self._eager_until:
             machine.issue_receipt()
         if machine.versions is not self.gate.versions:
@@ -171,7 +180,7 @@ class OutcomeConfirmation:
             replica.send_commit_notices()
         self._replies.setdefault(index, {})
         if len(self._replies) > MOST_QUESTIONS:
-            del self._replies[min(self._replies)]
+            del self._replies[next(iter(self._replies))]
         for voter in replica.core.configuration.voters:
             if voter != self.node.me:
                 self._send(voter, AskReceipt(index, bool(self._held)))
@@ -192,9 +201,25 @@ class OutcomeConfirmation:
             else:
                 self._delayed.append((sender, TellReceipt(receipt)))
 
+    @property
+    def first_disputed_index(self) -> int | None:
+        """The first entry after ``agreed_index`` for which a peer has another receipt."""
+        return min((x for x in self._disputes if x > self.agreed_index), default=None)
+
+    def _narrow_dispute(self, index: int) -> None:
+        """Search for the first entry that differs, so that the error can name its command."""
+        first = self.first_disputed_index
+        if index <= self.agreed_index or (first is not None and first <= index):
+            return
+        self._disputes = {index, *(x for x in self._disputes if x > index)}
+        between = sorted(x for x in self.book.by_index if self.agreed_index < x < index)
+        for earlier in between[:: len(between) // PROBES + 1]:
+            self._ask_voters(earlier)
+
     def _compare_receipts(self, index: int) -> None:
         me, voters = self.node.me, self.node.first.core.configuration.voters
-        if (ours := self.book.by_index.get(index)) is None or not voters:
+        ours = self.book.by_index.get(index)
+        if ours is None or not voters or self.machine.recovery is not None:
             return
         known = {n: x for n, x in (self._replies[index] | {me: ours}).items() if n in voters}
         same = {n: x for n, x in known.items() if x.has_state_of(ours)}
@@ -207,8 +232,7 @@ class OutcomeConfirmation:
             self._advance(index)
         elif len(same) < len(known):
             self._disputed_index, self._may_skip = max(self._disputed_index, index), False
-            if len({x.sample for x in known.values()}) == len(voters) > 2:
-                self._release_answers(index)  # no replica has a better answer; the audit stops them
+            self._narrow_dispute(index)
         others = [format_server_name(n) for n, x in same.items() if x.results != ours.results]
         if others and self.problem is None:
             self.problem = (

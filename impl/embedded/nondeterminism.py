@@ -17,9 +17,12 @@ from msgspec import Struct
 from .codec import list_fields
 from .source_analysis import is_nondeterministic, parse_reachable_functions, resolve_global
 
-__all__ = ["list_nondeterminism_warnings"]
+__all__ = ["PASS_IT", "list_nondeterminism_warnings"]
 
-PASS_IT = "which differs on each replica; compute the value in the caller, and pass it"
+PASS_IT = (
+    "which differs on each replica; use command_time() or command_random() of ballotproof.raft, or "
+    "pass the value as an argument"
+)
 ORDER_READERS = ("list", "tuple", "iter", "enumerate", "deque")
 ORDER_IGNORERS = ("sorted", "set", "frozenset", "len", "min", "max")
 

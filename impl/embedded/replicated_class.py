@@ -9,11 +9,13 @@ from __future__ import annotations
 import decimal
 import inspect
 import sys
+import time
 import typing
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from contextvars import Context, copy_context
 from dataclasses import dataclass, field
+from random import Random
 from types import FunctionType
 from typing import Any, Generic, TypeVar
 
@@ -31,7 +33,7 @@ from .codec import (
     read_instance_attributes,
 )
 from .errors import EncodingError, IncompatibleClass, InvalidClass
-from .nondeterminism import list_nondeterminism_warnings
+from .nondeterminism import PASS_IT, list_nondeterminism_warnings
 from .source_analysis import (
     compute_code_fingerprint,
     compute_deep_fingerprint,
@@ -79,7 +81,8 @@ def _mark_as_command_or_query(method: F, kind: str) -> F:
 
 class LoggedMethodCall(Struct, frozen=True, array_like=True, tag=0):
     """A command in the log. The fingerprints identify the caller's version of its code, and
-    ``parameters`` names the positional arguments. Earlier releases lack the last two fields."""
+    ``parameters`` names the positional arguments. ``time`` and ``seed`` are for
+    :mod:`.command_context`. Earlier releases lack some of the last four fields."""
 
     name: str
     fingerprint: int
@@ -87,6 +90,8 @@ class LoggedMethodCall(Struct, frozen=True, array_like=True, tag=0):
     keywords: bytes = b""
     parameters: str | None = None
     deep_fingerprint: int = 0
+    time: float = 0.0
+    seed: int = 0
 
 
 class EncodedState(Struct, frozen=True, array_like=True):
@@ -177,6 +182,9 @@ class ReplicatedClass(Generic[T]):
                 f"the {base.__name__} in an attribute"
             )
         self._context, self._decimal_context = copy_context(), decimal.getcontext().copy()
+        self.clock: Callable[[], float] = time.time
+        self.draw_bits = Random().getrandbits
+        """The sources of each call's time and seed, which a simulation replaces."""
         self.codec = Codec(_find_record_classes(kind))
         self._shared: dict[str, EncodedAttribute] = {}
         self.methods = {x.name: x for x in self._find_commands_and_queries()}
@@ -246,10 +254,7 @@ class ReplicatedClass(Generic[T]):
             if mark == "query":
                 yield ReplicatedMethod(name, title, members[0], False, 0)
             elif found := find_nondeterministic_call(self.kind, name):
-                raise InvalidClass(
-                    f"{found[0]}: {title} calls {found[1]}, which differs on each replica; compute "
-                    "the value in the caller, and pass it as an argument"
-                )
+                raise InvalidClass(f"{found[0]}: {title} calls {found[1]}, {PASS_IT}")
             else:
                 yield ReplicatedMethod(
                     name,
@@ -357,9 +362,17 @@ class ReplicatedClass(Generic[T]):
         """Encode a command. **Errors** EncodingError, also if it could not be decoded again: such a
         command would stop every replica."""
         names = None if keywords else method.positional_calls.get(len(arguments))
+        now, seed = self.clock(), self.draw_bits(63)
         if names is not None and (data := encode_scalar_tuple(arguments)):
             return LoggedMethodCall(
-                method.name, method.fingerprint, data, b"", names, method.deep_fingerprint
+                method.name,
+                method.fingerprint,
+                data,
+                b"",
+                names,
+                method.deep_fingerprint,
+                now,
+                seed,
             )
         encode = self.codec.encode
         try:
@@ -370,6 +383,8 @@ class ReplicatedClass(Generic[T]):
                 encode(keywords, form) if keywords else b"",
                 method.name_arguments(len(arguments)),
                 method.deep_fingerprint,
+                now,
+                seed,
             )
             self.create_context().run(self.decode_call, call)
         except Exception as error:

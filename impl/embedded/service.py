@@ -36,6 +36,7 @@ from .errors import (
     ReplicationError,
     Unavailable,
 )
+from .recovery import RECOVERY_ADVICE, DivergedState, split_state
 from .replicated_class import LoggedMethodCall, ReplicatedClass, ReplicatedMethod
 from .state_machine import ObjectStateMachine, check_log_is_replayable, encode_as_invoke_command
 from .versions import VersionGate
@@ -49,6 +50,8 @@ AUDIT_BYTES_PER_MS = 100
 """Audits are spaced so that they encode at most this much state on average."""
 AUDIT_LOG_BYTES = 8 << 20
 """An audit comes earlier if the log has grown by this much, and by the size of the state."""
+RECOVERY_MS = 120_000
+"""How long the source of a recovery may take to put its state into the log, before it retries."""
 AUDIT_PATIENCE = 5
 """An undecided audit is replaced after this many intervals."""
 
@@ -162,7 +165,12 @@ class ObjectService:
         """Why the replica has stopped."""
         self.closing = False
         """Whether to audit at once, so that the next start replays no command."""
-        self._check_stored_log()
+        self._is_recovering = self.machine.recovery is not None
+        self._recovery_due = 0
+        self.is_outvoted = False
+        """Whether a majority has one state, and this replica another."""
+        if not self._is_recovering:
+            self._check_stored_log()
         self._gate = VersionGate(node, self.machine.versions, self.machine.receipts.accepts_changes)
         self.confirmation = OutcomeConfirmation(node, self._gate)
         self._maintenance = Maintenance(node, self._gate.url)
@@ -186,6 +194,7 @@ class ObjectService:
         unchecked = stored.entries[checked - stored.base :]
         check_log_is_replayable(machine.definition, unchecked, changed=book.accepts_changes)
         if machine.commands and not book.accepts_changes:
+            machine.versions.check_types(machine.instance)
             machine.versions.check_implied_values(machine.versions)
             if machine.confirmed.commands:
                 machine.versions.check_implied_values(machine.restored_versions)
@@ -202,6 +211,7 @@ class ObjectService:
             x.text for x in self.node.health.problems if x.kind is ProblemKind.PEER_DIVERGED
         ]
         problem = diverged[0] if diverged else self._problem or self.confirmation.problem
+        problem = problem or self._describe_recovery() or None
         return Status(
             self.name,
             None if core.leader is None else format_server_name(core.leader),
@@ -222,7 +232,9 @@ class ObjectService:
         is_open = (
             gate.is_ready and not (gate.others or self._unsent) and replica.session is not None
         )
-        if command is None and gate.is_announced:
+        if self._is_recovering:
+            self._unsent.append(call)
+        elif command is None and gate.is_announced:
             replica.readers.append(call)
         elif command is not None and is_open and replica.has_leader:
             call.sent = True
@@ -235,6 +247,7 @@ class ObjectService:
         replica, unsent = self.replica, self._unsent
         gate = self._gate
         ready = replica.has_leader and replica.session is not None and gate.is_ready
+        ready = ready and not self._is_recovering
         while unsent and (ready or unsent[0].over):
             call = unsent.popleft()
             command, logged = call.request.command, call.request.logged
@@ -313,7 +326,9 @@ class ObjectService:
         reached = f"{self.name} hears from {len(voters) - len(silent)} of {len(voters)} voters"
         parts = [f"{reached}, itself included, and needs {majority(voters)}"]
         parts += map(self._describe_unreachable_peer, silent)
-        if node.slow_work.is_running:
+        if self._is_recovering:
+            parts.append(self._describe_recovery())
+        elif node.slow_work.is_running:
             parts.append(f"{self.name} is busy with a snapshot of the state")
         elif self.confirmation.needs_audit:
             parts.append(self._problem or f"no majority has confirmed the state of {self.name}")
@@ -394,6 +409,9 @@ class ObjectService:
         """Send held commands, reconcile members, and advance the audit. **Errors** Diverged."""
         machine, replica = self.machine, self.replica
         self._gate.refresh(machine.versions)
+        self._is_recovering = machine.recovery is not None
+        if machine.recovery is not None and machine.recovery.saved is not None:
+            self._propose_saved_state(machine.recovery.saved)
         self._propose_commands_awaiting_leader()
         # A version that is about to fail must not make the others refuse commands.
         member = self.node.directory.members.get(self.node.me)
@@ -408,11 +426,50 @@ class ObjectService:
         if replica.stable.snapshot is not None:
             machine.receipts.forget_up_to(replica.stable.snapshot.index)
         if replica.can_compact:
-            replica.compact()
+            # The entries before a recovery cannot be replayed, so no replica may be sent them.
+            replica.compact(keeps_entries=machine.adopted_index <= replica.core.log.base)
         if self._is_audit_due():
             self._reset_audit_interval(machine.index)
             check = StartAudit(replica.core.configuration.voters)
             self._maintenance.propose_in_background(replica, encode_as_invoke_command(check))
+
+    def _describe_recovery(self) -> str:
+        if (recovery := self.machine.recovery) is None:
+            return ""
+        source = format_server_name(recovery.source)
+        return f'{self.name} waits for the state of {source}, which needs recover_from="{source}"'
+
+    def _propose_saved_state(self, saved: DivergedState) -> None:
+        machine, replica, node = self.machine, self.replica, self.node
+        if replica.session is None or machine.commands < saved.commands:
+            return
+
+        async def propose() -> None:
+            state = machine.definition.encode_state(machine.instance)
+            for part in split_state(node.me, machine.commands, state):
+                await replica.write(encode_as_invoke_command(part))
+
+        def finish(_: object) -> None:
+            self._recovery_due = node.now + node.tuning.election_ms
+
+        if node.now >= self._recovery_due:
+            self._recovery_due = node.now + RECOVERY_MS
+            node.start_task(propose(), finish, RECOVERY_MS)
+
+    def capture_disputed_state(self) -> DivergedState | None:
+        """Return the state to save when the replica stops, if no majority has it or another."""
+        machine = self.machine
+        is_disputed = isinstance(self.failure, Diverged) or (
+            self.confirmation.first_disputed_index is not None
+            or (
+                machine.audit is not None and bool(machine.audit.differences_by_voter(self.node.me))
+            )
+        )
+        is_confirmed = machine.changed_index <= machine.confirmed.index
+        if not is_disputed or is_confirmed or self.is_outvoted or machine.recovery is not None:
+            return None
+        state = machine.definition.encode_state(machine.instance)
+        return DivergedState(machine.index, machine.commands, state)
 
     def _reset_audit_interval(self, index: int) -> None:
         self._audited_at, self._audited_index = self.node.now, index
@@ -450,24 +507,39 @@ class ObjectService:
         elif dissenters := audit.differences_by_voter(me):
             names = " and ".join(map(format_server_name, dissenters))
             attributes = ", ".join(sorted({x for found in dissenters.values() for x in found}))
+            is_outvoted = audit.is_contradicted_by_majority(me)
+            advice = (
+                "correct the class and restart, or replace this replica"
+                if is_outvoted
+                else RECOVERY_ADVICE.format(name=self.name)
+            )
             message = (
-                f"after command {audit.commands:,}, attribute {attributes} of "
+                f"after {self._name_suspects(audit)}, attribute {attributes} of "
                 f"{machine.definition.name} differs between {self.name} and {names}. A command is "
                 "not deterministic, a query changes the object, or the replicas run different "
-                "code or settings. "
-                f"The log has all commands after number {machine.confirmed.commands:,}: "
-                "correct the class and restart, or replace this replica"
+                f"code or settings. Nothing is lost: {advice}"
             )
             # Reports from before the restart may come from a class that has since been corrected.
             is_current = audit.index > self._recovered_index
-            if audit.is_contradicted_by_majority(me) or (
-                is_current and audit.is_confirmation_impossible(me)
-            ):
-                if audit.is_contradicted_by_majority(me):  # the corrected class must not repeat it
+            if is_outvoted or (is_current and audit.is_confirmation_impossible(me)):
+                self.is_outvoted = is_outvoted
+                if is_outvoted:  # the corrected class must not repeat it
                     machine.receipts.retract_after(self.confirmation.agreed_index)
                 raise Diverged(message)
             if self.node.now > self._audited_at + self.node.tuning.election_ms and is_current:
                 self._log_problem_once(message)
+
+    def _name_suspects(self, audit: StateAudit) -> str:
+        """Name the commands that made the difference, as narrowly as the receipts allow."""
+        machine, disputed = self.machine, self.confirmation.first_disputed_index
+        verified = max(machine.confirmed.index, machine.receipts.verified_index)
+        return (
+            machine.describe_commands(
+                self.confirmation.agreed_index, min(disputed or 0, audit.index)
+            )
+            or machine.describe_commands(verified, audit.index)
+            or f"command {audit.commands:,}"
+        )
 
     def _log_problem_once(self, message: str) -> None:
         if self._problem is None:

@@ -125,6 +125,8 @@ def find_nondeterministic_call(kind: type, name: str) -> tuple[str, str] | None:
 def is_application_code(x: object, kind: type) -> bool:
     """Return whether a function or class is in the package of ``kind``, or in no installed one."""
     module = str(getattr(x, "__module__", ""))
+    if module == f"{__package__}.command_context":
+        return False
     package, file = module.partition(".")[0], getattr(sys.modules.get(module), "__file__", None)
     return package == kind.__module__.partition(".")[0] or not (
         package in sys.stdlib_module_names or "-packages" in (file or "-packages")

@@ -6,8 +6,9 @@ take effect once, and the directory of members.
 
 from __future__ import annotations
 
+import logging
 import zlib
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Iterable, Sized
 from contextlib import suppress
 from copy import deepcopy
@@ -27,17 +28,28 @@ from ..cluster.state_machine import (
     StateMachine,
     find_logged_commands_of_type,
 )
+from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
 from .codec import Format, read_instance_attributes
+from .command_context import running_command
 from .consistency_audit import AuditReport, StartAudit, StateAudit, compute_attribute_digests
-from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass
+from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClass, OutcomeUnknown
 from .receipts import Receipt, ReceiptBook
+from .recovery import AdoptState, Recovery
 from .replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass, ReplicatedMethod
 from .state_digest import digest_sample, digest_state
 from .versions import ClusterVersions
 
-__all__ = ["ObjectStateMachine", "Observer", "check_log_is_replayable", "encode_as_invoke_command"]
+__all__ = [
+    "ObjectStateMachine",
+    "Observer",
+    "check_log_is_replayable",
+    "encode_as_invoke_command",
+    "find_recovery_source",
+]
+
+log = logging.getLogger(__name__)
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
@@ -45,6 +57,8 @@ LARGE_BYTES = 256 << 10
 """A larger state takes too long to encode between two heartbeats, and no query does so."""
 RECALL_BYTES = 64 << 10
 """A session remembers a batch's results up to this size."""
+HISTORY_ENTRIES = 4096
+"""The commands of this many entries can be named after a divergence."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that fits"
 REPLAY_ADVICE = (
     "Nothing is lost: start and close the replica with the old code and settings, or pass "
@@ -70,13 +84,15 @@ class MajorityConfirmedSnapshot:
     data: bytes
 
 
-_decode_operation = msgpack.Decoder(LoggedMethodCall | StartAudit | AuditReport).decode
+_decode_operation = msgpack.Decoder(LoggedMethodCall | StartAudit | AuditReport | AdoptState).decode
 _decode_snapshot = msgpack.Decoder(ObjectSnapshot).decode
 _encode = msgpack.Encoder().encode
 _CHECK_PREFIX = _encode(StartAudit(()))[:-1]
 
 
-def encode_as_invoke_command(operation: LoggedMethodCall | StartAudit | AuditReport) -> Invoke:
+def encode_as_invoke_command(
+    operation: LoggedMethodCall | StartAudit | AuditReport | AdoptState,
+) -> Invoke:
     return Invoke(_encode(operation))
 
 
@@ -141,12 +157,18 @@ def check_log_is_replayable(
                 )
 
 
+def find_recovery_source(entries: Iterable[Entry]) -> NodeId | None:
+    """Return the replica whose state these entries propose to adopt, if any."""
+    operations = (_decode_operation(x.call) for x in find_logged_commands_of_type(entries, Invoke))
+    return next((x.source for x in operations if isinstance(x, AdoptState)), None)
+
+
 class ObjectStateMachine(StateMachine):
     """One replica of the object. **Errors** IncompatibleClass, after which it must stop.
 
     The constructor, the commands and the queries of the user's class run on the node's thread,
     because they may use what belongs to it. Only encoding and decoding the state is slow work.
-    ``blank`` is a new instance of the class.
+    ``blank`` is a new instance of the class. During a ``recovery``, commands are only counted.
     """
 
     applies_on_any_thread = False
@@ -161,7 +183,14 @@ class ObjectStateMachine(StateMachine):
         blank: object = None,
         *,
         receipts: ReceiptBook | None = None,
+        recovery: Recovery | None = None,
     ) -> None:
+        self.recovery = recovery if recovery and index <= recovery.after_index else None
+        self.adopted_index = 0
+        """The last entry that replaced the state with that of a recovery's source."""
+        self._parts: dict[tuple[int, int], dict[int, bytes]] = {}
+        self._history: deque[tuple[int, int, list[LoggedMethodCall]]] = deque()
+        """The latest entries since the last confirmed snapshot: index, last number, and calls."""
         self.receipts = receipts or ReceiptBook()
         self.definition, self.observer = definition, observer
         try:
@@ -200,18 +229,28 @@ class ObjectStateMachine(StateMachine):
         self._answers: list[Answer] = []
         self._unreceipted: tuple[bytes, list[LoggedMethodCall], list[Answer]] | None = None
         self._result_format = self.versions.choose_result_format()
+        self._load_saved_state_if_due()
 
     # ------------------------------------------------------------------------------ the log
     def apply(self, data: bytes, run: Run) -> EntryOutcome | None:
         versions, context = self.versions, self.definition.create_context()
         done = context.run(super().apply, data, run)
-        if self._answers or (self.versions.distinct != versions.distinct and self.commands):
+        if self.recovery is not None:
+            self._check = None
+        elif (
+            self._answers
+            or self.adopted_index == self.index
+            or (self.versions.distinct != versions.distinct and self.commands)
+        ):
             self.changed_index = self.index
             answers, self._answers = self._answers, []
             calls = self._since_base[len(self._since_base) - len(answers) :]
             for name, message in self.definition.unsaved_writes.items():
                 if any(x.name == name for x in calls):
                     self.unsaved_write = message
+            self._history.append((self.index, self.commands, calls))
+            if len(self._history) > HISTORY_ENTRIES:
+                self._history.popleft()
             self._unreceipted = (data, calls, answers) if self.versions.announced else None
             if self.receipts.count_entry(self.index, len(calls)) or not calls:
                 self.issue_receipt()
@@ -296,6 +335,8 @@ class ObjectStateMachine(StateMachine):
             return answer
         operation = _decode_operation(command.call)
         if type(operation) is LoggedMethodCall:
+            if self.recovery is not None:
+                return self._count_call_during_recovery(self.recovery, operation)
             answer = self.execute_call(self.instance, operation)
             self.commands += 1
             self._answers.append(answer)
@@ -306,6 +347,8 @@ class ObjectStateMachine(StateMachine):
             return answer
         if isinstance(operation, StartAudit):
             self._check = operation
+        elif isinstance(operation, AdoptState):
+            self._collect_part(operation)
         elif self.audit is not None and self.audit.index == operation.index:
             self.audit.reports[operation.node] = operation.digests
         return {}
@@ -320,6 +363,7 @@ class ObjectStateMachine(StateMachine):
         is_same = call.deep_fingerprint == method.deep_fingerprint
         if not is_same and method.has_changed_since(call):
             self.foreign_index = self.index
+        running_command.set([call])
         return self._call_method_and_encode_result(method, instance, arguments, keywords)
 
     def _call_method_and_encode_result(
@@ -373,6 +417,60 @@ class ObjectStateMachine(StateMachine):
             else:
                 results.append(answer)
         return results
+
+    # --------------------------------------------------------------------------- divergence
+    def describe_commands(self, after_index: int, last_index: int) -> str:
+        """Name the commands in these entries, as in ``command 2 (App.order)``; empty for none."""
+        found = [x for x in self._history if after_index < x[0] <= last_index and x[2]]
+        if not found:
+            return ""
+        first, last = found[0][1] - len(found[0][2]) + 1, found[-1][1]
+        names = dict.fromkeys(call.name for _, _, calls in found for call in calls)
+        titles = ", ".join(self.definition.methods[x].title for x in names)
+        if len(self._history) == HISTORY_ENTRIES and found[0] is self._history[0]:
+            first, titles = self.confirmed.commands + 1, f"{titles}, ..."
+        numbers = f"command {last:,}" if first == last else f"commands {first:,} to {last:,}"
+        return f"{numbers} ({titles})"
+
+    def _count_call_during_recovery(self, recovery: Recovery, call: LoggedMethodCall) -> Answer:
+        """Only the source runs a call, and only if its saved state lacks it."""
+        self.commands += 1
+        if recovery.saved is not None and self.commands > recovery.saved.commands:
+            try:
+                self.execute_call(self.instance, call)
+            except IncompatibleClass:
+                log.warning(
+                    "command %d (%s) is after the saved state and does not fit the class, so it "
+                    "is skipped",
+                    self.commands,
+                    call.name,
+                )
+        self._load_saved_state_if_due()
+        return {"error": OutcomeUnknown(f"{call.name} was called during a recovery")}
+
+    def _load_saved_state_if_due(self) -> None:
+        saved = self.recovery and self.recovery.saved
+        if saved is not None and saved.commands == self.commands:
+            self._replace_state(saved.state)
+
+    def _replace_state(self, state: EncodedState) -> None:
+        try:
+            self.instance = self.definition.decode_state(state)
+        except IncompatibleClass as error:
+            raise IncompatibleClass(f"{error}. {KEEP_OLD_CLASS}") from None
+        self._base, self._since_base, self._answers = state, [], []
+        self.size_bytes, self._logged_bytes = state.size_bytes, 0
+
+    def _collect_part(self, x: AdoptState) -> None:
+        parts = self._parts.setdefault((x.commands, x.checksum), {})
+        parts[x.part] = x.data
+        if len(parts) == x.parts and x.commands == self.commands:
+            data = b"".join(parts[n] for n in range(x.parts))
+            self._replace_state(msgpack.decode(data, type=EncodedState))
+            self.recovery, self.audit, self._check = None, None, None
+            self.adopted_index, self.foreign_index = self.index, 0
+            self._parts.clear()
+            self._history.clear()
 
     # ------------------------------------------------------------------------------ queries
     def run_query_rejecting_mutation(
@@ -462,11 +560,14 @@ class ObjectStateMachine(StateMachine):
             snapshot,
             blank,
             receipts=self.receipts,
+            recovery=self.recovery,
         )
 
     def adopt_audited_snapshot(self, audit: StateAudit) -> None:
         """Accept the audited state as the snapshot that may replace the log."""
         self.confirmed = MajorityConfirmedSnapshot(audit.index, audit.commands, audit.snapshot)
+        while self._history and self._history[0][0] <= audit.index:
+            self._history.popleft()
 
     @property
     def snapshot_index(self) -> int:

@@ -8,6 +8,7 @@ a call may use only what all members have, including those that are down.
 
 from __future__ import annotations
 
+import reprlib
 import zlib
 from collections.abc import Iterable, Iterator
 from enum import Enum
@@ -15,6 +16,7 @@ from functools import lru_cache
 from typing import Any
 
 from msgspec import NODEFAULT, Struct, json
+from msgspec.structs import replace
 
 from ..address import format_server_name
 from ..cluster.directory import Directory
@@ -22,6 +24,13 @@ from ..cluster.node import Node
 from ..core import NodeId
 from ..raft.configuration import majority
 from .codec import FULL, Codec, Format, ValueEncoder, list_fields
+from .declared_types import (
+    describe_order,
+    find_retyped_value,
+    list_types,
+    may_order_values,
+    show_type,
+)
 from .errors import EncodingError, IncompatibleClass
 from .replicated_class import LoggedMethodCall, ReplicatedClass, ReplicatedMethod
 from .source_analysis import compute_deep_fingerprint
@@ -46,10 +55,13 @@ class CommandVersion(Struct, frozen=True, array_like=True):
 
 
 class ClassVersion(Struct, frozen=True):
-    """What a replica can apply. The record named "" has the attributes of the class itself."""
+    """What a replica can apply. The record named "" has the attributes of the class itself.
+    ``types`` and ``orders`` are as in :mod:`.declared_types`; version 0.2 announces neither."""
 
     commands: dict[str, CommandVersion]
     records: dict[str, RecordVersion]
+    types: dict[str, str] = {}
+    orders: dict[str, list[str]] = {}
 
 
 def _describe_record(codec: Codec, kind: type) -> RecordVersion:
@@ -84,7 +96,14 @@ def _describe_class(definition: ReplicatedClass[Any]) -> ClassVersion:
     records = {name: _describe_record(codec, kind) for name, kind in codec.classes.items()}
     records[""] = RecordVersion({n: zlib.crc32(x) for n, x in definition.initial_values.items()})
     commands = {n: _describe_command(x) for n, x in definition.methods.items() if x.is_command}
-    return ClassVersion(commands, records)
+    types = {place: show_type(x) for place, x in list_types(definition).items()}
+    orders = {name: x for name, kind in codec.classes.items() if (x := describe_order(kind))}
+    return ClassVersion(commands, records, types, orders)
+
+
+@lru_cache(256)
+def _may_order_values(definition: ReplicatedClass[Any], command: str) -> bool:
+    return may_order_values(definition.kind, command, definition.codec.classes.values())
 
 
 @lru_cache(64)
@@ -136,6 +155,25 @@ class ClusterVersions:
 
     def choose_result_format(self) -> Format:
         return Format(legacy=True) if self.is_legacy and self.urls else FULL
+
+    def check_types(self, instance: object) -> None:
+        """Check the state where a type differs from an announced one. Of version 0.2, only a new
+        initial value shows that. **Errors** IncompatibleClass."""
+        own, changed = self.own, set[str]()
+        for version in self.announced:
+            changed |= {x for x, text in own.types.items() if version.types.get(x, text) != text}
+            if not version.types:
+                initial = version.records[""].parts
+                ours = own.records[""].parts.items()
+                changed |= {f".{x}" for x, checksum in ours if initial.get(x, checksum) != checksum}
+        types = {x: hint for x, hint in list_types(self.definition).items() if x in changed}
+        if (found := find_retyped_value(instance, types)) is not None:
+            place, value = found
+            raise IncompatibleClass(
+                f"{self.definition.name * place.startswith('.')}{place} is now "
+                f"{own.types[place].removesuffix(' | None')}, but {reprlib.repr(value)} is stored. "
+                "Nothing is lost: start the previous version, and let a command convert the value"
+            )
 
     def check_implied_values(self, writers: ClusterVersions) -> None:
         """Check that this class agrees with the announced ones on what the data of ``writers``
@@ -203,7 +241,8 @@ class VersionGate:
         form = _choose_format(self.own, known.values())
         if len(known) < len(self.others):
             form = _convert_to_legacy(form, definition.codec)
-        adapted = definition.encode_call(method, arguments, keywords, form)
+        encoded = definition.encode_call(method, arguments, keywords, form)
+        adapted = replace(encoded, time=call.time, seed=call.seed)
         encoder = ValueEncoder(definition.codec, form, fast=False)
         encoder.encode_value((*arguments, *keywords.values()), 0)
         for peer, version in sorted(self.others.items()):
@@ -230,6 +269,11 @@ class VersionGate:
             yield "has other parameters for it"
         elif len({0, ours.code, theirs.code}) == 3 and not self.accepts_changes:
             yield "has other code for it"
+        for name, order in self.own.orders.items():
+            other_order = version.orders.get(name, order)
+            if [x for x in order if x in other_order] != [x for x in other_order if x in order]:
+                if _may_order_values(self.definition, command):
+                    yield f"orders {name} differently, and this command compares values"
         for name, parts in encoder.used:
             own, other = self.own.records[name], version.records.get(name)
             if other is None or other.is_enum != own.is_enum:

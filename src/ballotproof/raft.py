@@ -45,6 +45,7 @@ from .impl.core import (
     SetTimer,
     TimerExpired,
 )
+from .impl.embedded.command_context import command_random, command_time
 from .impl.embedded.errors import (
     CommandFailed,
     Diverged,
@@ -131,6 +132,8 @@ __all__ = [
     "Tuning",
     "Unavailable",
     "command",
+    "command_random",
+    "command_time",
     "query",
     # The protocol alone.
     "FIGURE_2",

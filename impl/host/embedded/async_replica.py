@@ -17,8 +17,16 @@ from typing import Any, Concatenate, Generic, ParamSpec, Self, TypedDict, TypeVa
 from ...cluster.node import Node
 from ...cluster.settings import Tuning
 from ...core import NodeId
-from ...embedded.errors import InvalidClass, InvalidSettings, ReplicationError, Stopped
+from ...embedded.errors import (
+    EncodingError,
+    IncompatibleClass,
+    InvalidClass,
+    InvalidSettings,
+    ReplicationError,
+    Stopped,
+)
 from ...embedded.receipts import ReceiptBook
+from ...embedded.recovery import RECOVERY_ADVICE, Recovery
 from ...embedded.replicated_class import ReplicatedClass
 from ...embedded.service import (
     Callback,
@@ -27,7 +35,8 @@ from ...embedded.service import (
     ValidatedCall,
     validate_and_encode_call,
 )
-from ...embedded.state_machine import ObjectStateMachine
+from ...embedded.state_machine import ObjectStateMachine, find_recovery_source
+from ...raft.records import Durable
 from ..cluster.config import Config
 from ..cluster.data_directory import Disk
 from ..cluster.node_host import NodeHost, now_ms
@@ -35,6 +44,12 @@ from ..storage.failures import Damaged, StorageFailure
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import Credentials, TlsContexts
 from ..transport.sockets import listen
+from .diverged_file import (
+    read_diverged_state,
+    remove_diverged_state,
+    snapshot_index,
+    write_diverged_state,
+)
 from .receipt_file import ReceiptFile
 from .settings import build_config, open_or_create_store, parse_member_address, parse_member_name
 
@@ -62,6 +77,7 @@ class ReplicaOptions(TypedDict, total=False):
     listen: str | None
     tuning: Tuning
     replay_changed_commands: bool
+    recover_from: str | None
 
 
 class ReplicatedObjectHost(NodeHost):
@@ -74,6 +90,7 @@ class ReplicatedObjectHost(NodeHost):
         disk: Disk,
         security: TlsContexts,
         receipts: ReceiptBook,
+        recovery: Recovery | None = None,
     ) -> None:
         node = Node(
             config.me,
@@ -82,7 +99,9 @@ class ReplicatedObjectHost(NodeHost):
             config.limits,
             random.SystemRandom(),
             now_ms(),
-            create_machine=partial(ObjectStateMachine, definition, None, receipts=receipts),
+            create_machine=partial(
+                ObjectStateMachine, definition, None, receipts=receipts, recovery=recovery
+            ),
         )
         super().__init__(config, disk, security, node)
         self.service = ObjectService(node, self._describe_link_failure)
@@ -118,6 +137,16 @@ class ReplicatedObjectHost(NodeHost):
             failure = Stopped(f"{name} is closed")
         self.service.failure = self.service.failure or failure
         super()._finish_running(error)
+
+    def save_disputed_state(self) -> None:
+        """Keep what a recovery needs. Call this when the node has stopped."""
+        try:
+            if (saved := self.service.capture_disputed_state()) is not None:
+                write_diverged_state(self.disk, saved)
+            elif read_diverged_state(self.disk) is None:
+                remove_diverged_state(self.disk)
+        except (EncodingError, StorageFailure, Damaged, OSError) as error:
+            log.error("%s cannot save its state for a recovery: %s", self.config.name, error)
 
     async def try_snapshot_before_shutdown(self) -> None:
         """Try for a short while to get a snapshot of all commands, so that none is replayed."""
@@ -174,6 +203,8 @@ class AsyncReplica(Generic[T]):
         """The seconds that a call waits for a quorum, or None for no limit."""
         if self.timeout is not None and not 0 < self.timeout < 1e12:
             raise InvalidSettings("timeout is a positive number of seconds, or None")
+        source = options.get("recover_from")
+        self._source = None if source is None else parse_member_name(source)
         self._host: ReplicatedObjectHost | None = None
         self._running: asyncio.Task[None] | None = None
         self._crashed = False
@@ -217,8 +248,8 @@ class AsyncReplica(Generic[T]):
             try:
                 file = stack.enter_context(closing(ReceiptFile(config.data, disk.state.disk)))
                 receipts = ReceiptBook(file, accepts_changes=changed)
-                self._host = ReplicatedObjectHost(self.definition, config, disk, security, receipts)
-            except OSError as error:
+                self._host = self._create_host(disk, security, receipts)
+            except (OSError, StorageFailure, Damaged) as error:
                 raise InvalidSettings(f"{config.name} cannot start: {error}") from None
             self._crashed = False
             self._running = asyncio.create_task(
@@ -226,11 +257,38 @@ class AsyncReplica(Generic[T]):
             )
         await asyncio.sleep(0)
 
+    def _create_host(
+        self, disk: Disk, security: TlsContexts, receipts: ReceiptBook
+    ) -> ReplicatedObjectHost:
+        """Replay the log, unless the replica has diverged and is to take a source's state. A source
+        that is named although there is nothing to recover from has no effect."""
+        config, source = self.config, self._source
+        create = partial(ReplicatedObjectHost, self.definition, config, disk, security, receipts)
+        saved, first = read_diverged_state(disk), snapshot_index(disk)
+        if source is None or saved is None:
+            try:
+                return create()
+            except IncompatibleClass as error:
+                stored = disk.state.groups.get(0, Durable()).log
+                if source is None:  # a recovery may have begun
+                    source = find_recovery_source(stored.between(first, stored.last_index))
+                if source is None and saved is not None:
+                    advice = RECOVERY_ADVICE.format(name=config.name)
+                    cause = str(error).partition(". Nothing is lost")[0]
+                    raise IncompatibleClass(
+                        f"{cause}. The replicas had diverged: {advice}"
+                    ) from None
+                if source is None or (source == config.me and saved is None):
+                    raise
+        own = saved if source == config.me else None
+        return create(Recovery(source, first if saved is None else saved.index, own))
+
     async def _run_host(
         self, host: ReplicatedObjectHost, sockets: list[socket.socket], stack: ExitStack
     ) -> None:
         try:
             with stack:
+                stack.callback(host.save_disputed_state)
                 await host.run_node(sockets)
         except Exception as error:
             log.error("%s stops: %s", self.config.name, error)

@@ -46,6 +46,10 @@ TUNING = Tuning(heartbeat_ms=100, election_ms=500, keep_entries=4, balance_ms=0)
 """Few entries are kept, so that short runs already transfer snapshots."""
 
 
+EPOCH_S = 946_684_800
+"""The time of commands at the start of a simulation: the year 2000."""
+
+
 class SimulatedCall(Generic[R]):
     """A call in a simulation. ``started`` and ``finished`` are simulated seconds."""
 
@@ -126,6 +130,8 @@ class Simulation(Generic[T]):
         self.names = [format_server_name(n) for n in range(replicas)]
         self.events: list[str] = []
         self._definition = ReplicatedClass(kind)
+        self._definition.clock = lambda: EPOCH_S + self.now
+        self._definition.draw_bits = Random(f"commands {seed}").getrandbits
         for warning in self._definition.warnings:
             log.warning("%s", warning)
         self._reference = self._definition.create_instance()
@@ -378,7 +384,7 @@ class Simulation(Generic[T]):
         if differing:
             raise Diverged(
                 f"{title}, is not deterministic: {differing[0]} differs between two runs of it. "
-                "Compute such values in the caller, and pass them as arguments"
+                "Use command_time() and command_random(), or pass such values as arguments"
             )
 
 

@@ -33,6 +33,7 @@ from ballotproof.raft import (
     IncompatibleClass,
     InvalidClass,
     InvalidSettings,
+    OutcomeUnknown,
     Replica,
     Stopped,
     Tuning,
@@ -230,7 +231,8 @@ def test_a_command_that_is_not_deterministic_stops_replicas_and_loses_nothing(tm
     cluster = Cluster(tmp_path, 3)
     with cluster.running() as replicas:
         replicas[0].call(Ledger.append, Item(1))
-        replicas[0].call(Ledger.draw_ticket)
+        with pytest.raises(OutcomeUnknown, match=r"command 2 \(Ledger.draw_ticket\)"):
+            replicas[0].call(Ledger.draw_ticket)
         wait_until(lambda: any("differs" in str(x.status().problem) for x in replicas))
 
         def has_stopped(replica: Replica[Any]) -> bool:
