@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help help-all ci check zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help help-all ci check zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -178,6 +178,9 @@ test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour 
 test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly"
 
+test-arm: $(READY_DEV)  ## the README's example and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
+	tests/packaging/arm.sh
+
 # Something of each package that users install: commands, native code, solvers, TLA+, certificates.
 SELECTION := tests/compatibility tests/front_door/test_check.py tests/model_check/tla/test_command.py \
 	tests/front_door/test_examples.py tests/front_door/test_prompt.py \
@@ -238,7 +241,8 @@ lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a 
 	$(VENV)/lock/bin/pip install --quiet --no-build-isolation --editable '.[dev,docs,scale]'
 	{ grep '^#' constraints.txt; \
 		$(VENV)/lock/bin/pip freeze --all --exclude pip --exclude-editable | LC_ALL=C sort -f \
-		| sed '/^llvmlite==/s/$$/; sys_platform != "darwin" or platform_machine != "x86_64"/'; } > $(VENV)/lock/new
+		| sed '/^llvmlite==/s/$$/; sys_platform != "darwin" or platform_machine != "x86_64"/' \
+		| sed '/^z3-solver==/s/$$/; sys_platform != "linux" or platform_machine != "aarch64"/'; } > $(VENV)/lock/new
 	mv $(VENV)/lock/new constraints.txt
 	rm -rf $(VENV)/lock
 

@@ -21,3 +21,11 @@ jobs:
       - run: make player
       # As root, because the tests cut the network between servers with network namespaces.
       - run: sudo make test-nightly
+  arm:
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 60
+    steps:
+      - run: apt-get update && apt-get install --yes git make python3-venv
+      - uses: actions/checkout@v4
+      - run: make test-arm

@@ -71,7 +71,8 @@ def _conforms(value: Any, hint: Any) -> bool:
     if cls in (typing.Union, UnionType):
         return any(_conforms(value, x) for x in parts)
     try:
-        if not isinstance(value, (int, float) if cls is float else cls):
+        accepted: Any = (int, float) if cls is float else cls
+        if not isinstance(value, accepted):
             return False
     except TypeError:  # such as Any, a type variable or a protocol
         return True

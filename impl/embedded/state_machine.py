@@ -449,7 +449,7 @@ class ObjectStateMachine(StateMachine):
         return {"error": OutcomeUnknown(f"{call.name} was called during a recovery")}
 
     def _load_saved_state_if_due(self) -> None:
-        saved = self.recovery and self.recovery.saved
+        saved = None if self.recovery is None else self.recovery.saved
         if saved is not None and saved.commands == self.commands:
             self._replace_state(saved.state)
 

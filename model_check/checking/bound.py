@@ -37,6 +37,7 @@ from ..explore.system import PythonSystem, System, TemporalOperator
 from ..frontend.read import read
 from ..native.search.memory_budget import resident_memory_bytes, total_memory_bytes
 from ..support.resources import describe_address_space_limit
+from ..support.time_limit import stop_long_evaluation
 from ..validation.circuit import validate_circuit_by_random_walks
 from .check import run_check_stages, software_versions
 from .deep_search_schedule import DeepSearchSchedule
@@ -134,18 +135,19 @@ def check_bounded(
         made.append(BoundedResult(claims=list(names)))
         start_s = time.monotonic()
         try:
-            result = made[0] = bounded_model_check(
-                spec,
-                model,
-                system,
-                steps,
-                properties=names,
-                using=using,
-                resources=resources,
-                seconds=seconds,
-                spare=spare_bytes,
-                report=report_progress,
-            )
+            with stop_long_evaluation(seconds, TimeoutError):
+                result = made[0] = bounded_model_check(
+                    spec,
+                    model,
+                    system,
+                    steps,
+                    properties=names,
+                    using=using,
+                    resources=resources,
+                    seconds=seconds,
+                    spare=spare_bytes,
+                    report=report_progress,
+                )
         except TimeoutError:  # keep the depths that were completed, and validate them below
             result = replace(made[0], seconds=time.monotonic() - start_s)
         except KeyboardInterrupt:
@@ -176,10 +178,15 @@ def check_bounded(
             exploration.stopped = StopReason.TIME
         if result.finding is None and result.unrolling is not None:
             asked = PropertyChecker(system, names)
-            simulated = validate_circuit_by_random_walks(
-                system, asked, result.unrolling, result.refuted
-            )
-            loaded.cross_check(system, asked, simulated)
+            left_s = None if seconds is None else max(0.0, start_s + seconds - time.monotonic())
+            try:
+                with stop_long_evaluation(left_s, TimeoutError):
+                    simulated = validate_circuit_by_random_walks(
+                        system, asked, result.unrolling, result.refuted
+                    )
+                    loaded.cross_check(system, asked, simulated)
+            except TimeoutError:  # no depth is claimed without its validation
+                made[0], exploration.stopped = BoundedResult(claims=list(names)), StopReason.TIME
         return exploration
 
     loaded = LoadedProtocol(model, Plan(engine=Engine.INTERPRET, checks_liveness=False))

@@ -6,6 +6,7 @@ from dataclasses import replace
 from enum import Enum
 from typing import TYPE_CHECKING, assert_never, overload
 
+from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.values import Universe
@@ -91,6 +92,8 @@ def build_universe_reporting_all_errors(model: Model) -> Universe:
     try:
         return model.universe()
     except SpecError as error:
+        if any(x.code == Diagnostic.TOO_DEEP.code for x in error.each):
+            raise  # the front end would write the type out
         from ..frontend.read import read  # noqa: PLC0415  # only when there is a mistake
 
         mistakes = ErrorCollector()

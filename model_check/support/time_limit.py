@@ -2,18 +2,43 @@
 
 from __future__ import annotations
 
+import inspect
 import math
 import signal
+import sys
 import threading
 import time
-from collections.abc import Generator
+import traceback
+from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from pathlib import Path
 from types import FrameType
 
-__all__ = ["Deadline", "interrupt_after"]
+__all__ = ["Deadline", "interrupt_after", "stop_long_evaluation"]
 
 REPEAT_S = 2.0
 """The interrupt is repeated, because Python discards one that is raised in a finaliser."""
+
+
+LOOK_S = 0.5
+"""Once the time limit has passed, an evaluation that is seen twice at this interval is stopped."""
+
+_NOT_EVALUATION = (
+    str(Path(__file__).parents[1]),
+    sys.base_prefix,
+    sys.prefix,
+    "<frozen",
+    "<string",
+)
+_LANGUAGE = str(Path(__file__).parents[2] / "spec" / "lang")
+_ENUMERATORS = (
+    str(Path(_LANGUAGE, "choices.py")),
+    str(Path(__file__).parents[1] / "backends" / "circuit" / "action_encoder.py"),
+)
+
+
+class _Overrun(BaseException):
+    """Not an Exception, which would be reported as an error of the specification."""
 
 
 class Deadline:
@@ -72,3 +97,44 @@ def interrupt_after(seconds: float) -> Generator[None]:
         if outer_s:
             left_s = max(outer_s - (time.monotonic() - start_s), 0.001)
             signal.setitimer(signal.ITIMER_REAL, left_s, interval_s)
+
+
+@contextmanager
+def stop_long_evaluation(seconds: float | None, error: Callable[[], Exception]) -> Generator[None]:
+    """After ``seconds``, end the block with this error if a single evaluation goes on, such as one
+    that lists a huge set. The checker's own work is left to poll its deadline. Without the main
+    thread and a free SIGALRM, this does nothing."""
+    is_main = threading.current_thread() is threading.main_thread()
+    if seconds is None or not (is_main and hasattr(signal, "setitimer")):
+        yield
+        return
+    if signal.getitimer(signal.ITIMER_REAL)[0]:
+        yield
+        return
+    outside, seen = {x for x, _ in traceback.walk_stack(inspect.currentframe())}, set[FrameType]()
+
+    def look(_: int, frame: FrameType | None) -> None:
+        frames = set() if frame is None else {x for x, _ in traceback.walk_stack(frame)} - outside
+        evaluating = set(filter(_is_evaluation, frames))
+        if evaluating & seen:
+            raise _Overrun
+        seen.clear()
+        seen.update(evaluating)
+
+    handler = signal.signal(signal.SIGALRM, look)
+    signal.setitimer(signal.ITIMER_REAL, min(seconds, 1e8) + LOOK_S, LOOK_S)
+    try:
+        yield
+    except _Overrun:
+        raise error() from None
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        signal.signal(signal.SIGALRM, handler or signal.SIG_DFL)
+
+
+def _is_evaluation(frame: FrameType) -> bool:
+    """Whether a frame runs a specification, or code generated from one. A generator is the same
+    frame in many short turns, so it does not count."""
+    file = frame.f_code.co_filename
+    is_own = file.startswith((*_NOT_EVALUATION, _LANGUAGE)) and file not in _ENUMERATORS
+    return not (is_own or frame.f_code.co_flags & inspect.CO_GENERATOR)

@@ -7,6 +7,7 @@ such as a ``SubsetOf``, the search is faster and proofs can reason about it.
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Iterable
 from dataclasses import fields
 from enum import Enum
@@ -15,7 +16,7 @@ from typing import Any, Literal, TypeVar, Union, cast, get_args, get_origin, ove
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
-from .source import called_from, show_type, written_hints_of
+from .source import called_from, class_span, show_type, written_hints_of
 from .stored_types import adopt_record_class
 from .values import Sort, current_universe, elements
 
@@ -23,6 +24,9 @@ __all__ = ["all_values", "functions", "sequences", "subsets", "the"]
 
 K = TypeVar("K")
 T = TypeVar("T")
+
+MOST_VALUES = 10_000_000
+"""The values of a record take several gigabytes at this number."""
 
 
 def the(values: Iterable[T]) -> T:
@@ -113,7 +117,12 @@ def _list_values(kind: Any, ints: frozenset[int] | None, max_length: int | None)
         return list(itertools.product(*map(values_of, parts)))
     if adopt_record_class(kind):
         names, hints = [f.name for f in fields(cast("Any", kind))], written_hints_of(kind)
-        rows = itertools.product(*(values_of(hints[name]) for name in names))
+        pools = [values_of(hints[name]) for name in names]
+        if (count := math.prod(map(len, pools))) > MOST_VALUES:
+            raise unbounded_type_error(kind, class_span(kind)).advised(
+                f"it has {count:,} values; list those that matter, for a cluster in `requests()`"
+            )
+        rows = itertools.product(*pools)
         return [kind(**dict(zip(names, row, strict=True))) for row in rows]
     raise unbounded_type_error(kind, called_from())
 

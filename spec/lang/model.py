@@ -22,6 +22,7 @@ from .protocol import Protocol, field_names, methods_of, persistence
 from .quorum import QuorumSystem, majority
 from .source import (
     called_from,
+    class_span,
     hints_of,
     member_span,
     method_ast,
@@ -323,6 +324,10 @@ def constants_of(protocol: type[Any]) -> dict[str, Const[Any]]:
     return found
 
 
+MOST_TYPE_DEPTH, MOST_TYPE_PARTS = 200, 200_000
+"""The limits of a record's type when it is written out, as the translation does."""
+
+
 def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> list[type[Sort]]:
     """Return all sorts that occur in the fields, constants, parameters or methods of a protocol.
 
@@ -335,11 +340,25 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
     found: dict[type[Sort], None] = {}
     opened: list[type[Any]] = []
     done: dict[int, Any] = {}  # by identity: an invalid annotation may be unhashable
+    sizes: dict[int, int] = {}
 
     def visit(annotation: Any) -> None:
         if id(annotation) not in done:
             collect_sorts(annotation)
             done[id(annotation)] = annotation
+            sizes[id(annotation)] = size = 1 + sum(
+                sizes.get(id(x), 1) for x in parts_of(annotation)
+            )
+            if size > MOST_TYPE_PARTS and isinstance(annotation, type):
+                raise too_large(annotation)
+
+    def parts_of(annotation: Any) -> Iterable[Any]:
+        is_record = isinstance(annotation, type) and getattr(annotation, "__record__", False)
+        return hints_of(annotation).values() if is_record else get_args(annotation)
+
+    def too_large(record: type[Any]) -> SpecError:
+        error = Diagnostic.TOO_DEEP.error(class_span(record), name=record.__name__)
+        return error.advised("use a list or a dict in place of nested records")
 
     def collect_sorts(annotation: Any) -> None:
         annotation, _ = persistence(annotation)
@@ -353,6 +372,8 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
             found.setdefault(annotation)
         elif getattr(annotation, "__record__", False):
             parts = hints_of(annotation)
+            if len(opened) >= MOST_TYPE_DEPTH:
+                raise too_large(opened[0])
             opened.append(annotation)
             for name, part in parts.items():
                 if any(x is record for x in nested_types(part) for record in opened):

@@ -150,6 +150,12 @@ def _error(cls: type[Any], problem: str, advice: str, member: str = "") -> SpecE
     )
 
 
+def _may_be_mutable(value: Any) -> bool:
+    if isinstance(value, tuple):
+        return any(map(_may_be_mutable, value))
+    return type(value).__hash__ is None or dataclasses.is_dataclass(value)
+
+
 def _declare_fields(cls: type[Any]) -> None:
     """Make a node class a dataclass, in which each node gets its own copy of a mutable default."""
     own = annotated_names(cls)
@@ -165,7 +171,7 @@ def _declare_fields(cls: type[Any]) -> None:
             raise _error(cls, f"gives {name} a maxlen", "remove items with popleft()", name)
         if type(default) in (list, set, dict, deque) and not default:
             setattr(cls, name, dataclasses.field(default_factory=type(default)))
-        elif type(default).__hash__ is None or dataclasses.is_dataclass(default):
+        elif _may_be_mutable(default):
             factory: Any = CopyOf(default)
             setattr(cls, name, dataclasses.field(default_factory=factory))
     if "__init__" in vars(cls):

@@ -111,3 +111,4 @@ def test_a_workflow_runs_each_job() -> None:
     nightly = read(".github/workflows/nightly.yml")
     assert "schedule:" in nightly
     assert "make test-nightly\n" in nightly
+    assert "make test-arm\n" in nightly

@@ -95,3 +95,14 @@ def test_an_intel_mac_gets_the_last_llvmlite_with_a_wheel(machine, is_old):
     found = [Requirement(x) for x in lines if x.startswith("llvmlite")]
     active = [x.specifier for x in found if x.marker is None or x.marker.evaluate(platform)]
     assert [v for v in ("0.45.1", "0.46.0") if all(v in x for x in active)] == ["0.45.1"] * is_old
+
+
+@pytest.mark.parametrize(("machine", "is_old"), [("aarch64", True), ("x86_64", False)])
+def test_linux_on_arm_gets_the_last_z3_with_a_wheel_for_glibc_2_34(machine, is_old):
+    lines = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]["dependencies"]
+    lines += (ROOT / "constraints.txt").read_text("utf-8").splitlines()
+    platform = {"sys_platform": "linux", "platform_machine": machine}
+    found = [Requirement(x) for x in lines if x.startswith("z3-solver")]
+    active = [x.specifier for x in found if x.marker is None or x.marker.evaluate(platform)]
+    allowed = [v for v in ("4.15.4.0", "4.15.5.0") if all(v in x for x in active)]
+    assert allowed == ["4.15.4.0"] * is_old

@@ -9,6 +9,7 @@ from typing import Any
 from ....model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ....model_check.frontend.read import read
 from ....spec.lang.cluster import cluster_of
+from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.protocol import Protocol, methods_of
@@ -33,7 +34,8 @@ def list_warnings(code: NodeClass) -> Iterator[str]:
         read(model.protocol, model)
     except SpecError as errors:
         for error in errors.each:
-            yield f"this runs, but cannot be translated for a proof or a check:\n{error}"
+            if cluster or error.code != Diagnostic.NODE_CLASS.code:  # it lists no requests
+                yield f"this runs, but the checker cannot translate it:\n{error}"
         return
     for x in warn_of_unused_code(model) if cluster else ():
         yield f"{x.place or class_span(cluster)}: {x.message}{'; ' * bool(x.advice)}{x.advice}"

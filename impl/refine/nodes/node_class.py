@@ -116,6 +116,8 @@ class NodeClass:
         which named the nodes after their processes."""
         if spelling is None:
             return TypedJson({**self.json.names, **self.json.aliases})
+        if spelling == self.spelling:
+            return self.json
 
         def name(x: Any) -> str:
             if isinstance(x, SubsetOf):

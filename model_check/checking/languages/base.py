@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import cached_property
 from typing import Generic, TypeVar
@@ -18,6 +18,7 @@ from ...explore.property_checks import PropertyChecker, PropertyKind
 from ...explore.search import (
     Exploration,
     Finding,
+    LimitReached,
     Report,
     RuntimeErrorFound,
     SearchContext,
@@ -25,6 +26,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, System
 from ...support.resources import describe_address_space_limit
+from ...support.time_limit import stop_long_evaluation
 from ..search_plan import Plan, SearchOrder
 
 __all__ = [
@@ -103,7 +105,7 @@ class LoadedModel(ABC, Generic[S]):
 
     def enforce_time_limit(self) -> AbstractContextManager[None]:
         """Return a context in which even one long evaluation stops at the time limit."""
-        return nullcontext()
+        return stop_long_evaluation(self.plan.limits.seconds, lambda: LimitReached(StopReason.TIME))
 
     def false_assumption_verdict(self, name: str, doc: str) -> Verdict:
         return AssumptionFalse(self.build_evidence_before_search(), name, doc)

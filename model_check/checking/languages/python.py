@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, cast
@@ -37,7 +37,7 @@ from ...explore.search import (
 )
 from ...explore.system import PythonSystem, State, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ...support.time_limit import Deadline
+from ...support.time_limit import Deadline, stop_long_evaluation
 from ..forging_actions import find_forging_actions, require_reducible_search
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
 from .base import ABORTED
@@ -275,7 +275,10 @@ class LoadedProtocol(SearchableProtocolModel):
             return ()
         from ...explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
-        return describe_unbounded_growth(self.system) if self._growing is None else self._growing
+        if self._growing is None:
+            with suppress(TimeoutError), stop_long_evaluation(0, TimeoutError):
+                return describe_unbounded_growth(self.system)
+        return self._growing or ()
 
     def warn_of_blocking_constraints(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
         """Warn of constraints that exclude every successor of the initial states."""

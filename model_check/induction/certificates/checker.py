@@ -2,6 +2,7 @@
 
     python -I -S check.py [DIRECTORY]           exit code 0 if every proof is verified, else 1
     python -I -S check.py [DIRECTORY] --show    print the formulas that the proofs are about
+    --time=SECONDS                              give up after that long, with exit code 1
 
 ``manifest.json`` lists the proofs, with the SHA-256 of two files for each. ``NAME.system.json`` is
 the statement: a transition system in many-sorted first-order logic with integers. It is trusted.
@@ -81,9 +82,13 @@ the system's, and ``steps``. Each step derives a clause (a disjunction); clauses
 from __future__ import annotations
 
 import hashlib
+import heapq
 import json
+import os
+import re
 import signal
 import sys
+import threading
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from graphlib import CycleError, TopologicalSorter
@@ -94,6 +99,8 @@ FORMAT, FORMAT_1 = "ballotproof certificates 2", "ballotproof certificates 1"
 BOOL, INT = "Bool", "Int"
 TRUE = 1  # the first term of every table is the empty conjunction
 CONSTANT = 0  # the key of the constant in a linear combination; no term has this number
+MOST_FREE = 256  # variables and parameters of one term, which each term stores
+LONG_TEXT = 10_000  # characters; a longer term is shown by a name, since it may be shared
 ARITHMETIC = {"<=": BOOL, "+": INT, "*": INT, "div": INT, "mod": INT}
 # The premises that speak of the same state as the goal, marked (*) above.
 IN_SAME_STATE = {"initiation": "after", "consecution": "after", "implication": "invariant"}
@@ -140,10 +147,13 @@ class TermTable:
         term = self.numbers.get(row)
         if term is None:
             sort = self.sort_of(operator, label, [self.sort[a] for a in arguments])
-            term = self.numbers[row] = len(self.rows) + 1
+            term = len(self.rows) + 1
             own = [term] if operator in ("variable", "parameter") else []
             free = frozenset(own).union(*[self.free[a] for a in arguments])
+            if len(free) > MOST_FREE:
+                raise Rejected(f"a term has more than {MOST_FREE} free variables")
             self.rows[term], self.sort[term], self.free[term] = row, sort, free
+            self.numbers[row] = term
             if sort == BOOL:
                 self.sort[-term], self.free[-term] = sort, free
         return term
@@ -337,18 +347,25 @@ class TermTable:
 
     def add_to_linear_sum(self, total: Linear, factor: int, term: int) -> None:
         """Add a multiple of an integer term to a sum. What is not linear counts as an unknown."""
-        operator, label, arguments = self.rows[term]
-        if operator == "number":
-            total[CONSTANT] = total.get(CONSTANT, 0) + factor * label
-        elif operator == "+":
-            self.add_to_linear_sum(total, factor, arguments[0])
-            self.add_to_linear_sum(total, factor, arguments[1])
-        elif operator == "*" and self.rows[arguments[0]][0] == "number":
-            self.add_to_linear_sum(total, factor * self.rows[arguments[0]][1], arguments[1])
-        elif operator == "*" and self.rows[arguments[1]][0] == "number":
-            self.add_to_linear_sum(total, factor * self.rows[arguments[1]][1], arguments[0])
-        else:
-            total[term] = total.get(term, 0) + factor
+        factors, waiting = {term: factor}, [-term]
+        while waiting:  # each shared term once, after all that contain it
+            term = -heapq.heappop(waiting)
+            factor, (operator, label, arguments) = factors[term], self.rows[term]
+            parts = []
+            if operator == "number":
+                total[CONSTANT] = total.get(CONSTANT, 0) + factor * label
+            elif operator == "+":
+                parts = [(x, factor) for x in arguments]
+            elif operator == "*" and self.rows[arguments[0]][0] == "number":
+                parts = [(arguments[1], factor * self.rows[arguments[0]][1])]
+            elif operator == "*" and self.rows[arguments[1]][0] == "number":
+                parts = [(arguments[0], factor * self.rows[arguments[1]][1])]
+            else:
+                total[term] = total.get(term, 0) + factor
+            for part, weight in parts:
+                if part not in factors:
+                    heapq.heappush(waiting, -part)
+                factors[part] = factors.get(part, 0) + weight
 
     def weighted_sum(self, facts: Iterable[tuple[int, int]]) -> Linear:
         """A sum that is at most 0 if the facts hold. Each fact comes after its weight."""
@@ -649,7 +666,16 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
 
 
 # ------------------------------------------------------------------------------------------ files
-DAMAGE = (Rejected, OSError, LookupError, TypeError, ValueError, AttributeError, RecursionError)
+DAMAGE = (
+    Rejected,
+    OSError,
+    LookupError,
+    TypeError,
+    ValueError,
+    AttributeError,
+    RecursionError,
+    MemoryError,
+)
 TRUSTED = """Still trusted:
   the translation of the specification to the formulas that --show prints, including that
     ghost fields change nothing and that the modelled network covers the networks in the verdict
@@ -660,6 +686,8 @@ TRUSTED = """Still trusted:
 def describe_error(error: Exception) -> str:
     if isinstance(error, OSError):
         return f"{error.filename} cannot be read: {error.strerror}"
+    if isinstance(error, MemoryError):
+        return "the files need more memory than there is"
     detail = f"the entry {error} is missing" if isinstance(error, KeyError) else error
     return str(error) if isinstance(error, Rejected) else f"a file is malformed: {detail}"
 
@@ -705,7 +733,7 @@ def check_inheritance(system: System, verified: dict[str, System]) -> str:
     require(sha256 in verified, f"it inherits from {name}, which is not verified before it")
     for x in system.inherited:
         both = [s for s in (system, verified[sha256]) if x in s.invariants]
-        texts = [format_term(s.terms, s.closed_formula(s.invariants[x])) for s in both]
+        texts = [Printer(s.terms).format(s.closed_formula(s.invariants[x])) for s in both]
         require(len(both) == 2 and texts[0] == texts[1], f"{x} is not that invariant of {name}")
     return f"inherited from {name}, trusted to be what is refined: {', '.join(system.inherited)}"
 
@@ -724,36 +752,66 @@ def check_entry(
     return [*report, f"SHA-256 of the system: {entry['system']}"]
 
 
-def format_term(terms: TermTable, term: int, arguments: Sequence[str] = (), depth: int = 0) -> str:
-    """A term in prefix notation, for reading only. ``depth`` keeps nested variables apart."""
-    operator, label, parts = terms.rows[abs(term)]
-    shown = [format_term(terms, part, arguments, depth) for part in parts]
-    if operator == "forall":
-        variables = [terms.rows[v][1] for v in terms.variables(label)]
-        binders = " ".join(f"(x{depth + 1}.{i} {sort})" for i, sort in variables)
-        text = f"(forall ({binders}) {format_term(terms, label, shown, depth + 1)})"
-    elif operator in ("variable", "parameter"):
-        text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[int(label[0])]
-    else:
-        head = "true" if abs(term) == TRUE else operator if label is None else str(label)
-        text = f"({head} {' '.join(shown)})" if shown else head
-    return text if term > 0 else f"(not {text})"
+class Printer:
+    """Terms in prefix notation. ``names`` has the long texts, each under its SHA-256."""
+
+    def __init__(self, terms: TermTable) -> None:
+        self.terms, self.names = terms, dict[str, str]()
+        self.known: dict[tuple[int, tuple[str, ...], int], str] = {}
+
+    def format(self, term: int, arguments: tuple[str, ...] = (), depth: int = 0) -> str:
+        """``arguments`` stand for the parameters. ``depth`` keeps nested variables apart."""
+        if term < 0:
+            return f"(not {self.format(-term, arguments, depth)})"
+        if (term, arguments, depth) in self.known:
+            return self.known[term, arguments, depth]
+        operator, label, parts = self.terms.rows[term]
+        shown = tuple([self.format(part, arguments, depth) for part in parts])
+        if operator == "forall":
+            variables = [self.terms.rows[v][1] for v in self.terms.variables(label)]
+            binders = " ".join(f"(x{depth + 1}.{i} {sort})" for i, sort in variables)
+            text = f"(forall ({binders}) {self.format(label, shown, depth + 1)})"
+        elif operator in ("variable", "parameter"):
+            text = f"x{depth}.{label[0]}" if operator == "variable" else arguments[int(label[0])]
+        else:
+            head = "true" if term == TRUE else operator if label is None else str(label)
+            text = f"({head} {' '.join(shown)})" if shown else head
+        if len(text) > LONG_TEXT:
+            name = "#" + hashlib.sha256(text.encode(errors="surrogatepass")).hexdigest()
+            self.names[name], text = text, name
+        self.known[term, arguments, depth] = text
+        return text
 
 
-def format_formulas(system: System, part: Any, path: str) -> Iterator[str]:
-    """Every formula of a part of the system, after its path in the file."""
-    if isinstance(part, int):
-        yield f"{path}: {format_term(system.terms, system.closed_formula(part))}"
-    elif not isinstance(part, str):
-        for key, inner in part.items() if isinstance(part, dict) else enumerate(part):
-            yield from format_formulas(system, inner, f"{path}/{key}") if key != "terms" else ()
+def format_system(system: System) -> list[str]:
+    """Every formula of the system after its path in the file, and then the names in them."""
+    printer = Printer(system.terms)
+
+    def formulas(part: Any, path: str) -> Iterator[str]:
+        if isinstance(part, int):
+            yield f"{path}: {printer.format(system.closed_formula(part))}"
+        elif not isinstance(part, str):
+            for key, inner in part.items() if isinstance(part, dict) else enumerate(part):
+                yield from formulas(inner, f"{path}/{key}") if key != "terms" else ()
+
+    return [*formulas(system.data, ""), *(f"{x} = {text}" for x, text in printer.names.items())]
+
+
+def give_up() -> None:
+    print("NOT VERIFIED: the time limit was reached", flush=True)
+    os._exit(1)
 
 
 def main(arguments: Sequence[str]) -> int:
-    places = [x for x in arguments if x != "--show"]
+    limits = [x for x in arguments if re.fullmatch(r"--time=[0-9]{1,6}(\.[0-9]*)?", x)]
+    places = [x for x in arguments if x not in ("--show", *limits)]
     if len(places) > 1 or any(x.startswith("-") for x in places):
-        print("usage: python -I -S check.py [DIRECTORY] [--show]")
+        print("usage: python -I -S check.py [DIRECTORY] [--show] [--time=SECONDS]")
         return 2
+    for limit in limits:
+        timer = threading.Timer(float(limit.removeprefix("--time=")), give_up)
+        timer.daemon = True
+        timer.start()
     directory = Path(places[0]) if places else Path(__file__).parent
     try:
         proofs = read_manifest(directory)
@@ -766,7 +824,7 @@ def main(arguments: Sequence[str]) -> int:
         try:
             if "--show" in arguments:
                 system = load_system(directory, entry)
-                verdict, lines = "states (unchecked)", [*format_formulas(system, system.data, "")]
+                verdict, lines = "states (unchecked)", format_system(system)
                 if "theorem" in system.data:
                     lines[:0] = describe_theorem(system.data["theorem"])
             else:

@@ -96,9 +96,18 @@ def toolchain_identity() -> tuple[str, ...]:
     return (*texts, llvmlite.__version__, describe_x86_linux_cpu() or describe_host_cpu())
 
 
+def list_host_features() -> str:
+    """Return the processor's features for LLVM, which turns on whatever a listed one implies. Linux
+    guests on an Apple M4 have listed ``sve2`` without ``sve``, so such extensions are dropped."""
+    features = import_llvm().get_host_cpu_features()
+    for base in (x for x in ("sve", "sme") if not features.get(x)):
+        features.update({x: False for x in features if x.startswith(base)})
+    return str(features.flatten())
+
+
 def describe_host_cpu() -> str:
     llvm = import_llvm()
-    features = llvm.get_host_cpu_features().flatten()
+    features = list_host_features()
     return f"{llvm.get_default_triple()} {llvm.get_host_cpu_name()} {features}"
 
 
@@ -108,7 +117,7 @@ def create_target_machine(level: int = 2) -> Any:
     llvm.initialize_native_asmprinter()
     return llvm.Target.from_default_triple().create_target_machine(
         cpu=llvm.get_host_cpu_name(),
-        features=llvm.get_host_cpu_features().flatten(),
+        features=list_host_features(),
         opt=level,
         jit=True,
     )

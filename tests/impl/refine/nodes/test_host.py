@@ -20,7 +20,7 @@ from ballotproof.impl.host.live.wire import Call
 from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
-from ballotproof.impl.refine.nodes import transactions
+from ballotproof.impl.refine.nodes import node_class, transactions
 from ballotproof.impl.refine.nodes.host import NodeHost
 from ballotproof.impl.refine.nodes.node_class import NodeClass
 from ballotproof.impl.refine.nodes.stored_fields import FORM
@@ -162,6 +162,12 @@ class Lockstep:
             await self.settle(n)
 
 
+@pytest.fixture(autouse=True)
+def small_sorts(monkeypatch):
+    """A universe has every sort of the process, and each generated file adds one."""
+    monkeypatch.setattr(node_class, "SORT_SIZE", 1)
+
+
 def run_generated(seed, folder):
     (file := folder / f"generated_{seed}_{folder.name}.py").write_text(generate(seed))
     both = Lockstep(file, seed)
@@ -172,7 +178,7 @@ def run_generated(seed, folder):
 
 @pytest.mark.parametrize(
     "seeds",
-    [range(25), pytest.param(range(25, 1000), marks=[pytest.mark.slow, pytest.mark.nightly])],
+    [range(40), pytest.param(range(40, 1000), marks=[pytest.mark.slow, pytest.mark.nightly])],
     ids=["few", "many"],
 )
 def test_every_hosted_step_is_a_step_of_the_model(seeds, tmp_path):

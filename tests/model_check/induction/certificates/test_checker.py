@@ -334,8 +334,8 @@ def test_whatever_is_accepted_of_a_mutated_system_is_unsatisfiable(originals: Pa
             except DAMAGE:
                 outcomes["rejected"] += 1
                 continue
-            texts = [checker.format_term(system.terms, premises[x]) for x in used]
-            if texts != [checker.format_term(original.terms, before[x]) for x in used]:
+            texts = [checker.Printer(system.terms).format(premises[x]) for x in used]
+            if texts != [checker.Printer(original.terms).format(before[x]) for x in used]:
                 answer = oracle.answer(premises[x] for x in used)
                 assert answer == "unsat", f"seed {seed}, {obligation}"
                 outcomes["confirmed"] += 1
