@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from ...spec.lang.cluster import Cluster, check_requests
+from ...spec.lang.cluster import Cluster, check_requests, is_in_cluster_model
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.loaded_code import require_loaded_code
@@ -63,6 +63,10 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     require_loaded_code(protocol)
     try:
         spec = _translate_cached(protocol, model)
+    except SpecError as error:
+        if hasattr(protocol, "node_class"):
+            _move_type_errors_to_node_class(error, protocol)
+        raise
     except RecursionError:
         if sys.getrecursionlimit() < RECURSION_LIMIT:
             sys.setrecursionlimit(RECURSION_LIMIT)  # not restored: the passes recurse as deeply
@@ -71,6 +75,13 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     fairness = model.fairness if isinstance(model.fairness, tuple) else ()  # else it is an error
     refuse_tie_breaks_that_decide_enabledness(protocol, spec, fairness, deadlock=model.deadlock)
     return spec
+
+
+def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
+    """The cluster model has only the types that a node class gives it."""
+    for error in (errors, *errors.each):
+        if error.code == Diagnostic.FIELD_TYPE.code and is_in_cluster_model(error.span):
+            error.span, error.again = class_span(cluster.node_class), ()
 
 
 def translate_single_helper(

@@ -16,7 +16,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import compress, count
-from operator import is_not
+from operator import eq, is_not
 from typing import Any, Union
 
 from ....model_check.observed.logs.typed_json import (
@@ -29,7 +29,7 @@ from ....model_check.observed.logs.typed_json import (
 )
 from .tracked import ABSENT
 
-__all__ = ["Differ", "Edit", "Path", "alternative_of", "replay_patches"]
+__all__ = ["Differ", "Edit", "Path", "alternative_of", "keeps_order", "replay_patches"]
 
 Path = tuple[Any, ...]
 Edit = tuple[Any, ...]
@@ -50,6 +50,12 @@ def alternative_of(value: Any, kind: Any) -> Any:
         if own is not Any and isinstance(family, type | tuple) and isinstance(value, family):
             fitting.append(option)
     return fitting[0] if len(fitting) == 1 else kind
+
+
+def keeps_order(old: Any, new: Any) -> bool:
+    """Return whether the keys that two mappings share come first in the new one, in their order."""
+    keys = dict.fromkeys(new.keys())
+    return all(map(eq, filter(keys.__contains__, old.keys()), keys))
 
 
 class Differ:
@@ -85,11 +91,13 @@ class Differ:
         elif cls in SETS and isinstance(new, SETS):
             before, after = frozenset(old), frozenset(new)
             yield from self.of_set(before - after, after - before, parts[0], path)
-        elif cls in MAPPINGS and isinstance(new, MAPPINGS):
+        elif cls in MAPPINGS and isinstance(new, MAPPINGS) and keeps_order(old, new):
             earlier = dict(old.items())
             changed = [(k, y, x) for k, x in new.items() if (y := earlier.pop(k, ABSENT)) is not x]
             changed += [(key, x, ABSENT) for key, x in earlier.items()]
             yield from self.of_entries(changed, parts, path)
+        elif cls in MAPPINGS:
+            yield path, "put", self.encode(new, kind)
         elif (data := self.encode(new, kind)) != self.encode(old, kind) or type(old) is not type(
             new
         ):

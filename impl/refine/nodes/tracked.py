@@ -38,12 +38,14 @@ class WriteLog:
 
     ``splices`` has those of sequences, in order. ``earlier`` has the value before the step of each
     written key of a mapping or field of a record; for an element of a set it is True or ABSENT.
+    ``returned`` has the keys that were written while they were absent, after an earlier write.
     """
 
     def __init__(self, watched: Container[int]) -> None:
         self.watched = watched
         self.splices: dict[int, list[Splice]] = {}
         self.earlier: dict[int, dict[Any, Any]] = {}
+        self.returned: dict[int, set[Any]] = {}
 
     @contextmanager
     def recording(self, record_classes: Iterable[type[Any]]) -> Iterator[None]:
@@ -172,6 +174,8 @@ def _logging_keys(method: Any, keys: Callable[..., Iterable[Any]], read: Any) ->
             for key in keys(owner, *arguments):
                 if key not in earlier:
                     earlier[key] = read(owner, key)
+                elif read(owner, key) is ABSENT:
+                    log.returned.setdefault(id(owner), set()).add(key)
         return method(owner, *arguments)
 
     return mutate

@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cache
+from itertools import count, islice
 from operator import is_not
 from typing import Any
 
@@ -21,7 +22,7 @@ from msgspec.structs import force_setattr
 
 from ....model_check.observed.logs.typed_json import MAPPINGS, SETS, field_types, split_type
 from ....spec.lang.values import Map
-from .patches import Differ, Edit, Path, alternative_of
+from .patches import Differ, Edit, Path, alternative_of, keeps_order
 from .schema import reachable_types
 from .tracked import ABSENT, TRACKED, Splice, WriteLog, items_between
 
@@ -43,7 +44,7 @@ def _holds_mutable(kind: Any) -> bool:
 @dataclass(slots=True, eq=False)
 class _Place:
     """An object of the tree, under ``key`` in its ``parent``. ``children`` has the ``id`` of each
-    part that is in the tree too."""
+    part that is in the tree too. ``ranks`` numbers the keys of a dict in their order."""
 
     value: Any
     kind: Any
@@ -52,6 +53,7 @@ class _Place:
     is_durable: bool
     depth: int
     children: set[int] = field(default_factory=set)
+    ranks: dict[Any, int] = field(default_factory=dict)
 
 
 class NodeFields:
@@ -76,6 +78,7 @@ class NodeFields:
         self._record_classes = [x for x in classes if _is_mutable(x) and x not in TRACKED]
         self._places: dict[int, _Place] = {}
         self._log, self._before = WriteLog(self._places), dict[str, Any]()
+        self._ranks = count()
         self.last_field = ""
         """The field that :meth:`commit` has looked at last, for the message of an error."""
         for name in kinds:
@@ -101,19 +104,30 @@ class NodeFields:
         if isinstance(before, list):
             if len(before) != len(after) or any(map(is_not, before, after)):
                 self._log.splices[id(place.value)] = [Splice(0, before, after)]
+        elif isinstance(place.value, dict) and not keeps_order(before, after):
+            self._log.earlier[id(place.value)] = {k: before.get(k, ABSENT) for k in before | after}
+            self._log.returned[id(place.value)] = set(after)
         elif keys := [
             k for k in before | after if before.get(k, ABSENT) is not after.get(k, ABSENT)
         ]:
             self._log.earlier[id(place.value)] = {k: before.get(k, ABSENT) for k in keys}
 
     def undo(self) -> None:
-        """Restore the state before the step. A removed key returns at the end of its dict."""
+        """Restore the state before the step."""
         for at, splices in self._log.splices.items():
             for start, removed, added in reversed(splices):
                 _replace_items(self._places[at].value, start, len(added), removed)
         for at, earlier in self._log.earlier.items():
+            place = self._places[at]
+            is_shuffled = bool(place.ranks) and any(
+                old is not ABSENT
+                and (key not in place.value or key in self._log.returned.get(at, ()))
+                for key, old in earlier.items()
+            )
             for key, old in earlier.items():
-                _write(self._places[at], key, old)
+                _write(place, key, old)
+            for key in sorted(place.value, key=place.ranks.__getitem__) if is_shuffled else ():
+                place.value[key] = place.value.pop(key)
         vars(self.node).clear()
         vars(self.node).update(self._before)
 
@@ -147,7 +161,9 @@ class NodeFields:
             added = [x for x, old in earlier.items() if old is ABSENT and x in value]
             yield from self.differ.of_set(removed, added, parts[0], path)
         elif cls in MAPPINGS:
-            entries = ((key, old, _read(place, key)) for key, old in earlier.items())
+            last = self._list_inserted_keys(place)
+            entries = [(k, x, ABSENT if k in last else _read(place, k)) for k, x in earlier.items()]
+            entries += [(key, ABSENT, value[key]) for key in last]
             yield from self.differ.of_entries(entries, parts, path)
         elif (fields := field_types(place.kind)) is not None:
             for name in filter(fields.__contains__, earlier):
@@ -156,6 +172,15 @@ class NodeFields:
         else:
             for splice in _merge_adjacent(self._log.splices[id(value)]):
                 yield from self.differ.of_splice(*splice, parts[0], path)
+
+    def _list_inserted_keys(self, place: _Place) -> dict[Any, None]:
+        """Return the keys that the step has put at the end of a dict, in their order."""
+        value, returned = place.value, self._log.returned.get(id(place.value), ())
+        if not isinstance(value, dict):
+            return {}
+        earlier = self._log.earlier[id(value)].items()
+        inserted = sum(k in value and (old is ABSENT or k in returned) for k, old in earlier)
+        return dict.fromkeys([*islice(reversed(value), inserted)][::-1])
 
     def _path(self, place: _Place) -> Path:
         if place.parent is None:
@@ -196,6 +221,7 @@ class NodeFields:
             if _holds_mutable(parts[1]):
                 entries = {k: self._adopt(x, parts[1], place, k) for k, x in entries.items()}
             place.value = TRACKED[cls](entries)
+            place.ranks = {} if cls is Map else dict(zip(entries, self._ranks, strict=False))
         elif cls is tuple or (cls not in SETS and _holds_mutable(parts[0])):
             is_fixed = cls is tuple and parts[-1] is not ...
             items = [self._adopt(x, parts[i * is_fixed], place, i) for i, x in enumerate(value)]
@@ -224,7 +250,10 @@ class NodeFields:
             if _holds_mutable(parts[0]):
                 self._adopt_new_items(place, parts[0])
             return
+        place.ranks.update(zip(self._list_inserted_keys(place), self._ranks, strict=False))
         for key, old in self._log.earlier[id(place.value)].items():
+            if place.ranks and key not in place.value:
+                place.ranks.pop(key, None)
             if (new := _read(place, key)) is not old:
                 self._release(old)
                 if new is not ABSENT:
@@ -284,15 +313,15 @@ def _write(place: _Place, key: Any, new: Any) -> None:
         value.pop(key, None)
 
 
-def _replace_items(items: Any, start: int, count: int, new: list[Any]) -> None:
+def _replace_items(items: Any, start: int, length: int, new: list[Any]) -> None:
     if isinstance(items, deque):
         items.rotate(-start)
-        for _ in range(count):
+        for _ in range(length):
             items.popleft()
         items.extendleft(reversed(new))
         items.rotate(start)
     else:
-        items[start : start + count] = new
+        items[start : start + length] = new
 
 
 def _merge_adjacent(splices: list[Splice]) -> list[Splice]:

@@ -209,3 +209,8 @@ def test_types_that_double_at_each_level_are_refused(tmp_path):
 def test_quorums_of_too_many_nodes_are_refused(tmp_path):
     with pytest.raises(UsageError, match="17 members, not 99"):
         load(tmp_path, "class Q(QuorumOf[Id]): ...", "Q", nodes=99)
+
+
+def test_a_message_type_outside_the_language_is_reported_at_the_node_class(tmp_path):
+    (warning,) = load(tmp_path, message="int | str").warnings
+    assert ("BP105" in warning, "class N(" in warning) == (True, True)
