@@ -115,7 +115,7 @@ def describe_order(kind: Any) -> list[str]:
     without an order."""
     if issubclass(kind, Enum):
         with suppress(Exception):  # the user's `<` may raise anything
-            return [x.name for x in sorted(kind)]
+            return [x.name for x in sorted(typing.cast("Any", kind))]
         return []
     if issubclass(kind, Struct):
         is_ordered = kind.__struct_config__.order

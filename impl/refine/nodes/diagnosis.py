@@ -38,7 +38,7 @@ def list_warnings(code: NodeClass) -> Iterator[str]:
                 yield f"this runs, but the checker cannot translate it:\n{error}"
         return
     for x in warn_of_unused_code(model) if cluster else ():
-        yield f"{x.place or class_span(cluster)}: {x.message}{'; ' * bool(x.advice)}{x.advice}"
+        yield f"{x.place or class_span(code.cls)}: {x.message}{'; ' * bool(x.advice)}{x.advice}"
 
 
 def _warn_of_conditions(code: NodeClass, cluster: Any) -> Iterator[str]:
