@@ -14,14 +14,14 @@ import re
 import shutil
 import sys
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
-from ...spec.lang.errors import SOURCE_MAPS, Span
+from ...spec.lang.errors import SOURCE_MAPS, Span, SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof
 from ...spec.lang.restriction import (
@@ -137,6 +137,9 @@ def _import_for_every_size(found: DiscoveredTlaModel) -> _ValidatedImport:
 
     translate = partial(_import_module_as_model, found, for_proof=True)
     first = translate()
+    if unassumed := _find_assumptions_without_formula(*first):
+        translate = partial(translate, unassumed=unassumed)
+        first = translate()
     with suppress(ImportDisagrees, TlaError):
         return validate(*first)
     try:
@@ -148,17 +151,45 @@ def _import_for_every_size(found: DiscoveredTlaModel) -> _ValidatedImport:
     return validate(*translate(careful=True, with_liveness=False))
 
 
+def _find_assumptions_without_formula(
+    imported: FoundModel, translation: translator.ImportResult
+) -> list[str]:
+    """Return the places of the ASSUMEs that the prover cannot express, and would refuse."""
+    if not translation.assumed:
+        return []
+    from ..induction.obligations.proof_obligations import generate_obligations  # noqa: PLC0415  # for proofs only
+    from ..induction.solving.queries import QueryEncoder  # noqa: PLC0415  # likewise
+    from ..induction.solving.strategies import default_encoding  # noqa: PLC0415  # likewise
+
+    protocol, found = imported.model.protocol, list[str]()
+    with suppress(SpecError, Unsupported):  # the proof reports it
+        conditions = generate_obligations(Proof(name="", protocol=protocol, of=protocol))
+        for assumption in conditions.assumptions:
+            alone = replace(conditions, assumptions=(assumption,))
+            try:
+                _ = QueryEncoder(alone, replace(default_encoding(alone), laws=True)).assumptions
+            except Unsupported:
+                found += filter(None, [translation.assumed.get(assumption.name)])
+    return found
+
+
 def _import_module_as_model(
     found: DiscoveredTlaModel,
     *,
     careful: bool = False,
     for_proof: bool = False,
     with_liveness: bool = True,
+    unassumed: Sequence[str] = (),
 ) -> tuple[FoundModel, translator.ImportResult]:
     source, translation = _translate_to_python(
-        found.model, careful=careful, for_proof=for_proof, with_liveness=with_liveness
+        found.model,
+        careful=careful,
+        for_proof=for_proof,
+        with_liveness=with_liveness,
+        unassumed=unassumed,
     )
-    for warning in () if careful else translation.warnings:
+    new = [x for x in translation.warnings if not unassumed or any(at in x for at in unassumed)]
+    for warning in () if careful else new:
         print(f"warning: {warning}", file=sys.stderr)
     main, *others = _load_translated_models(translation.text, source)
     view = None if source.view is None else source.view.name
@@ -240,7 +271,12 @@ def _declare_lost_errors(model: Model, done: CrossCheckSummary) -> None:
 
 
 def _translate_to_python(
-    model: TlaModel, *, careful: bool, for_proof: bool, with_liveness: bool
+    model: TlaModel,
+    *,
+    careful: bool,
+    for_proof: bool,
+    with_liveness: bool,
+    unassumed: Sequence[str] = (),
 ) -> tuple[tla.Model, translator.ImportResult]:
     def translate() -> tuple[tla.Model, translator.ImportResult]:
         source = model.load()
@@ -250,6 +286,7 @@ def _translate_to_python(
             careful=careful,
             for_proof=for_proof,
             with_liveness=with_liveness,
+            unassumed=unassumed,
         )
 
     return run_on_large_stack(translate)

@@ -10,6 +10,7 @@ Temporal Model Checking" (FMSD 2001).
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import chain
 from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import SpecError, Unsupported
@@ -27,6 +28,7 @@ from ..frontend.diagnostics.unused_code_warnings import (
     warn_of_unused_parts,
 )
 from ..support.time_limit import Deadline
+from .misspelt_strings import warn_of_misspelt_strings
 from .tautologies import warn_of_tautologies
 
 if TYPE_CHECKING:
@@ -49,7 +51,8 @@ def warn_of_vacuous_model(
 ) -> list[UnusedCodeWarning]:
     """Return the warnings about a model that holds, beyond those of its search."""
     names = [x.name for x in evidence.properties if x.name not in evidence.vacuous]
-    return _collect_until(deadline, warn_of_tautologies(model, names))
+    found = chain(warn_of_misspelt_strings(model), warn_of_tautologies(model, names))
+    return _collect_until(deadline, found)
 
 
 def warn_of_vacuous_proof(result: ProofResult, deadline: Deadline) -> list[UnusedCodeWarning]:
@@ -99,6 +102,7 @@ def _warn_of_vacuous_properties(conditions: VerificationConditions) -> Iterator[
                 "correct the premise, or give an instance that reaches it with --size",
             )
     for model in proof.instances[:1]:
+        yield from warn_of_misspelt_strings(model)
         yield from warn_of_tautologies(model, [x for x in conditions.goals if x not in unmet])
 
 

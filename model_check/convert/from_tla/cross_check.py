@@ -28,6 +28,8 @@ from typing import NamedTuple
 
 from ....spec import lang
 from ....spec.lang.errors import InternalError, Span, SpecError
+from ....spec.lang.model import evaluate_assumptions
+from ....spec.lang.protocol import methods_of
 from ...backends.codec import Codec
 from ...backends.codec import State as PythonState
 from ...explore.reachable import ReachableStates
@@ -380,10 +382,18 @@ class _ConfigurationComparison:
         fields = self.python.decode_state_for_display(state)
         return _CorrespondingStates(state, TlaState(self.instance.to_tla_state(fields, self.like)))
 
+    def require_assumptions(self, model: lang.Model) -> None:
+        """The module's assumptions hold of these constants, so those of the import must too."""
+        declared = methods_of(model.protocol, "assumption")
+        values = evaluate_assumptions(model.protocol, model.universe()) if declared else {}
+        for name in (x for x in declared if not values[x]):
+            raise self.disagreement_error(f"{name} is true in the module, and false in the import")
+
     def compare_initial_states(self, spec: n.Spec) -> list[_CorrespondingStates]:
         """Instantiate the import, whose IR is ``spec``, and return its initial states."""
         try:
             model = self.instance.build_python_model()
+            self.require_assumptions(model)
             self.python = PythonReference(model, Codec(spec, model))
             theirs = _initial_states(self.module, may_truncate=not self.for_every_size)
             are_too_many = len(theirs) > MOST_INITIAL

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import count, takewhile
 from pathlib import Path
 
 from ....spec import lang
@@ -23,6 +24,7 @@ from ...tla.evaluate.work_budget import check_deadline
 from ...tla.model.loading import Formula, Model
 from ...tla.model.names import BuiltInOperator, Constant, DefinedOperator, Scope
 from . import python_tree as py
+from .assumptions import add_assumptions
 from .base_translator import FieldTypes
 from .comparison import (
     NOT_COMPARED,
@@ -102,10 +104,20 @@ class ImportResult:
     correspondence: Correspondence
     all_states_compared: bool
     is_compared: bool = True
+    assumed: Mapping[str, str] = field(default_factory=dict)  # each method's place in an ASSUME
+    unassumed: Sequence[str] = ()
 
     @property
     def warnings(self) -> list[str]:
-        return [f"Left out: {x}." for x in self.left] + [NOT_COMPARED] * (not self.is_compared)
+        return [
+            *(f"Left out: {x}." for x in self.left),
+            *(
+                f"The ASSUME at {x} cannot be translated: the proof does not use it, and a "
+                "counterexample may violate it."
+                for x in self.unassumed
+            ),
+            *[NOT_COMPARED] * (not self.is_compared),
+        ]
 
 
 def import_model(
@@ -115,11 +127,13 @@ def import_model(
     careful: bool = False,
     for_proof: bool = False,
     with_liveness: bool = True,
+    unassumed: Iterable[str] = (),
 ) -> ImportResult:
     """Translate a model, and return the text together with what was left out.
     ``with_expectation`` searches the whole module for the model's ``expect``. ``careful`` leaves
     out the shortcuts for undefined values, even if the configured instance allows them. A text
-    ``for_proof`` needs no condition on the order of elements: the prover lets none fail."""
+    ``for_proof`` needs no condition on the order of elements: the prover lets none fail. It has
+    the module's assumptions, but for those at the places in ``unassumed``."""
     # Reports the module's own errors first.
     without_symmetry = TlaModel.from_parsed(replace(model, symmetry=[]))
     verdict = raise_if_interrupted(check(without_symmetry, limits=Limits(states=1)))
@@ -134,12 +148,13 @@ def import_model(
         raise TlaError("there is no behaviour to import", "name SPECIFICATION, or INIT and NEXT")
     machine, lessons = Evaluator(model), RefutedTypeGuesses(careful=careful)
     machine.symmetry_generators()  # as in TLC, a malformed SYMMETRY is an error
+    lessons.unassumed.update(unassumed)
     if not with_liveness:
         lessons.unfair = "a fair action that does not imply Next for all constants"
     with attach_location_to_errors(model.next[0]), machine.translating_errors():
         if any(isinstance(x, BuiltInOperator) and x.arity for x in model.root.replaced.values()):
             raise cannot_import_error("an operator that is replaced by a built-in one")
-        for _ in range(MOST_ATTEMPTS):
+        for _ in takewhile(lambda n: n < MOST_ATTEMPTS + len(lessons.unassumed), count()):
             check_deadline()
             writer = _ModuleTranslator(machine, lessons, for_proof=for_proof)
             try:
@@ -154,6 +169,8 @@ def import_model(
                     writer.make_correspondence(),
                     is_complete,
                     is_compared=remark != NOT_COMPARED,
+                    assumed=writer.assumed,
+                    unassumed=sorted(lessons.unassumed),
                 )
             except RetryTranslation:
                 continue
@@ -170,6 +187,7 @@ class _ModuleTranslator:
 
     def __init__(self, machine: Evaluator, lessons: RefutedTypeGuesses, *, for_proof: bool) -> None:
         self.for_proof = for_proof
+        self.assumed: dict[str, str] = {}
         self.machine, self.model, self.lessons = machine, machine.model, lessons
         self.root = root = machine.model.root
         self.name = to_class_name(root.module.name, "Module")
@@ -216,6 +234,7 @@ class _ModuleTranslator:
                 self.t.raise_deferred_errors()
                 self.translate_properties(self.model.next)
             if self.types.changes == before:
+                self.assumed = add_assumptions(self.claims) if self.for_proof else {}
                 return
         raise cannot_import_error("values that nest ever deeper")
 
@@ -362,7 +381,9 @@ class _ModuleTranslator:
         )
         refining = {c for p, c in self.others.items() if p.name == rejected.owner}
         refining |= {marked[n].claim for n in users if n in marked and marked[n].mark == "refines"}
-        if rejected.code == "BP518" and deep:
+        if unassumed := [self.assumed[n] for n in users if n in self.assumed]:
+            lessons.unassumed.update(unassumed)
+        elif rejected.code == "BP518" and deep:
             lessons.depths |= {n: min(MAX_DEPTH, lessons.depths[n] * 3 // 2) for n in deep}
         elif rejected.code in ("BP504", "BP509", "BP515") and not lessons.careful:
             lessons.careful = True

@@ -241,6 +241,7 @@ class RefutedTypeGuesses:
     unfolded: set[str] = field(default_factory=set)  # refinements that are translated as invariants
     unfair: str = ""  # why the fairness is not carried over
     left: dict[str, str] = field(default_factory=dict)  # omitted properties, with the reason
+    unassumed: set[str] = field(default_factory=set)  # the places of omitted ASSUMEs
 
     def snapshot(self) -> dict[str, object]:
         return {x.name: copy(getattr(self, x.name)) for x in fields(self)}

@@ -6,8 +6,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.quorum import explicit
+from ....spec.lang.restriction import IMPORTED_FROM
 from ....spec.lang.values import SubsetOf
 from ...answers.counterexample import Behaviour, behaviour_from_path
 from ...backends.codec import Value
@@ -126,11 +129,27 @@ def replay_violation(found: RandomWalkViolationError) -> InvariantViolation | No
             model = replace(model, restarts=max(1, sum(bool(x.action.added) for x in steps)))
         system = Interpreter(read(model.protocol, model), model)
         for initial in system.initial():
-            if finding := _replay_steps(system, Path(initial), steps, found.claim):
+            try:
+                finding = _replay_steps(system, Path(initial), steps, found.claim)
+            except SpecError as error:
+                raise _in_terms_of_module(error, model) from None
+            if finding:
                 path = shorten(system, finding).path
                 assert path is not None
                 return InvariantViolation((found.claim,), model, behaviour_from_path(system, path))
     return None
+
+
+def _in_terms_of_module(error: SpecError, model: Model) -> SpecError:
+    """Reword a run-time error of a protocol that was imported from TLA+, and name its constants."""
+    if not any(x in IMPORTED_FROM for x in model.protocol.__mro__):
+        return error
+    sizes = (f"{sort.__name__}={size}" for sort, size in model.sizes.items())
+    constants = ", ".join((*sizes, *(f"{k}={x}" for k, x in model.constants.items())))
+    is_choice = error.code == Diagnostic.MIN_OF_EMPTY.code
+    problem = "a CHOOSE has no candidate" if is_choice else error.message
+    advice = "exclude these constants with an ASSUME, or guard the expression"
+    return SpecError(error.code, f"{problem} in the instance `{constants}`", advice, error.span)
 
 
 def explain_failed_replay(found: RandomWalkViolationError) -> str:

@@ -263,7 +263,7 @@ Inv == Len(q) > 0 /\ q[1] = 0"""
 def test_an_action_that_may_leave_a_variable_unspecified_is_named(tmp_path):
     text = "CONSTANT N  VARIABLE x\nInit == x = 0\nNext == x > N \\/ x' = 0\nInv == x = 0"
     done = run("prove", write(tmp_path, text + "\nASSUME N > 0", "N = 2"))
-    assert "if no step of Next leaves a variable unspecified" in done.output
+    assert "if Assumption and no step of Next leaves a variable unspecified" in done.output
 
 
 def test_a_constant_stays_in_a_sort_that_other_constants_define(tmp_path):
