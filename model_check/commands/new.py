@@ -162,6 +162,13 @@ MODELS = [
 '''
 NODE_NAMES = ("Ask", "Cluster", "Grant", "Id")
 
+CORES = {
+    "raft": ("impl.raft", "impl/raft"),
+    "multi_paxos": ("impl.paxos.multi", "impl/paxos/multi"),
+    "single_decree": ("impl.paxos.single_decree", "impl/paxos/single_decree.py"),
+}
+"""The target and the files of each core, by the last name of the module with its test cluster."""
+
 
 def run_new(name: str, base: str | None, change: str | None, *, node: bool = False) -> int:
     """Write ``NAME.py`` and ``test_NAME.py`` and say what to do next. NAME may have a folder."""
@@ -206,18 +213,25 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
         )
         return 0
     protocol = resolve_base_protocol(base)
+    core = describe_core(protocol)
     if hasattr(protocol, "node_class"):
-        source, changed, methods = generate_node_variant(own, protocol, change)
+        try:
+            source, changed, methods = generate_node_variant(own, protocol, change)
+        except UsageError as error:
+            raise UsageError(f"{error}{core}") from None
         write_new_files({file: source, test_file: test})
+        for_own_nodes = (
+            f"  ballotproof prove {target}            every size\n"
+            f"  ballotproof run {target} --nodes 3    three processes\n"
+        )
         click.echo(
             f"{file} and {test_file} are written. {own}Node has {changed} to be changed, and "
             f"{own} has the properties.\n\n"
             f"  ballotproof check {target}            explore it\n"
             f"  ballotproof compare {target}          how it differs from {protocol.__name__}\n"
-            f"  ballotproof prove {target}            every size\n"
-            f"  ballotproof run {target} --nodes 3    three processes\n"
+            f"{'' if core else for_own_nodes}"
             f"  pytest {test_target}                  the check as a test\n\n"
-            f"Methods (--change): {', '.join(methods)}"
+            f"Methods (--change): {', '.join(methods)}{core}"
         )
         return 0
     actions = methods_of(protocol, "action")
@@ -228,7 +242,7 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
     ]
     if change is not None and change not in (rules := [*actions, *helpers]):
         advice = did_you_mean_hint_unquoted(change, rules)
-        raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}")
+        raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}{core}")
     changed = change or next(iter(actions), "init")
     if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:
         raise UsageError(f"the base has a {own} already; choose another name: my_{module}")
@@ -245,13 +259,28 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
         f"  ballotproof check {target}      explore it\n"
         f"  ballotproof compare {target}    how it differs from {protocol.__name__}\n"
         f"  ballotproof sweep {target}      look for deep bugs, for a minute\n"
-        f"  ballotproof prove {target}{proved}      every size\n"
-        f"  pytest {test_target}            the same as a test"
+        + f"  ballotproof prove {target}{proved}      every size\n" * (not core)
+        + f"  pytest {test_target}            the same as a test{core}"
     )
     if others:
         click.echo(f"\nOther actions (--change): {', '.join(others)}")
     click.echo(f"Helpers (--change): {', '.join(helpers)}")
     return 0
+
+
+def describe_core(protocol: type[Protocol]) -> str:
+    """If the protocol is a cluster that tests a core, return a paragraph on changing that core."""
+    package, _, module = protocol.__module__.rpartition(".")
+    if module not in CORES or not package.startswith("ballotproof.proofs.impl."):
+        return ""
+    name, path = CORES[module]
+    return (
+        f"\n\nA subclass of {protocol.__name__} changes the test cluster around the core.\n"
+        f"To change the core itself, edit {path} in a clone of the repository,\n"
+        "and run there:\n\n"
+        f"  ballotproof check {name}\n"
+        f"  ballotproof prove {name}"
+    )
 
 
 def resolve_base_protocol(base: str) -> type[Protocol]:

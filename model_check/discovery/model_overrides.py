@@ -19,9 +19,9 @@ from typing import Any, Union, assert_never, get_args, get_origin
 from ...spec.lang import quorum
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
-from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.model import Model, constants_of, is_class, sorts_of
 from ...spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork
-from ...spec.lang.protocol import Protocol
+from ...spec.lang.protocol import Protocol, can_restart, fields_of, methods_of
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Map, Sort, SubsetOf
 
@@ -32,6 +32,8 @@ __all__ = [
     "format_network",
     "parse_network",
     "parse_quorum",
+    "refuse_fault_arguments",
+    "refuse_faults_without_effect",
 ]
 
 
@@ -104,6 +106,37 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
         restarts=model.restarts if overrides.restarts is None else overrides.restarts,
         expect=None,
     )
+
+
+def refuse_faults_without_effect(protocol: type[Protocol], overrides: Overrides) -> None:
+    """Refuse a network or a number of restarts that would change nothing but the headline.
+
+    **Errors** UsageError.
+    """
+    name, is_cluster = protocol.__name__, hasattr(protocol, "node_class")
+    has_network = any("Network" in str(x) for x in fields_of(protocol).values())
+    if overrides.network is not None and not has_network:
+        if not (is_cluster and isinstance(parse_network(overrides.network), SetNetwork)):
+            reason = (
+                "node code, whose network is a set" if is_cluster else "without a Network field"
+            )
+            raise UsageError(f"--network does not apply to {name}, {reason}; leave it out")
+    if overrides.restarts is not None:
+        own = [x for x in methods_of(protocol, "action") if "restart" in x or "crash" in x]
+        if "restart" in own or (own and not can_restart(protocol)):
+            bounds = [x for x in constants_of(protocol) if "restart" in x or "crash" in x]
+            advice = f"bound it with --const {bounds[0]}=N" if bounds else "leave it out"
+            raise UsageError(
+                f"--restarts does not apply to {name}, which has its own action {own[0]}; {advice}"
+            )
+
+
+def refuse_fault_arguments(protocol: type[Protocol], network: object, restarts: object) -> None:
+    """Do the same for the arguments of the Python API. A later check reports a wrong type."""
+    text = format_network(network) if isinstance(network, NetworkModel) else None
+    faults = Overrides(network=text, restarts=restarts if isinstance(restarts, int) else None)
+    if faults and is_class(protocol, Protocol):
+        refuse_faults_without_effect(protocol, faults)
 
 
 def _split_name_value_option(option: str, example: str) -> tuple[str, str]:

@@ -15,7 +15,7 @@ from ...spec.lang.network import NetworkModel
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
-from ..discovery.model_overrides import parse_network
+from ..discovery.model_overrides import Overrides, parse_network, refuse_faults_without_effect
 from .options import Options
 from .settings import apply_instance_options
 
@@ -24,6 +24,10 @@ __all__ = ["apply_options_to_proof", "faults_from_options", "replace_faults", "s
 
 def apply_options_to_proof(proof: Proof, options: Options) -> Proof:
     """Return a written proof as the options change it. **Errors** UsageError, SpecError."""
+    if options.network is not None or options.restarts is not None:
+        proof.check()
+        faults = Overrides(network=options.network, restarts=options.restarts)
+        refuse_faults_without_effect(proof.protocol, faults)
     proof = replace_faults(proof, *faults_from_options(options))
     if options.sizes or options.quorums or options.constants:
         proof.check()

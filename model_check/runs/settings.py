@@ -56,16 +56,19 @@ def apply_options_to_model(
 
 def apply_instance_options(model: Model, options: Options) -> Model:
     """Apply sizes, quorums, constants, the network and restarts. **Errors** UsageError."""
-    from ..discovery.model_overrides import Overrides, apply_overrides  # noqa: PLC0415  # Python only
+    from ..discovery import model_overrides  # noqa: PLC0415  # Python only
 
-    overrides = Overrides(
+    overrides = model_overrides.Overrides(
         sizes=options.sizes,
         quorums=options.quorums,
         constants=options.constants,
         network=options.network,
         restarts=options.restarts,
     )
-    return apply_faults_to_cluster(apply_overrides(model, overrides), options.restarts)
+    changed = model_overrides.apply_overrides(model, overrides)
+    if overrides and not hasattr(model.protocol, "node_class"):
+        model_overrides.refuse_faults_without_effect(model.protocol, overrides)
+    return apply_faults_to_cluster(changed, options.restarts)
 
 
 def _apply_property_and_symmetry_options(model: M, options: Options) -> M:

@@ -16,7 +16,12 @@ from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode, Violated, headline, warnings_of
 from ..checking.check import override_model_check_options, property_names
 from ..discovery.discover import FoundModel, find_models
-from ..discovery.model_overrides import format_network, parse_network
+from ..discovery.model_overrides import (
+    Overrides,
+    format_network,
+    parse_network,
+    refuse_faults_without_effect,
+)
 from ..explore.system import UnusedCodeWarning
 from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ..support.shell import join_words, quote_word
@@ -107,6 +112,10 @@ def _run_portfolio(
     for (kind, name), times in Counter((a.kind, a.name) for a in given).items():
         if times > 1:
             raise UsageError(f"--{kind} {name} is given more than once; write a range: {name}=2..4")
+    for network in settings.networks or (None,):
+        faults = Overrides(network=network, restarts=0 if settings.restarts else None)
+        for found in models if faults else ():
+            refuse_faults_without_effect(found.model.protocol, faults)
     swept = Portfolio(
         models,
         [found for found in models if not found.model.slow] or models,

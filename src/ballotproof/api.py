@@ -110,6 +110,10 @@ def check(
         raise UsageError('config= is for TLA+ modules: check("Foo.tla", config="Small.cfg")')
     else:
         model = _model_from_arguments(what, given)
+        if network is not None or restarts is not None:
+            from .model_check.discovery.model_overrides import refuse_fault_arguments  # noqa: PLC0415  # likewise
+
+            refuse_fault_arguments(model.protocol, network, restarts)
     options = Options(
         max_states=max_states,
         time_s=timeout,

@@ -12,6 +12,7 @@ from .model_check.answers.result import pair_with_origin
 from .model_check.answers.text_report import format_warning
 from .model_check.answers.verdict import ExitCode
 from .model_check.discovery.discover import FoundProof
+from .model_check.discovery.model_overrides import refuse_fault_arguments
 from .model_check.induction.inference.proof_source import ProofSource
 from .model_check.induction.inference.starting_proof import StartingProof, build_starting_proof
 from .model_check.runs.infer import InferenceResult
@@ -93,6 +94,7 @@ def prove_protocol(
 ) -> ProofOutcome:
     """Infer and prove the lemmas of a protocol, as :func:`ballotproof.prove` describes."""
     run = ProofRun(Options(time_s=timeout, properties=properties, strict=strict, jobs=1))
+    refuse_fault_arguments(what if isinstance(what, type) else what.protocol, network, restarts)
     if isinstance(what, Proof):
         proof = select_goals(replace_faults(what, network, restarts), properties)
         answer = run.prove(with_lemmas_first(_pair_with_file(proof, proof.protocol)))

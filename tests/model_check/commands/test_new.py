@@ -13,6 +13,8 @@ from click.testing import CliRunner
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 
+from ...docs.command import run_here
+
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
@@ -118,3 +120,13 @@ def test_a_variant_of_raft_has_a_model_in_which_a_stale_server_can_win() -> None
     quick = [f.slug for f in find_models("stale.py") if not f.model.slow]
     assert "3-servers-2-terms-log-1-1-message-in-flight" in quick
     assert "3-servers-1-term-log-1" not in quick
+
+
+@pytest.mark.parametrize("core", ["impl.raft", "impl.paxos.multi", "impl.paxos.single_decree"])
+@pytest.mark.parametrize("change", [[], ["--change", "advance_commit"]])
+def test_a_core_as_the_base_says_how_to_change_the_core(core, change, tmp_path):
+    _, text = run_here(["new", "mine", "--base", core, *change], tmp_path)
+    assert "changes the test cluster around the core" in text
+    assert f"edit {core.replace('.', '/')}" in text
+    assert f"ballotproof prove {core}" in text
+    assert "prove mine.py" not in text
