@@ -46,15 +46,16 @@ __all__ = [
 ]
 
 NodeId = int
-"""The number by which all servers identify a server."""
+"""The number by which all servers identify a server. In the proofs, a sort stands for it."""
 
 Members = tuple[NodeId, ...]
-"""The servers of a cluster, each once."""
+"""The servers of a cluster, each once. In the proofs, a set stands for it."""
 
 
 class ProtocolError(Exception):
     """A peer sent something that no correct peer can send. The server must stop, because its state
-    contradicts what was agreed, or some server has lost stored data."""
+    contradicts what was agreed, or some server has lost stored data. In the proof, a failed
+    assertion stands for it."""
 
 
 Message = TypeVar("Message")
@@ -114,5 +115,5 @@ class Deliver(Struct, Generic[Value_co], frozen=True):
 def send_to_all(
     members: Members, message: Message, but: NodeId | None = None
 ) -> tuple[Send[Message], ...]:
-    """Send a message to every member, or to all but one."""
+    """Send a message to every member, or to all but one. In the proof, a contract stands for it."""
     return tuple(Send(to, message) for to in members if to != but)

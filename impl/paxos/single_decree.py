@@ -51,7 +51,7 @@ __all__ = [
 ]
 
 Value = bytes
-"""The value to agree on, which is opaque to the protocol."""
+"""The value to agree on, which is opaque to the protocol. In the proof, a sort stands for it."""
 
 RETRY_TICKS = 20
 """The timeout for a proposer's first ballot: a few round trips."""

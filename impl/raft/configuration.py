@@ -12,7 +12,7 @@ from ..core import NodeId
 __all__ = ["Configuration", "majority"]
 
 Servers = Collection[NodeId]
-"""Some servers, each once."""
+"""Some servers, each once. In the proof, a set stands for it."""
 
 
 def majority(of: Servers) -> int:
@@ -27,6 +27,8 @@ class Configuration(Struct, frozen=True, tag=True):
     ``outgoing`` and ``voters``. ``leaving`` lists the outgoing voters that become learners
     afterwards. If ``automatic``, the leader leaves the joint configuration as soon as it is
     committed.
+
+    In the proof, a contract stands for it, which keeps ``votes``, ``quorum`` and the median.
     """
 
     voters: tuple[NodeId, ...]

@@ -46,7 +46,7 @@ def campaign(s: Server, handed_over: bool = False) -> tuple[Server, Effects]:
 def may_stand(s: Server) -> bool:
     """Whether this server may be a candidate: it is a voter, or was one before a configuration that
     is not known to be committed. In that case its log may be the only one that can win, although it
-    does not count its own vote (thesis, 4.2.2)."""
+    does not count its own vote (thesis, 4.2.2). In the proof, a contract stands for it."""
     if not s.counts:
         return False
     for placed in reversed(s.configurations):

@@ -17,10 +17,12 @@ Index = int
 """A position in a log. Index 0 comes before the first entry, and has term 0."""
 
 Command = bytes
-"""A client's command for the state machine, which is opaque to the protocol."""
+"""A client's command for the state machine, which is opaque to the protocol. In the proof, a sort
+stands for it."""
 
 Data = bytes
-"""A snapshot of the state machine, or a part of one, which is opaque to the protocol."""
+"""A snapshot of the state machine, or a part of one, which is opaque to the protocol. In the proof,
+a contract stands for it."""
 
 Payload = Command | Configuration | None
 """The content of an entry. None is the no-op with which a leader begins its term (8)."""
@@ -51,6 +53,8 @@ class Log(Struct, frozen=True):
 
     **Cost** Reading is O(1). A change copies ``last``, and at most once per SIZE entries the tuple
     of pieces, but no other entry.
+
+    In the proof, a contract stands for it, which keeps the rules for matching entries.
     """
 
     base: Index = 0
@@ -191,7 +195,8 @@ class Log(Struct, frozen=True):
 
 
 def changed_after(old: Log, new: Log) -> Index | None:
-    """Return the index after which two logs with one base differ, or None if they are equal."""
+    """Return the index after which two logs with one base differ, or None if they are equal. In the
+    proof, a contract stands for it."""
     if old is new:
         return None
     n = parting(old, new)

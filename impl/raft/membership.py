@@ -23,7 +23,6 @@ from .requests import (
     Change,
     ChangeMembership,
     Reason,
-    Remove,
     Transition,
 )
 from .server import Effects, Role, Server, append_own, members, progress_at, rejected
@@ -70,18 +69,16 @@ def changed(
 
 
 def with_changes(c: Configuration, changes: tuple[Change, ...]) -> Configuration | None:
-    """Return the voters and learners after these changes, or None if they stay the same."""
+    """Return the voters and learners after these changes, or None if they stay the same. In the
+    proof, a contract stands for it."""
     voters, learners = set(c.voters), set(c.learners)
     for change in changes:
         voters.discard(change.node)
         learners.discard(change.node)
-        match change:
-            case AddVoter(node):
-                voters.add(node)
-            case AddLearner(node):
-                learners.add(node)
-            case Remove():
-                pass
+        if isinstance(change, AddVoter):
+            voters.add(change.node)
+        elif isinstance(change, AddLearner):
+            learners.add(change.node)
     if voters == set(c.voters) and learners == set(c.learners):
         return None
     return Configuration(tuple(sorted(voters)), tuple(sorted(learners)))

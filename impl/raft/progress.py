@@ -77,7 +77,7 @@ def succeeded(p: Progress, match: Index, base: Index) -> Progress:
     that reaches ``base``, where the leader's log begins."""
     if p.flow is Flow.REPLICATE:
         match, inflight = max(match, p.match), p.inflight
-        inflight = inflight[bisect_right(inflight, match) :]
+        inflight = inflight[bisect_right(inflight, match) :]  # a contract stands for the search
         return replace(p, next=max(p.next, match + 1), match=match, inflight=inflight)
     if match > p.match:
         p = replace(p, next=max(p.next, match + 1), match=match)

@@ -106,6 +106,7 @@ def is_ready(s: Server, p: Pending) -> bool:
 
 
 def still_pending(s: Server) -> tuple[Pending, ...]:
+    """In the proof, a contract stands for it."""
     return tuple([p for p in s.reads.pending if not is_ready(s, p)])
 
 

@@ -34,7 +34,8 @@ __all__ = [
 ]
 
 ReadName = int
-"""The host's name for a read, which is opaque to the protocol."""
+"""The host's name for a read, which is opaque to the protocol. In the proof, a contract stands for
+it."""
 
 
 # ------------------------------------------------------------------------------------ requests
@@ -72,6 +73,7 @@ class Remove(Struct, frozen=True, tag=True):
 
 
 Change = AddVoter | AddLearner | Remove
+"""In the proof, a contract stands for it."""
 
 
 class Transition(Enum):

@@ -208,11 +208,13 @@ def append_own(s: Server, entry: Entry) -> Server:
 
 
 def members(s: Server) -> tuple[NodeId, ...]:
+    """In the proof, a contract stands for it."""
     return s.configuration.members
 
 
 def reached_by_quorum(s: Server, by: dict[NodeId, int]) -> int:
-    """Return the highest number that a quorum has reached, given each voter's."""
+    """Return the highest number that a quorum has reached, given each voter's. In the proof, a
+    contract stands for it."""
     return s.configuration.reached_by_quorum(by)
 
 

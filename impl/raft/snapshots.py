@@ -71,13 +71,15 @@ def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message
 
 
 def size_of(data: Data) -> int:
+    """In the proof, a contract stands for it."""
     return len(data)
 
 
 def next_chunks(
     s: Server, sending: Sending, anyway: bool, paused: bool
 ) -> tuple[tuple[tuple[int, Data], ...], int]:
-    """Return the chunks to send, with their offsets, and how many bytes have then been sent."""
+    """Return the chunks to send, with their offsets, and how many bytes have then been sent. In the
+    proof, a contract stands for it."""
     data, most = sending.snapshot.data, s.config.chunk_bytes
     begin = sending.arrived if anyway else sending.sent
     if not data:
@@ -142,11 +144,12 @@ MOST_AHEAD = 64
 
 
 def join_chunks(incoming: Incoming) -> Data:
+    """In the proof, a contract stands for it."""
     return b"".join(incoming.parts)
 
 
 def add_snapshot_chunk(x: Incoming, offset: int, data: Data) -> Incoming:
-    """Add a chunk to a partly received snapshot."""
+    """Add a chunk to a partly received snapshot. In the proof, a contract stands for it."""
     if offset > x.received:
         if len(x.ahead) >= MOST_AHEAD or (offset, data) in x.ahead:
             return x

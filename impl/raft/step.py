@@ -9,6 +9,9 @@ A handler updates the state and returns the messages to send. What must be persi
 comparing the states before and after the step. The resulting record precedes all messages, so a
 handler cannot forget it. The entries to apply and the reads to answer are derived in the same way,
 and come last.
+
+The proof reads this package (``proofs/impl/raft.py``). Where a contract or a sort stands for a
+definition, the prover reads that instead, and a comparison tests that the two agree.
 """
 
 from __future__ import annotations
@@ -77,18 +80,20 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
     if after.role is Role.LEADER:
         after, more = advance_membership_transfer_and_reads(s, after)
         effects += more
-    return finish_step(s, after, effects)
+    after, record, more, entries, reads = finish_step(s, after)
+    return after, (*record, *effects, *more, *entries, *reads)
 
 
-def finish_step(s: Server, after: Server, effects: Effects) -> tuple[Server, Effects]:
-    """Put the step's record before its effects, and what the host may now use after them."""
-    told: Effects = ()
+def finish_step(s: Server, after: Server) -> tuple[Server, Effects, Effects, Effects, Effects]:
+    """Return the final state, the step's record, what follows from losing leadership, the entries
+    to apply, and the reads to answer."""
+    more: Effects = ()
+    reads: Effects = ()
     if s.role is Role.LEADER and after.role is not Role.LEADER:
         after, more = clean_up_after_step_down(after)
-        effects += more
     elif after.reads.pending:
-        after, told = settle(after)
-    return after, (*build_persist_effects(s, after), *effects, *deliver_committed(s, after), *told)
+        after, reads = settle(after)
+    return after, build_persist_effects(s, after), more, deliver_committed(s, after), reads
 
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:
@@ -169,19 +174,24 @@ def advance_membership_transfer_and_reads(before: Server, s: Server) -> tuple[Se
     if before.role is not Role.LEADER or s.commit > before.commit:
         commit = s.commit
         s, effects = follow_up(s)
-        if s.commit > commit:
+        if s.commit > commit and s.role is Role.LEADER:
             s, more = follow_up(s)
             effects += more
     if s.transfer is not None:
-        effects += hand_over(before, s)
+        s, more = continue_transfer(before, s)
+        effects += more
     if s.reads.round > s.reads.confirmed and s.role is Role.LEADER:
         begun = s.reads.round
         s, more = confirm(s)
         effects += more
-        if s.reads.round > begun:  # a cluster of one confirms the next round at once
-            s, more = confirm(s)
+        if s.reads.round > begun and s.role is Role.LEADER:
+            s, more = confirm(s)  # a cluster of one confirms the next round at once
             effects += more
     return s, effects
+
+
+def continue_transfer(before: Server, s: Server) -> tuple[Server, Effects]:
+    return s, hand_over(before, s)
 
 
 def clean_up_after_step_down(s: Server) -> tuple[Server, Effects]:

@@ -169,11 +169,11 @@ def prove(
             "leave out --minimise"
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
-    run_contract_tests(proof)
     conditions = mark_inherited_invariants(
         add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
     )
     cells = conditions.select_obligations(selection)
+    run_contract_tests(proof)
     inherited: dict[str, ObligationResult] = {}
     if proof.inherits is not None and not selection:
         parent = next((x for x in earlier if x.conditions.proof is proof.inherits), None)

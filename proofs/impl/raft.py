@@ -46,6 +46,7 @@ from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints
 from .raft_core.instance import Group, Id, Value, core
 from .raft_core.leases import LeaseLemmas
+from .raft_core.stages import OUTCOMES
 
 
 class RaftCoreProof(LeaseLemmas):
@@ -53,7 +54,8 @@ class RaftCoreProof(LeaseLemmas):
 
 
 CUTS = (((0, 1),), ((1, 2),))
-CHOICES = {((1, 2), True, 1, frozenset({1}), CUTS, ((0, 1),), (), 0, 2, 0, 0)}
+CHUNKS = ((), ((((((0, 1),), 0),) * 3,),))
+CHOICES = {((1, 2), True, 1, frozenset({1}), CUTS, CHUNKS, (), 0, 2, 0, 0)}
 CONFIG = core.Config(window=2, keep_entries=0, lease_ticks=50)
 
 STEPS = (
@@ -76,7 +78,7 @@ PROOFS = [
                 protocol=RaftCoreProof,
                 sizes={Id: 2, Value: 1},
                 quorums={Group: explicit({1}, {1, 2})},
-                constants={**asdict(CONFIG), "choices": CHOICES},
+                constants={**asdict(CONFIG), "choices": CHOICES, "outcomes": OUTCOMES},
             )
         ],
         scenario=(

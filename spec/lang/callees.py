@@ -6,6 +6,7 @@ import inspect
 import sys
 from collections import ChainMap
 from collections.abc import Iterator
+from opcode import EXTENDED_ARG, opmap
 from types import CodeType, FunctionType
 from typing import Any, TypeGuard
 
@@ -63,7 +64,8 @@ def named_objects(function: FunctionType) -> list[Any]:
     ``module.name``, and the members of each type alias among them."""
     names = list(names_in(function.__code__))
     visible = ChainMap(function.__globals__, getattr(function, "__builtins__", {}))
-    work = [visible[x] for x in names if x in visible]
+    loaded = set(_globals_in(function.__code__))  # an attribute may have the name of a global
+    work = [visible[x] for x in names if x in loaded and x in visible]
     work += closure_of(function).values()
     modules: set[int] = set()
     found: list[Any] = []
@@ -74,6 +76,21 @@ def named_objects(function: FunctionType) -> list[Any]:
             modules.add(id(value))
             work += [getattr(value, x) for x in names if hasattr(value, x)]
     return found
+
+
+def _globals_in(code: CodeType) -> Iterator[str]:
+    """Yield the globals that some code loads. ``dis`` is too slow for every start."""
+    argument = 0
+    for operation, byte in zip(code.co_code[::2], code.co_code[1::2], strict=True):
+        argument |= byte
+        if operation == opmap["LOAD_GLOBAL"]:
+            yield code.co_names[argument >> 1]
+        elif operation == opmap["LOAD_NAME"]:
+            yield code.co_names[argument]
+        argument = argument << 8 if operation == EXTENDED_ARG else 0
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            yield from _globals_in(constant)
 
 
 def names_in(code: CodeType) -> Iterator[str]:

@@ -66,7 +66,8 @@ class Proof:
     step is an action with its first arguments, such as ``"on_vote s1 s2"``.
 
     ``contract_tests`` compare code that the proof does not read with what stands in its place. Each
-    is called with many seeded ``random.Random`` objects first, and raises if they differ.
+    is called with many seeded ``random.Random`` objects first, and raises if they differ. An
+    attribute ``seeds`` of the function says with how many.
 
     With ``quorums_intersect=False`` the proof does not assume that any two quorums intersect, so it
     covers protocols whose actions themselves test which sets are quorums.

@@ -300,8 +300,8 @@ MUTANTS = (
     raft(
         "impl-request-before-persist",
         "step",
-        "(*build_persist_effects(s, after), *effects,",
-        "(*effects, *build_persist_effects(s, after),",
+        "(*record, *effects,",
+        "(*effects, *record,",
     ),
     raft(
         "raft-vote-not-durable",

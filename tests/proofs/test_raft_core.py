@@ -12,8 +12,9 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.runs.proof_failures import find_handler
 from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.validation.proofs.contracts import run_contract_tests
 from ballotproof.proofs.impl import raft as proof
-from ballotproof.proofs.impl.raft_core import instance
+from ballotproof.proofs.impl.raft_core import instance, stages
 from ballotproof.proofs.impl.raft_core.contract_tests import CONTRACT_TESTS
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
@@ -23,7 +24,7 @@ from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
 
-@pytest.mark.parametrize("check", CONTRACT_TESTS)
+@pytest.mark.parametrize("check", [x for x in CONTRACT_TESTS if not hasattr(x, "seeds")])
 @settings(max_examples=40, deadline=None, derandomize=True)
 @given(chance=st.randoms(use_true_random=True))
 def test_unread_code_keeps_its_contract(check, chance):
@@ -34,13 +35,15 @@ def test_unread_code_keeps_its_contract(check, chance):
     ("module", "name", "wrong", "failing"),
     [
         (placed, "rebased", lambda _, first, end: (first,), "configuration_table"),
-        (step, "step", step.handle_input, "stages"),
-        (step, "deliver_committed", lambda *_: (), "stages"),
+        (step, "step", step.handle_input, "same_steps"),
+        (step, "deliver_committed", lambda *_: (), "same_steps"),
     ],
 )
 def test_a_broken_contract_stops_the_proof(monkeypatch, module, name, wrong, failing):
     monkeypatch.setattr(module, name, wrong)
     with pytest.raises(SpecError, match=f"contract test `{failing}` raises AssertionError"):
+        run_contract_tests(proof.PROOFS[0])
+    with pytest.raises(SpecError, match=rf"BP141.*{module.__name__}\.{name}"):
         prove(proof.PROOFS[0], ProverSettings())
 
 
@@ -65,7 +68,7 @@ def prover_for(mutants, monkeypatch, folder):
         loader = changed(mutant)
         edit(importlib.import_module(loader.module), loader.text, folder, monkeypatch)
     classes = [x for x in proof.RaftCoreProof.__mro__ if ".proofs." in x.__module__]
-    again = instantiate(instance, *map(inspect.getmodule, reversed(classes)))[-1]
+    again = instantiate(instance, stages, *map(inspect.getmodule, reversed(classes)))[-1]
     return Prover(generate_obligations(again.PROOFS[0]), ProverSettings(thorough=False))
 
 

@@ -220,8 +220,12 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
     package = "ballotproof.proofs"
     used = {f"{package}.{f.module}" for f in shipped_proofs()}
     used |= {cls.__module__ for f in shipped_proofs() for cls in f.proof.protocol.__mro__}
-    used |= {f"{package}.impl.paxos.multi_contract_tests"}
-    used |= {f"{package}.impl.raft_core.{name}" for name in ("instance", "hints", "contract_tests")}
+    parts = {
+        "": "side_by_side",
+        "paxos.": "multi_contract_tests multi_stages single_decree_comparison",
+        "raft_core.": "instance hints contract_tests stages storms comparison",
+    }
+    used |= {f"{package}.impl.{at}{name}" for at, names in parts.items() for name in names.split()}
     used |= {f"{package}.impl.searches.{name}" for name in ("raft", "raft_instance", "multi_paxos")}
     assert {f"{package}.{name}" for name in shipped_modules(package)} <= used
 

@@ -38,25 +38,28 @@ Slot = int
 """A position in the log, counted from 1. Slot 0 comes before the first."""
 
 Command = bytes
-"""A client's command for the state machine, which is opaque to the protocol."""
+"""A client's command for the state machine, which is opaque to the protocol. In the proof, a sort
+stands for it."""
 
 ApplicationState = bytes
-"""The state of the state machine, which is opaque too."""
+"""The state of the state machine, which is opaque too. In the proof, a contract stands for it."""
 
 BLANK: ApplicationState = b""
+"""In the proof, a contract stands for it."""
 
 K = TypeVar("K")
 V = TypeVar("V")
 
 Table = tuple[tuple[K, V], ...]
-"""An immutable dict: its items, sorted by key. It is read with ``dict()``."""
+"""An immutable dict: its items, sorted by key. It is read with ``dict()``. In the proof, a contract
+stands for it."""
 
 Groups = Table[Slot, Members]
 """Groups of servers, each by the first slot that it decides."""
 
 
 def by_slot(values: dict[Slot, V]) -> Table[Slot, V]:
-    """Freeze a dict into a table."""
+    """Freeze a dict into a table. In the proof, a contract stands for it."""
     return tuple(sorted(values.items()))
 
 

@@ -158,7 +158,8 @@ class LeaderState(Struct, frozen=True):
 
 
 def members_of(groups: Groups) -> tuple[NodeId, ...]:
-    """Return the members of any of the groups, each once."""
+    """Return the members of any of the groups, each once. In the proof, a contract stands for
+    it."""
     if len(groups) == 1:
         return tuple(dict.fromkeys(groups[0][1]))
     return tuple(dict.fromkeys(n for _, members in groups for n in members))

@@ -60,19 +60,21 @@ __all__ = ["step"]
 def step(s: Server, given: Input) -> tuple[Server, Effects]:
     """Handle one input. The effects are ordered: persist, then send, then execute."""
     handled, effects = handle_input(s, given)
-    return finish_step(s, handled, effects)
+    after, first, messages, entries = finish_step(s, handled)
+    return after, (*first, *effects, *messages, *entries)
 
 
-def finish_step(before: Server, s: Server, effects: Effects) -> tuple[Server, Effects]:
-    """Do what follows every handler: propose if possible, persist the changes, and deliver."""
+def finish_step(before: Server, s: Server) -> tuple[Server, Effects, Effects, Effects]:
+    """Do what follows every handler. Return the final state, the effects that precede the
+    handler's (the record, and perhaps a timer), further messages, and the entries to execute."""
     after, proposed = propose_in_free_slots(s)
     has_proposed = any(isinstance(effect, Send) for effect in proposed)
     news = () if has_proposed else announce_chosen_slots(before, after)
-    effects = (*effects, *send_prepare_to_new_members(before, after), *proposed, *news)
+    messages = (*send_prepare_to_new_members(before, after), *proposed, *news)
+    first = build_persist_effects(before, after)
     if before.leading is not None and after.leading is None:
-        effects = (make_election_timer_effect(after), *effects)  # it waits for another leader now
-    delivered = deliver_entries(after.durable, before.last_executed_slot)
-    return after, (*build_persist_effects(before, after), *effects, *delivered)
+        first += (make_election_timer_effect(after),)  # it waits for another leader now
+    return after, first, messages, deliver_entries(after.durable, before.last_executed_slot)
 
 
 def handle_input(s: Server, given: Input) -> tuple[Server, Effects]:

@@ -28,7 +28,6 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.instantiation import Instantiation, instantiation_of
 from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
-from ..python_sorts import DictSort, FrozenDictSort
 
 if TYPE_CHECKING:
     from ..context import MethodContext
@@ -54,7 +53,7 @@ class _StandIns:
 
 def _stand_ins_in(m: MethodContext) -> _StandIns | None:
     made = instantiation_of(m.method)
-    found = made and _collect_stand_ins(made, len(made.instances))
+    found = None if made is None else _collect_stand_ins(made, len(made.instances))
     return None if found == _StandIns() else found
 
 
@@ -134,7 +133,7 @@ def _classes_in(m: MethodContext, sort: ir.Sort, *, nested: bool) -> Iterator[ty
     elif nested and isinstance(sort, ir.TupleSort):
         parts = sort.items
     elif nested and isinstance(sort, ir.SeqSort | ir.SetSort):
-        parts = () if isinstance(sort, DictSort | FrozenDictSort) else (sort.of,)
+        parts = (sort.of,)
     for part in parts:
         yield from _classes_in(m, part, nested=nested)
 

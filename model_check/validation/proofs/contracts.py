@@ -6,19 +6,40 @@ import traceback
 from random import Random
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import Span
+from ....spec.lang.errors import ErrorCollector, Span
 from ....spec.lang.proof import Proof
+from .unread_conditions import observe_conditions
 
-__all__ = ["run_contract_tests"]
+__all__ = ["run_contract_tests", "run_each_test"]
 
 SEEDS = 200
 
 
 def run_contract_tests(proof: Proof) -> None:
-    """**Errors** SpecError, at the line that failed."""
+    """**Errors** SpecError, at the line that failed, or at a condition of unread code that the
+    tests have reached with only one outcome."""
     proof.check_arguments("contract_tests")
+    if not proof.contract_tests:
+        return
+    with observe_conditions(proof.protocol) as conditions:
+        run_each_test(proof)
+    errors = ErrorCollector()
+    for x in (x for x in conditions if len(x.outcomes) == 1):
+        errors.add(
+            Diagnostic.PROOF_REFINEMENT.error(
+                x.span,
+                problem=f"does not read {x.function}(), and in its contract tests `{x.text}` is "
+                f"never {'false' if True in x.outcomes else 'true'}",
+                fix="extend a contract test to that case, or remove the condition",
+            )
+        )
+    errors.raise_if_any()
+
+
+def run_each_test(proof: Proof) -> None:
+    """**Errors** SpecError, at the line that failed."""
     for test in proof.contract_tests:
-        for seed in range(SEEDS):
+        for seed in range(getattr(test, "seeds", SEEDS)):
             try:
                 test(Random(seed))
             except Exception as error:

@@ -40,6 +40,7 @@ from ....spec.lang import (
 from ....spec.lang.protocol import methods_of
 from .multi_contract_tests import CONTRACT_TESTS
 from .multi_servers import Command, Group, Id, MultiPaxosCore, ballot, core, wire
+from .multi_stages import OUTCOMES
 
 # pyright: reportInvalidTypeForm=false
 
@@ -713,7 +714,7 @@ PROOFS = [
                 protocol=MultiPaxosCoreProof,
                 sizes={Id: 2, Command: 1},
                 quorums={Group: explicit({1}, {1, 2})},
-                constants={**OPTIONS, "window": 2},
+                constants={**OPTIONS, "window": 2, "outcomes": OUTCOMES},
             )
         ],
         contract_tests=CONTRACT_TESTS,
@@ -746,6 +747,7 @@ PROOFS = [
                 "epochs_known",
                 "logs_agree",
             ),
+            "any state/step_composed": (),
             "any state/agreement": ("executed_chosen",),
             "any state/validity": ("executed_chosen", "log_chosen", "proposals_requested"),
             **{f"{x}/defined": DEFINED for x in methods_of(MultiPaxosCore, "action")},

@@ -4,7 +4,8 @@ It keeps the contract of the cluster model, and allows more: any server may rece
 whatever its address, and any timer may expire at any time.
 
 The core's ``step`` is ``handle_input`` followed by ``finish_step``. Each is an action here, so the
-second is proved once and not after each handler. Nothing else can happen between the two.
+second is proved once and not after each handler. Nothing else can happen between the two. The
+property `step_composed` is about ``step`` itself (``multi_stages.py``).
 """
 
 from __future__ import annotations
@@ -41,6 +42,7 @@ from ....spec.lang.cluster import Cluster
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import contracts_of, trust
 from ....spec.lang.stored_types import FrozenDict
+from .multi_stages import Outcomes, is_composed
 
 __all__ = ["Command", "Group", "Id", "MultiPaxosCore", "ballot", "core", "host", "step", "wire"]
 
@@ -103,6 +105,7 @@ class MultiPaxosCore(Protocol):
     window = Const[int]()
     most_entries = Const[int]()
     most_waiting = Const[int]()
+    outcomes = Const[Outcomes]()
 
     founders: Group  # it never changes
     servers: Map[Id, core.Server]
@@ -150,22 +153,25 @@ class MultiPaxosCore(Protocol):
 
     @action
     def finish(self, n: Id) -> None:
-        """A server finishes its step. A timer marks the place of its handler's effects."""
+        """A server finishes its step: the host stores the record first, and executes last."""
         before = self.before
         require(before is not None and before.me == n)
         assert before is not None
-        marker: core.Effects = (core.make_heartbeat_timer_effect(before),)
-        after, effects = step.finish_step(before, self.servers[n], marker)
+        after, first, messages, entries = step.finish_step(before, self.servers[n])
         self.servers[n] = after
         self.before = None
-        if any(isinstance(e, host.Persist) for e in effects):
-            first = effects[0]
-            assert isinstance(first, host.Persist), "a crash could come before the record"
-            self.is_stored = core.apply_record(before.durable, first.record) == after.durable
-            self.carry_out(n, effects[1:])
+        if any(isinstance(e, host.Persist) for e in first):
+            record = first[0]
+            assert isinstance(record, host.Persist), "a crash could come before the record"
+            self.is_stored = core.apply_record(before.durable, record.record) == after.durable
+            self.carry_out(n, first[1:])
         else:
             self.is_stored = before.durable == after.durable
-            self.carry_out(n, effects)
+            self.carry_out(n, first)
+        self.carry_out(n, messages)
+        in_order = delivers_in_order(before.last_executed_slot, after, entries)
+        assert in_order, "a gap in the deliveries"
+        self.execute(entries)
 
     @action
     def restart(self, n: Id) -> None:
@@ -173,15 +179,23 @@ class MultiPaxosCore(Protocol):
         require(self.before is None)
         recovered, effects = core.recover(n, self.servers[n].durable, self.options)
         self.servers[n] = recovered
-        self.carry_out(n, effects)
+        entries = effects[: len(effects) - 1]
+        assert delivers_in_order(0, recovered, entries), "a gap in the deliveries"
+        self.execute(entries)
+        self.carry_out(n, effects[len(effects) - 1 :])
 
     def carry_out(self, n: Id, effects: core.Effects) -> None:
         is_late = any(isinstance(e, host.Persist) for e in effects)
         assert not is_late, "only the first effect of a step may be a record"
+        outputs = {e.value for e in effects if isinstance(e, host.Deliver)}
+        assert all(isinstance(x, core.Rejected) for x in outputs), "a delivery comes too early"
         for effect in effects:
+            if isinstance(effect, host.Send):
+                self.sent.add((n, effect.message))
+
+    def execute(self, entries: core.Effects) -> None:
+        for effect in entries:
             match effect:
-                case host.Send(_, message):
-                    self.sent.add((n, message))
                 case host.Deliver(core.SlotChosen(slot, entry)):
                     self.executed.add((slot, entry))
                 case host.Deliver(core.SnapshotInstalled(snapshot)):
@@ -299,12 +313,45 @@ class MultiPaxosCore(Protocol):
         """The record of a step brings the disk up to date with the durable state in memory."""
         return self.is_stored
 
+    @invariant
+    def step_composed(self) -> bool:
+        """Whatever its two stages return, a step returns their final state, and then the record,
+        the other effects and the entries, in this order."""
+        return is_composed(self.outcomes)
+
+
+def delivers_in_order(executed: int, s: core.Server, effects: core.Effects) -> bool:
+    """Whether the effects take an application from this slot to the server's last executed one:
+    they are a later snapshot, if there is one, and then each later entry."""
+    start, last, snapshot = 0, executed, s.durable.snapshot
+    if snapshot.through > executed:
+        if not (len(effects) > 0 and installs(effects[0], snapshot.through)):
+            return False
+        start, last = 1, snapshot.through
+    return len(effects) - start == s.last_executed_slot - last and all(
+        executes(effects[start + k], last + 1 + k) for k in range(s.last_executed_slot - last)
+    )
+
+
+def installs(e: core.Effect, through: int) -> bool:
+    match e:
+        case host.Deliver(core.SnapshotInstalled(snapshot)):
+            return snapshot.through == through
+        case _:
+            return False
+
+
+def executes(e: core.Effect, slot: int) -> bool:
+    match e:
+        case host.Deliver(core.SlotChosen(chosen)):
+            return chosen == slot
+        case _:
+            return False
+
 
 trust(
     MultiPaxosCore,
     **contracts_of(Cluster),
-    step="`step` calls `handle_input` and then `finish_step`, which only passes on the effects "
-    "that it is given, and delivers the slots in order",
     by_slot="`dict()` of its table is the dict that it was given, and equal dicts stay equal",
     members_of="it returns servers; they only address messages",
 )

@@ -20,6 +20,7 @@ for it in one ballot, and any two majorities share a server.
 
 from __future__ import annotations
 
+from random import Random
 from typing import TYPE_CHECKING, Any
 
 from ....impl import core as host
@@ -42,6 +43,7 @@ from ....spec.lang.cluster import Cluster
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.node import Node
 from ....spec.lang.restriction import trust
+from .single_decree_comparison import compare_steps
 
 # Type checkers see the core with its own types, which the two sorts must therefore match.
 # pyright: reportInvalidTypeForm=false
@@ -409,6 +411,11 @@ class BoundedPaxosCore(PaxosCore):
         return all(self.nodes[n].disk.round <= 1 for n in Id)
 
 
+def same_steps(chance: Random) -> None:
+    """The instance takes each step of a storm, with the same state and effects."""
+    compare_steps(chance, core, Id, Value)
+
+
 MODELS = [Model(name="2 servers, 1 round", protocol=BoundedPaxosCore, sizes={Id: 2, Value: 2})]
 
 PROOFS = [
@@ -424,6 +431,7 @@ PROOFS = [
                 quorums={Group: at_least(2)},
             )
         ],
+        contract_tests=[same_steps],
         triggers="reads",
         lemmas={
             "receive/defined": ("stored", "ballot_unused"),

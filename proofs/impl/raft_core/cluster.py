@@ -2,7 +2,9 @@
 
 The core's ``step`` calls a handler, then for a leader ``follow_up``, ``hand_over`` and ``confirm``,
 and last ``finish_step``. Each is an action here, so the later ones are proved once and not after
-each handler. No other server moves until the step is finished.
+each handler. No other server moves until the step is finished. The property `step_composed` is
+about ``step`` itself: it calls these stages as the actions do, and returns all their effects in
+order (``stages.py``).
 
 A timer may fire at any time. A message stays in the network, so it may be lost, repeated or
 reordered. A crash in the middle of a step is a restart before it, or one after it with the loss of
@@ -34,6 +36,7 @@ from ....spec.lang import (
 from ....spec.lang.restriction import trust
 from .instance import (
     Choices,
+    ChunkTable,
     Command,
     Configuration,
     Data,
@@ -44,17 +47,18 @@ from .instance import (
     Log,
     ReadName,
     Shape,
+    Spans,
     Value,
     core,
 )
+from .stages import Outcomes, is_composed, may_follow_up
 
 __all__ = ["RaftCore"]
 
 Role, Timer = core.Role, core.Timer
 
-Spans = tuple[tuple[int, int], ...]
 ChoiceFields = tuple[
-    tuple[Id, ...], bool, int, frozenset[Id], tuple[Spans, ...], Spans, tuple[int, ...],
+    tuple[Id, ...], bool, int, frozenset[Id], tuple[Spans, ...], ChunkTable, tuple[int, ...],
     int, int, int, int
 ]  # fmt: skip
 """``Choices`` as a tuple, since a constant cannot be a record."""
@@ -78,6 +82,7 @@ class RaftCore(Protocol):
     most_uncommitted = Const[int]()
 
     choices = Const[frozenset[ChoiceFields]]()
+    outcomes = Const[Outcomes]()
 
     founders: Group
     servers: Map[Id, core.Server]
@@ -185,29 +190,39 @@ class RaftCore(Protocol):
                 e.message for e in effects if isinstance(e, core.Send) and e.to == to
             }
 
-    def store_and_deliver(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
-        server, effects = result
-        self.servers[node] = server
+    def set_timers(self, node: Id, effects: core.Effects) -> None:
+        """Carry out effects that only set timers and reject requests."""
         self.set_election_timer(node, effects)
-        assert not any(isinstance(e, core.Send) for e in effects)
-        if any(isinstance(e, core.Persist) for e in effects):
-            first = effects[0]
+        assert all(isinstance(e, core.SetTimer) or is_rejection(e) for e in effects)
+
+    def store(self, node: Id, server: core.Server, record: core.Effects) -> None:
+        self.servers[node] = server
+        assert len(record) <= 1, "two records"
+        if record:
+            first = record[0]
             assert isinstance(first, core.Persist), "an effect precedes the record"
-            assert not any(isinstance(e, core.Persist) for e in effects[1:]), "two records"
             self.disks[node] = core.written(self.disks[node], first.record)
-        outputs = {e.value for e in effects if isinstance(e, core.Deliver)}
-        assert all(x.index <= server.commit for x in outputs if isinstance(x, core.Applied))
-        assert all(x.index <= server.commit for x in outputs if isinstance(x, core.ReadReady))
+        self.highest = max(self.highest, server.commit)
+        if server.role is Role.LEADER:
+            self.leaders.add((server.term, node))
+
+    def deliver(self, node: Id, entries: core.Effects) -> None:
+        server = self.servers[node]
+        outputs = {e.value for e in entries if isinstance(e, core.Deliver)}
         for x in outputs:
             if isinstance(x, core.Applied):
                 self.applied.add((server.term, x.index, x.entry))
             if isinstance(x, core.Restored):
                 self.restored.add((x.snapshot.index, x.snapshot.term, x.snapshot.data))
+
+    def answer(self, node: Id, reads: core.Effects) -> None:
+        assert all(isinstance(e, core.Deliver) for e in reads)
+        outputs = {e.value for e in reads if isinstance(e, core.Deliver)}
+        commit = self.servers[node].commit
+        assert all(isinstance(x, core.ReadReady) and x.index <= commit for x in outputs)
+        for x in outputs:
             if isinstance(x, core.ReadReady):
                 self.answered.add((x.name, x.index))
-        self.highest = max(self.highest, server.commit)
-        if server.role is Role.LEADER:
-            self.leaders.add((server.term, node))
 
     @action
     def restart(self, node: Id, joins: bool, synced: int) -> None:
@@ -222,7 +237,11 @@ class RaftCore(Protocol):
         lost = s.log.last_index - synced
         self.disks[node] = replace(disk, log=disk.log.with_entries(disk.log.last_index - lost, ()))
         self.due[node] = self.clock
-        self.store_and_deliver(node, self.recover(node, self.disks[node], joins))
+        recovered, effects = self.recover(node, self.disks[node], joins)
+        assert restores_state_machine(recovered, effects), "the snapshot is not delivered"
+        self.store(node, recovered, ())
+        self.set_election_timer(node, effects)
+        self.deliver(node, effects)
 
     @action
     def tick(self) -> None:
@@ -241,14 +260,14 @@ class RaftCore(Protocol):
     def follow_up(self, node: Id) -> None:
         s = self.servers[node]
         require(self.running == node and self.leads(node))
-        require(self.before.role is not Role.LEADER or s.commit > self.before.commit)
+        require(may_follow_up(self.before.role, self.before.commit, s.commit))
         self.proceed(node, core.follow_up(s))
 
     @action
     def hand_over(self, node: Id) -> None:
         s = self.servers[node]
         require(self.running == node and self.has_led)
-        self.proceed(node, (s, core.hand_over(self.before, s)))
+        self.proceed(node, core.continue_transfer(self.before, s))
 
     @action
     def confirm(self, node: Id) -> None:
@@ -257,12 +276,15 @@ class RaftCore(Protocol):
 
     @action
     def finish_step(self, node: Id) -> None:
-        """A timer marks the place of the step's earlier effects."""
+        """The host stores the record before the step's other effects, and then delivers."""
         require(self.running == node)
         self.running = None
-        assert delivers_in_order(self.before, self.servers[node])
-        marker: core.Effects = (core.heartbeat_timer(self.before),)
-        self.store_and_deliver(node, core.finish_step(self.before, self.servers[node], marker))
+        server, record, more, entries, reads = core.finish_step(self.before, self.servers[node])
+        assert delivers_in_order(self.before.commit, server, entries), "a gap in the deliveries"
+        self.store(node, server, record)
+        self.set_timers(node, more)
+        self.deliver(node, entries)
+        self.answer(node, reads)
 
     # ----------------------------------------------------------------------------- the inputs
     @action
@@ -425,6 +447,12 @@ class RaftCore(Protocol):
         n = Everyone().median(by)
         return all(by[a] >= n for a in Id) or 2 * sum(by[a] >= n for a in Id) > len(Id)
 
+    @invariant
+    def step_composed(self) -> bool:
+        """Whatever its stages return, a step takes actions of this model. It returns their final
+        state, and then the record, the other effects, the entries and the reads, in this order."""
+        return is_composed(self.outcomes)
+
     # -------------------------------------------------------------------- snapshots and reads
     @invariant
     def snapshots_intact(self) -> bool:
@@ -445,8 +473,6 @@ trust(
     RaftCore,
     host="the host keeps the contract of impl.core and loses no disk, but a leader may send "
     "entries before it syncs them; hosts are tested, not proved",
-    step="`step` calls the handler and the later stages in turn, passes on their effects, and "
-    "delivers entries before reads",
     chunked_log="the chunked log behaves like a tuple of entries, and bisect_right like a search",
     configurations="a configuration is one or two sets of voters, and placed.py a table by index",
     median="a joint configuration takes the lower median of its two sets of voters",
@@ -455,18 +481,43 @@ trust(
 )
 
 
-def delivers_in_order(before: core.Server, s: core.Server) -> bool:
-    """Whether a step delivers a newer snapshot first, and then each newly committed entry."""
-    effects, snapshot = core.deliver_committed(before, s), s.snapshot
-    start, applied = 0, before.commit
+def delivers_in_order(applied: int, s: core.Server, effects: core.Effects) -> bool:
+    """Whether the effects take a state machine from this index to the commit index: they are a
+    newer snapshot, if there is one, and then each later entry."""
+    start, last, snapshot = 0, applied, s.snapshot
     if snapshot is not None and snapshot.index > applied:
-        first = effects[0]
-        if not (isinstance(first, core.Deliver) and isinstance(first.value, core.Restored)):
+        if not (len(effects) > 0 and restores(effects[0], snapshot)):
             return False
-        start, applied = 1, snapshot.index
-    return len(effects) - start == s.commit - applied and all(
-        applies(effects[start + k], applied + 1 + k) for k in range(s.commit - applied)
+        start, last = 1, snapshot.index
+    return len(effects) - start == s.commit - last and all(
+        applies(effects[start + k], last + 1 + k) for k in range(s.commit - last)
     )
+
+
+def restores_state_machine(s: core.Server, effects: core.Effects) -> bool:
+    """Whether the effects take an empty state machine to the commit index, and then set timers."""
+    start, snapshot = 0, s.snapshot
+    if snapshot is not None:
+        if not (len(effects) > 0 and restores(effects[0], snapshot)):
+            return False
+        start = 1
+    return s.commit == s.snapshot_index and all(
+        isinstance(effects[k], core.SetTimer) for k in range(start, len(effects))
+    )
+
+
+def restores(e: core.Effect, snapshot: core.Snapshot) -> bool:
+    if not isinstance(e, core.Deliver):
+        return False
+    x = e.value
+    return isinstance(x, core.Restored) and x.snapshot == snapshot
+
+
+def is_rejection(e: core.Effect) -> bool:
+    if not isinstance(e, core.Deliver):
+        return False
+    x = e.value
+    return isinstance(x, core.Rejected)
 
 
 def applies(e: core.Effect, index: int) -> bool:

@@ -72,6 +72,8 @@ INSTEAD = {
         "well_formed indices_ordered reached_known leader_current progress_true",
     ),
     "any state/median_correct": "",
+    "any state/step_composed": "",
+    "step_composed/defined": "",
     "any state/election_safety": "leaders_elected one_winner",
     "any state/leader_completeness": (
         "indices_ordered applied_committed chosen_kept prefix_complete one_term one_entry "

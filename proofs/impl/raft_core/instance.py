@@ -38,8 +38,8 @@ from ....spec.lang import Sort, SubsetOf
 from ....spec.lang.instantiation import instantiate
 
 __all__ = [
-    "Choices", "Command", "Configuration", "Configurations", "Data", "Entry", "Group", "Id", "Log",
-    "Everyone", "ReadName", "Shape", "Value", "core",
+    "Choices", "ChunkTable", "Command", "Configuration", "Configurations", "Data", "Entry", "Group",
+    "Id", "Log", "Everyone", "ReadName", "Shape", "Spans", "Value", "core",
 ]  # fmt: skip
 
 
@@ -73,6 +73,10 @@ class Data(Struct, frozen=True):
     end: int
 
 
+Spans = tuple[tuple[int, int], ...]
+ChunkTable = tuple[tuple[tuple[tuple[tuple[Spans, int], ...], ...], ...], ...]
+
+
 class Choices(Struct, frozen=True):
     """What the host and the contracts leave open in a server's next action."""
 
@@ -83,10 +87,11 @@ class Choices(Struct, frozen=True):
     reached: int = 0
     backers: frozenset[Id] = frozenset()
     """An index or a round, and the voters that may have reached it."""
-    cuts: tuple[tuple[tuple[int, int], ...], ...] = ()
+    cuts: tuple[Spans, ...] = ()
     """Item n lists the batches after index n, each as the index before it and its last index."""
-    chunks: tuple[tuple[int, int], ...] = ()
-    """The offset and length of each chunk that it sends."""
+    chunks: ChunkTable = ()
+    """The offset and length of each chunk that it sends, and the offset up to which it has then
+    sent. They depend on the transfer: its snapshot's index, its two offsets, and its mode."""
     waiting: tuple[int, ...] = ()
     """The positions of the reads that stay pending."""
     image: int = 0
@@ -95,7 +100,7 @@ class Choices(Struct, frozen=True):
     now: int = 0
     """Its clock."""
     hint: int = 0
-    """The index to which it backtracks, or the offset up to which it has sent chunks."""
+    """The index to which it backtracks."""
 
 
 # ------------------------------------------------------------------------------ configurations
@@ -328,9 +333,14 @@ def next_chunks(
     s: core.Server, sending: core.Sending, anyway: bool, paused: bool
 ) -> tuple[tuple[tuple[int, Data], ...], int]:
     """Any parts of the snapshot, each with its offset."""
-    data, choices = sending.snapshot.data, s.log.choices
-    parts = tuple((at, Data(data.image, at, min(at + n, data.end))) for at, n in choices.chunks)
-    return parts, choices.hint
+    data, table = sending.snapshot.data, s.log.choices.chunks
+    i, j, k = sending.snapshot.index, sending.arrived, sending.sent
+    mode = 2 if anyway else 1 if paused else 0
+    is_listed = 0 <= i < len(table) and 0 <= j < len(table[i]) and 0 <= k < len(table[i][j])
+    if not (is_listed and mode < len(table[i][j][k])):
+        return (), 0
+    spans, sent = table[i][j][k][mode]
+    return tuple((at, Data(data.image, at, min(at + n, data.end))) for at, n in spans), sent
 
 
 def add_snapshot_chunk(x: core.Incoming, offset: int, data: Data) -> core.Incoming:

@@ -1,0 +1,66 @@
+"""`step_composed` is proved of each core's `step`, and of no `step` that loses, adds or reorders
+effects, skips the last stage, or breaks the guard of a stage."""
+
+import inspect
+
+import pytest
+
+from ballotproof.impl.paxos.multi import step as multi_step
+from ballotproof.impl.raft import step as raft_step
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+from ballotproof.proofs.impl.paxos import multi_stages
+from ballotproof.proofs.impl.raft_core import stages
+from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.instantiation import instantiate
+
+from . import composed_steps
+from .changed_files import edit
+
+RAFT = "(*record, *effects, *more, *entries, *reads)"
+MULTI = "(*first, *effects, *messages, *entries)"
+WRONG = [
+    (raft_step, RAFT, "(*effects, *record, *more, *entries, *reads)"),
+    (raft_step, RAFT, "(*record, *effects, *more, *reads, *entries)"),
+    (raft_step, RAFT, "(*record, *effects, *more, *entries[:1000], *reads)"),
+    (raft_step, f"return after, {RAFT}", f"return s, {RAFT}"),
+    (raft_step, "= finish_step(s, after)", "= finish_step(after, after)"),
+    (raft_step, "    if after.role is Role.LEADER:\n", "    if s.role is Role.LEADER:\n"),
+    (raft_step, " or s.commit > before.commit:", " or s.commit >= before.commit:"),
+    (multi_step, MULTI, "(*effects, *first, *messages, *entries)"),
+    (multi_step, MULTI, "(*first, *effects, *messages, *entries[:1000])"),
+    (multi_step, "= finish_step(s, handled)", "= finish_step(handled, handled)"),
+]
+
+
+def is_proved(module, old, new, folder, monkeypatch):
+    text = inspect.getsource(module)
+    assert text.count(old) == 1
+    edit(module, text.replace(old, new), folder, monkeypatch)
+    proofs = instantiate(stages, multi_stages, composed_steps)[-1].PROOFS
+    conditions = generate_obligations(proofs[module is multi_step])
+    prover = Prover(conditions, ProverSettings(thorough=False))
+    return all(prover.prove_obligation(x).status.holds for x in conditions.obligations)
+
+
+@pytest.mark.parametrize(("module", "same"), [(raft_step, RAFT), (multi_step, MULTI)])
+def test_the_shipped_step_is_proved(module, same, tmp_path, monkeypatch):
+    assert is_proved(module, same, same, tmp_path, monkeypatch)
+
+
+@pytest.mark.parametrize(("module", "old", "new"), WRONG)
+def test_a_wrong_step_is_not(module, old, new, tmp_path, monkeypatch):
+    assert not is_proved(module, old, new, tmp_path, monkeypatch)
+
+
+@pytest.mark.parametrize(
+    "result",
+    [
+        f"replace(after, commit=0), {RAFT}",
+        f"after, {RAFT} if after.term > 0 else ()",
+        f"after, tuple(e for e in {RAFT} if not isinstance(e, Persist))",
+    ],
+)
+def test_a_step_that_looks_into_its_parts_is_refused(result, tmp_path, monkeypatch):
+    with pytest.raises(SpecError):
+        is_proved(raft_step, f"after, {RAFT}", result, tmp_path, monkeypatch)
