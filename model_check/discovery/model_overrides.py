@@ -115,8 +115,9 @@ def refuse_faults_without_effect(protocol: type[Protocol], overrides: Overrides)
     """
     name, is_cluster = protocol.__name__, hasattr(protocol, "node_class")
     has_network = any("Network" in str(x) for x in fields_of(protocol).values())
-    if overrides.network is not None and not has_network:
-        if not (is_cluster and isinstance(parse_network(overrides.network), SetNetwork)):
+    network = None if overrides.network is None else parse_network(overrides.network)
+    if network is not None and not has_network:
+        if not (is_cluster and isinstance(network, SetNetwork)):
             reason = (
                 "node code, whose network is a set" if is_cluster else "without a Network field"
             )
