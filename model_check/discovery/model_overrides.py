@@ -116,12 +116,15 @@ def refuse_faults_without_effect(protocol: type[Protocol], overrides: Overrides)
     name, is_cluster = protocol.__name__, hasattr(protocol, "node_class")
     has_network = any("Network" in str(x) for x in fields_of(protocol).values())
     network = None if overrides.network is None else parse_network(overrides.network)
-    if network is not None and not has_network:
-        if not (is_cluster and isinstance(network, SetNetwork)):
-            reason = (
-                "node code, whose network is a set" if is_cluster else "without a Network field"
-            )
-            raise UsageError(f"--network does not apply to {name}, {reason}; leave it out")
+    if is_cluster and (
+        overrides.restarts is not None or not isinstance(network, SetNetwork | None)
+    ):
+        raise UsageError(
+            f"{name} is node code, for which this command covers every restart and a set network; "
+            "leave out --restarts and --network, or use `ballotproof check`"
+        )
+    if network is not None and not has_network and not is_cluster:
+        raise UsageError(f"--network does not apply to {name}, without a Network field; omit it")
     if overrides.restarts is not None:
         own = [x for x in methods_of(protocol, "action") if "restart" in x or "crash" in x]
         if "restart" in own or (own and not can_restart(protocol)):

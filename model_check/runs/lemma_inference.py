@@ -22,7 +22,7 @@ from ..induction.inference.starting_proof import StartingProof, build_starting_p
 from ..support.shell import quote_word
 from .infer import InferenceResult
 from .options import Options
-from .proof_settings import faults_from_options, select_goals
+from .proof_settings import faults_from_options, refuse_faults_for_proof, select_goals
 from .settings import apply_instance_options
 
 __all__ = [
@@ -72,6 +72,7 @@ class StartingProofFinder:
         models: dict[tuple[str, type[Protocol]], list[Model]] = {}
         for f in find_models(target):
             needs_values = sorts_of(f.model.protocol) or constants_of(f.model.protocol)
+            refuse_faults_for_proof(f.model.protocol, self._options)
             model = apply_instance_options(f.model, self._options)
             is_instance = bool(model.sizes or model.constants or not needs_values)
             models.setdefault((f.module, model.protocol), []).extend([model] * is_instance)

@@ -13,21 +13,26 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
 from ...spec.lang.network import NetworkModel
 from ...spec.lang.proof import Proof
-from ...spec.lang.protocol import methods_of
+from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..discovery.model_overrides import Overrides, parse_network, refuse_faults_without_effect
 from .options import Options
 from .settings import apply_instance_options
 
-__all__ = ["apply_options_to_proof", "faults_from_options", "replace_faults", "select_goals"]
+__all__ = [
+    "apply_options_to_proof",
+    "faults_from_options",
+    "refuse_faults_for_proof",
+    "replace_faults",
+    "select_goals",
+]
 
 
 def apply_options_to_proof(proof: Proof, options: Options) -> Proof:
     """Return a written proof as the options change it. **Errors** UsageError, SpecError."""
     if options.network is not None or options.restarts is not None:
         proof.check()
-        faults = Overrides(network=options.network, restarts=options.restarts)
-        refuse_faults_without_effect(proof.protocol, faults)
+        refuse_faults_for_proof(proof.protocol, options)
     proof = replace_faults(proof, *faults_from_options(options))
     if options.sizes or options.quorums or options.constants:
         proof.check()
@@ -35,6 +40,13 @@ def apply_options_to_proof(proof: Proof, options: Options) -> Proof:
         instances = [apply_instance_options(m, options) for m in proof.instances or [bare]]
         proof = replace(proof, instances=instances)
     return select_goals(proof, options.selected_properties)
+
+
+def refuse_faults_for_proof(protocol: type[Protocol], options: Options) -> None:
+    """A proof of node code covers the faults of the cluster model, and no others. **Errors**
+    UsageError."""
+    if faults := Overrides(network=options.network, restarts=options.restarts):
+        refuse_faults_without_effect(protocol, faults)
 
 
 def faults_from_options(options: Options) -> tuple[NetworkModel | None, bool | None]:

@@ -111,9 +111,7 @@ def check(
     else:
         model = _model_from_arguments(what, given)
         if network is not None or restarts is not None:
-            from .model_check.discovery.model_overrides import refuse_fault_arguments  # noqa: PLC0415  # likewise
-
-            refuse_fault_arguments(model.protocol, network, restarts)
+            model = _apply_fault_arguments(model, network, restarts)
     options = Options(
         max_states=max_states,
         time_s=timeout,
@@ -289,6 +287,17 @@ def _tla_model_from_arguments(
         symmetry=given.get("symmetry"),
         deadlock=given.get("deadlock"),
     )
+
+
+def _apply_fault_arguments(
+    model: Model, network: NetworkModel | None, restarts: int | None
+) -> Model:
+    from .model_check.discovery import cluster_overrides, model_overrides  # noqa: PLC0415  # loads the checker
+
+    if hasattr(model.protocol, "node_class"):
+        return cluster_overrides.apply_faults_to_cluster(model, restarts)
+    model_overrides.refuse_fault_arguments(model.protocol, network, restarts)
+    return model
 
 
 def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:

@@ -1,6 +1,6 @@
 """An option that describes an instance is obeyed or refused, by each command for each kind of
 target. `check` obeys one if the number of states changes with it. The other commands must refuse
-what `check` refuses, and must not ignore what it obeys."""
+what `check` refuses."""
 
 import json
 
@@ -58,8 +58,10 @@ CRASH = """
 NODES = """
 class Pinger(Base[Id, Ping]):
     heard: bool = False
+    starts: Durable[int] = 0
 
     def on_start(self) -> None:
+        self.starts = min(2, self.starts + 1)
         self.broadcast(Ping(self.me))
 
     def on_message(self, sender: Id, message: Ping) -> None:
@@ -105,11 +107,11 @@ OBEYED = {
     "plain.py": {"size", "quorum", "const", "no restarts"},
     "faulty.py": {"size", "quorum", "const", "network", "no restarts", "restarts"},
     "crashing.py": {"size", "quorum", "const"},
-    "nodes.py": {"size"},
+    "nodes.py": {"size", "network", "no restarts", "restarts"},
     CORE: {"size"},
     "Count.tla": {"const", "config"},
 }
-"""What `check` must obey. It may refuse the rest."""
+"""What `check` obeys. It refuses the rest."""
 NEVER_RESTART = ("plain.py", "faulty.py")
 REFUSED = (64, 65)
 
@@ -141,7 +143,7 @@ def test_an_option_is_obeyed_or_refused(target, folder):
         if states is not None:
             obeyed.add(name)
             assert (states == usual) == (name == "no restarts" and target in NEVER_RESTART), name
-    assert obeyed >= OBEYED[target]
+    assert obeyed == OBEYED[target]
 
 
 COMMANDS = {
@@ -157,13 +159,19 @@ COMMANDS = {
 @pytest.mark.parametrize("target", OBEYED)
 @pytest.mark.parametrize("command", COMMANDS)
 def test_no_command_accepts_what_check_refuses(command, target, folder):
-    refused = [x for x in OPTIONS.values() if count_states(target, x, folder) is None]
-    assert refused
+    refused = [words for name, words in OPTIONS.items() if name not in OBEYED[target]]
     if target == "plain.py" and command != "sweep":  # the other words are not the reason
         assert run_here([command, target, *COMMANDS[command]], folder)[0] in (0, 14)
     for words in refused:
         code, text = run_here([command, target, *COMMANDS[command], *words], folder)
         assert code in REFUSED, (words, text)
+
+
+@pytest.mark.parametrize("option", ["network", "no restarts", "restarts"])
+@pytest.mark.parametrize("command", ["prove", "sweep"])
+def test_only_a_search_of_one_instance_limits_the_faults_of_node_code(command, option, folder):
+    code, text = run_here([command, "nodes.py", *OPTIONS[option]], folder)
+    assert code == 64, text
 
 
 @pytest.mark.parametrize("run", [ballotproof.check, ballotproof.prove])
