@@ -17,14 +17,14 @@ def command_time() -> float:
     """Return the time at which the running command was called, as ``time.time()`` on its caller's
     replica gave it. Outside a replicated command, return the present time."""
     running = running_command.get(None)
-    return time.time() if running is None else float(running[0].time)
+    return time.time() if not running else float(running[0].time)
 
 
 def command_random() -> Random:
     """Return a generator that gives the running command the same values on every replica. Its seed
     is in the log, so do not use it for secrets. Outside a replicated command, return a new one."""
     running = running_command.get(None)
-    if running is None:
+    if not running:
         return Random()
     if len(running) == 1:
         running.append(Random(f"{running[0].seed} {running[0].time}"))

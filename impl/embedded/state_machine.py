@@ -186,6 +186,8 @@ class ObjectStateMachine(StateMachine):
         recovery: Recovery | None = None,
     ) -> None:
         self.recovery = recovery if recovery and index <= recovery.after_index else None
+        self._running: list[Any] = []
+        """The value of ``running_command``, refilled for each call, which is cheaper than a set."""
         self.adopted_index = 0
         """The last entry that replaced the state with that of a recovery's source."""
         self._parts: dict[tuple[int, int], dict[int, bytes]] = {}
@@ -234,6 +236,7 @@ class ObjectStateMachine(StateMachine):
     # ------------------------------------------------------------------------------ the log
     def apply(self, data: bytes, run: Run) -> EntryOutcome | None:
         versions, context = self.versions, self.definition.create_context()
+        context.run(running_command.set, self._running)
         done = context.run(super().apply, data, run)
         if self.recovery is not None:
             self._check = None
@@ -363,7 +366,7 @@ class ObjectStateMachine(StateMachine):
         is_same = call.deep_fingerprint == method.deep_fingerprint
         if not is_same and method.has_changed_since(call):
             self.foreign_index = self.index
-        running_command.set([call])
+        self._running[:] = (call,)
         return self._call_method_and_encode_result(method, instance, arguments, keywords)
 
     def _call_method_and_encode_result(
@@ -498,6 +501,7 @@ class ObjectStateMachine(StateMachine):
             return answer
         self.instance = self.definition.decode_state(self._base)
         foreign_index = self.foreign_index
+        running_command.set(self._running)
         for call in self._since_base:
             self.execute_call(self.instance, call)
         self.foreign_index = foreign_index
