@@ -440,3 +440,15 @@ def test_the_counter_of_the_guide_survives_being_killed(tmp_path: Path) -> None:
                 stack.callback(process.kill)
                 outputs.append(process.stdout)
             assert sorted(int(x.readline()) for x in outputs) == expected
+
+
+def test_a_replica_keeps_the_longer_timeout_of_its_last_run(tmp_path: Path) -> None:
+    cluster, promise = Cluster(tmp_path, 1), tmp_path / "s1" / "election_ms"
+    with cluster.replica("s1", tuning=Tuning(20, 600_000)):
+        assert promise.read_text() == "600000\n"
+    with cluster.replica("s1", timeout=1) as replica, pytest.raises(Unavailable):
+        replica.call(Ledger.read)
+    assert promise.read_text() == "600000\n"
+    promise.write_text("400\n")
+    with cluster.replica("s1"):
+        wait_until(lambda: promise.read_text() == "300\n")
