@@ -42,6 +42,7 @@ def safety_bugs() -> dict[str, tuple[Model, int]]:
     return {
         found.module.removeprefix("broken."): (found.model, expect.steps or 0)
         for found in mistakes()
+        if not hasattr(found.model.protocol, "node_class")  # a node has too many values
         for kind in ("invariant", "step_invariant")
         if isinstance(expect := found.model.expect, Violated)
         and expect.property in methods_of(found.model.protocol, kind)

@@ -34,6 +34,7 @@ def run_linearize(
     *,
     json: bool = False,
     quiet: bool = False,
+    spec: str | None = None,
 ) -> int:
     """Print the verdict and return the exit code. Without ``of``, the operations decide the object.
     ``initial`` is the JSON text of every key's first value.
@@ -44,10 +45,15 @@ def run_linearize(
         raise UsageError("--picture draws what is not linearizable; leave it out, or --model")
     if initial is not None and model != "linearizable":
         raise UsageError("--initial is only for linearizability; leave it out, or --model")
-    found = read_history_file(Path(file), None if of is None else OBJECTS[of])
-    shared = (
-        OBJECTS[of] if of else found.detect_object_type(Path(file), has_initial=initial is not None)
-    )
+    named = OBJECTS[of] if of else None
+    if spec is not None:
+        if of or initial is not None or model != "linearizable":
+            raise UsageError("--spec names the object; leave out --of, --initial and --model")
+        from ..observed.history.sequential_class import object_of_nodes  # noqa: PLC0415  # slow
+
+        named = object_of_nodes(spec)
+    found = read_history_file(Path(file), named)
+    shared = named or found.detect_object_type(Path(file), has_initial=initial is not None)
     if initial is not None:
         try:
             shared = copy_object_with_initial_value(

@@ -34,6 +34,11 @@ CONSISTENCY = (
     help="The object: register, kv (a register for each key), queue, mutex, set, counter or txn. "
     "By default, the one that has the history's operations.",
 )
+@click.option(
+    "--spec",
+    metavar="TARGET",
+    help="Node code: the object is its `linearizable_as`, and FILE is from `request --history`.",
+)
 @click.option("--initial", metavar="JSON", help="The first value of every key, if it has one.")
 @click.option(
     "--model",
@@ -71,6 +76,7 @@ def linearize(
     picture: str | None,
     time: float | None,
     configurations: int,
+    spec: str | None = None,
     **output: bool,
 ) -> int:
     """Check whether the client history in FILE is linearizable, or satisfies a weaker model.
@@ -94,7 +100,9 @@ def linearize(
     from ..observed.history.linearize import Budget  # noqa: PLC0415
     from .linearize import run_linearize  # noqa: PLC0415  # keeps --help quick
 
-    return run_linearize(file, of, picture, Budget(configurations, time), model, initial, **output)
+    return run_linearize(
+        file, of, picture, Budget(configurations, time), model, initial, spec=spec, **output
+    )
 
 
 @main.command(short_help="Trace validation: check a log against a specification.")

@@ -76,6 +76,8 @@ class LazyNodes:
 class _RecordingHost:
     """The host of one call (:class:`~...spec.lang.node.Host`)."""
 
+    is_model = True  # loggers are silent
+
     def __init__(self, values: Values, ids: Sequence[Sort], *, has_outputs: bool) -> None:
         self.values, self.ids, self.has_outputs = values, ids, has_outputs
         self.sends: list[tuple[int, int, int]] = []

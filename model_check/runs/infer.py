@@ -211,6 +211,10 @@ class _InferenceRun:
 
     def run(self) -> InferenceResult:
         try:
+            is_cluster = hasattr(self.start.proof.of, "node_class")
+            if is_cluster and (refused := self.obligations_without_first_order_form()):
+                self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
+                return self.build_incomplete_result("no lemma can help until the prover reads this")
             if self.start.proof.instances and (settled := self.try_refuting_or_existing_lemmas()):
                 return settled
             made = self.infer_and_prove_lemmas()

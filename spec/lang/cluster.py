@@ -17,7 +17,7 @@ from .diagnostics import Diagnostic
 from .draws import DRAWS, count_options, draws_in
 from .errors import Span
 from .instantiation import instantiate
-from .node import HANDLERS, Node, node_types, overrides
+from .node import HANDLERS, Node, node_types, operation_types, overrides
 from .protocol import Protocol
 from .resolution import resolve_expression
 from .restriction import restrict, trust
@@ -60,6 +60,10 @@ class Cluster(_Base[N_co]):
         timers: Set[tuple[Any, Any]]
         outputs: Set[tuple[Any, Any]]
         started: Map[Any, bool]
+        call_count: int
+        calls: Set[tuple[int, Any]]
+        returns: Set[tuple[int, int, Any]]
+        pending: Map[Any, int | None]
 
         def start(self, node: Any) -> None: ...
         def restart(self, node: Any) -> None: ...
@@ -115,6 +119,7 @@ def cluster_of(node_class: type[Any]) -> type[Any]:
     """Build ``Cluster[node_class]``. It extends the clusters of the node's bases, so that it
     precedes them in the method resolution order of a variant."""
     types = node_types(node_class)
+    sequential, result = operation_types(node_class) or (None, None)
     (model,) = instantiate(
         cluster_model,
         Id=types.id,
@@ -123,6 +128,9 @@ def cluster_of(node_class: type[Any]) -> type[Any]:
         Timer=types.timer,
         Request=types.request,
         Output=types.output,
+        Sequential=sequential,
+        Result=result,
+        new_object=sequential,
         new_node=node_class,
         request_type=types.request,
         outcome_count=_count_outcomes(node_class),
@@ -135,6 +143,7 @@ def cluster_of(node_class: type[Any]) -> type[Any]:
         model.DrawsOnStart: bool(_draws_of(node_class, "on_start")),
         model.Choices: any(hasattr(x, "draw_below") for x in parents),
         model.Startup: overrides(node_class, "on_start"),
+        model.Operations: sequential is not None,
         model.Outputs: types.output is not None,
         model.ElementRequests: _is_enumerated(types.request),
         model.BoolRequests: types.request is bool,

@@ -10,12 +10,14 @@ whole step, the loss of the remaining messages and outputs, and a restart.
 
 from __future__ import annotations
 
+from copy import deepcopy
 from typing import Any, TypeAlias
 
-from .choices import all_values
+from .choices import all_values, sequences, the
 from .node import recovered
+from .property import invariant
 from .protocol import Protocol, action, require
-from .values import Map, Set, Sort, fill
+from .values import Const, Map, Set, Sort, fill
 
 # The parameters of the module.
 Id: TypeAlias = Sort
@@ -24,6 +26,9 @@ Message: TypeAlias = Any
 Timer: TypeAlias = Any
 Request: TypeAlias = Any
 Output: TypeAlias = Any
+Sequential: TypeAlias = Any
+Result: TypeAlias = Any
+new_object: Any = None
 new_node: Any = None
 request_type: Any = None
 outcome_count = 1
@@ -165,6 +170,77 @@ class Startup(Nodes):
     def _crash(self, node: Id) -> None:
         super()._crash(node)
         self.nodes[node].on_start()
+
+
+class Operations(Requests):
+    """The layer for a node class with ``linearizable_as``: the history of its calls and replies.
+
+    Calls are numbered in the order in which they begin. One that a later request or a restart
+    displaces never returns, but may take effect at any time.
+    """
+
+    max_calls = Const[int]()  # bounds the search; a proof covers any number
+
+    call_count: int
+    calls: Set[tuple[int, Request]]
+    returns: Set[tuple[int, int, Result]]  # the call, the first call to begin after it, the result
+    pending: Map[Id, int | None]  # the call that the node's next reply answers
+
+    def init(self) -> None:
+        super().init()
+        self.call_count = 0
+        self.calls = Set()
+        self.returns = Set()
+        self.pending = fill(Id, None)
+
+    @action
+    def request(self, node: Id, request: Request) -> None:
+        """A client calls an operation at a node."""
+        require(request in self.requests(node))
+        require(self.call_count < self.max_calls)
+        self.calls.add((self.call_count, request))
+        self.pending[node] = self.call_count
+        self.call_count += 1
+        self._enter(node)
+        self.nodes[node].on_request(request)
+
+    def reply(self, node: Id, result: Result) -> None:
+        call = self.pending[node]
+        if call is not None:
+            self.returns.add((call, self.call_count, result))
+            self.pending[node] = None
+
+    def _crash(self, node: Id) -> None:
+        super()._crash(node)
+        self.pending[node] = None
+
+    @invariant
+    def linearizable(self) -> bool:
+        """Some order of the calls respects real time, and gives the results that were returned."""
+        count = self.call_count
+        return self._is_linearization(tuple(range(count))) or any(  # the likeliest comes first
+            self._is_linearization(order) for order in sequences(range(count), count)
+        )
+
+    def _is_linearization(self, order: tuple[int, ...]) -> bool:
+        state = self._new_object()
+        for i, call in enumerate(order):
+            if call in order[:i]:
+                return False
+            if any(call >= later and a not in order[:i] for a, later, _ in self.returns):
+                return False
+            result = state.apply(the(request for a, request in self.calls if a == call))
+            if any(a == call and seen != result for a, _, seen in self.returns):
+                return False
+        return True
+
+    def _new_object(self) -> Sequential:
+        return new_object()
+
+    def _applied(self, state: Sequential, request: Request) -> tuple[Sequential, Result]:
+        after = deepcopy(state)
+        result = after.apply(request)
+        return after, result
 
 
 class Choices(Nodes):

@@ -115,7 +115,7 @@ def prepare_draw(function: Callable[..., Any], count: int) -> Callable[..., Any]
     cluster: Any = current_host.get(None)
     if name is None or not hasattr(cluster, "draw_below"):
         return function
-    if count > cluster.outcomes_left:
+    if count > getattr(cluster, "outcomes_left", count):  # the tables of a search have no limit
         raise Diagnostic.TOO_MANY_OUTCOMES.error(
             called_from(),
             problem=f"the step has more than {cluster.max_outcomes} outcomes",

@@ -21,7 +21,8 @@ def is_logger(value: object) -> bool:
 
 def silence_in_model(owner: object, level: str) -> Callable[..., Any]:
     """Return a method of ``owner``; for a logger in a model, a function that does nothing."""
-    if is_logger(owner) and isinstance(current_host.get(None), Protocol):
+    host = current_host.get(None)
+    if is_logger(owner) and (isinstance(host, Protocol) or getattr(host, "is_model", False)):
         return lambda *_, **__: None
     method: Callable[..., Any] = getattr(owner, level)
     return method

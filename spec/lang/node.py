@@ -25,7 +25,16 @@ from .protocol import persistence
 from .source import annotated_names, class_span, member_span, span_of, written_hints_of
 from .values import Sort, SubsetOf
 
-__all__ = ["Host", "Node", "NodeTypes", "durable_fields", "hosted_by", "node_types", "recovered"]
+__all__ = [
+    "Host",
+    "Node",
+    "NodeTypes",
+    "durable_fields",
+    "hosted_by",
+    "node_types",
+    "operation_types",
+    "recovered",
+]
 
 Id = typing.TypeVar("Id")
 Message = typing.TypeVar("Message")
@@ -45,13 +54,14 @@ HANDLERS = {
 }
 """The parameters of each handler."""
 
-EFFECTS = ("send", "broadcast", "set_timer", "cancel_timer", "output")
+EFFECTS = ("send", "broadcast", "set_timer", "cancel_timer", "output", "reply")
 """The methods of a node that only call the host's method of the same name."""
 
 
 class Host(typing.Protocol):
     """Receives the effects of a handler. None may be visible before the handler has returned and
-    the durable fields are on stable storage."""
+    the durable fields are on stable storage. The host of a node with ``linearizable_as`` also has
+    ``reply(node, result)``."""
 
     def send(self, node: Any, to: Any, message: Any) -> None: ...
     def broadcast(self, node: Any, message: Any) -> None: ...
@@ -80,6 +90,10 @@ class Node(_Fields, Generic[Id, Message, Output]):
 
     ``Id`` is the sort of the nodes. A third argument is the type of the outputs, if properties read
     them. Each field has a default, to which a restart resets it unless it is ``Durable``.
+
+    ``linearizable_as = Register`` makes each request a call, which :meth:`reply` answers, and gives
+    the cluster the invariant ``linearizable``. ``Register`` is a dataclass with a default for each
+    field, whose method ``apply(request)`` changes it and returns the result.
     """
 
     me: Id
@@ -129,6 +143,11 @@ class Node(_Fields, Generic[Id, Message, Output]):
         if (record := getattr(current_host.get(), "output", None)) is not None:
             record(self.me, value)  # a cluster records only outputs of a declared type
 
+    def reply(self, result: Any) -> None:
+        """Answer the latest request to this node, unless that was answered or preceded a restart.
+        The class must set ``linearizable_as``."""
+        current_host.get().reply(self.me, result)
+
 
 dataclasses.dataclass(init=False, repr=False, eq=False)(Node)  # subclasses inherit the field `me`
 
@@ -162,7 +181,7 @@ def _declare_fields(cls: type[Any]) -> None:
     for name in sorted(vars(cls).keys() & cls.__dataclass_fields__.keys() - set(own)):
         raise _error(cls, f"redefines the field {name} without a type", "repeat its type", name)
     for name in own:
-        if name in ("me", *EFFECTS, *HANDLERS):
+        if name in ("me", *EFFECTS, *HANDLERS) and name != "reply":  # few nodes need that method
             raise _error(cls, f"declares {name}, which every node has", "rename the field", name)
         if name not in vars(cls):
             raise _error(cls, f"gives {name} no initial value", "add `= ...` after the type", name)
@@ -233,6 +252,23 @@ def _input_type(cls: type[Any], handler: str) -> Any:
         advice = f"annotate `{name}` with a sort, an enumeration, a record or str"
         raise _error(cls, f"gives the parameter of {handler}() no type", advice, handler)
     return hints[name]
+
+
+def operation_types(cls: type[Any]) -> tuple[Any, Any] | None:
+    """Return the sequential class that a node class names and the type of its results, or None.
+
+    **Errors** BP150.
+    """
+    if (sequential := getattr(cls, "linearizable_as", None)) is None:
+        return None
+    hints = written_hints_of(sequential.apply) if hasattr(sequential, "apply") else {}
+    is_dataclass = isinstance(sequential, type) and dataclasses.is_dataclass(sequential)
+    if not is_dataclass or len(hints) != 2 or "return" not in hints:
+        advice = "name a dataclass with `def apply(self, request: ...) -> ...`, with both types"
+        raise _error(cls, "is not linearizable as a sequential class", advice, "linearizable_as")
+    if not overrides(cls, "on_request"):
+        raise _error(cls, "has no calls to linearize", "define on_request()", "linearizable_as")
+    return sequential, hints["return"]
 
 
 def durable_fields(cls: type[Any]) -> dict[str, Any]:

@@ -431,6 +431,9 @@ class Const(Generic[T]):
             raise Diagnostic.UNBOUND_CONSTANT.error(called_from(), name=self.name)
         return cast("T", constants[self.name])
 
+    def __repr__(self) -> str:
+        return f"Const({self.name})"
+
     def annotation(self) -> Any:
         """Return the type between the brackets. **Errors** BP118 when it was left out."""
         result = getattr(self, "__orig_class__", None)

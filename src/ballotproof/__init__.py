@@ -73,6 +73,7 @@ if TYPE_CHECKING:
         weighted,
     )
     from .spec.lang.cluster import Cluster as Cluster
+    from .spec.lang.linearization import LinearizationPoints as LinearizationPoints
     from .spec.lang.node import Node as Node
 
 __version__ = "0.2.0"
@@ -151,6 +152,7 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
         "HistoryResult": "histories",  # not for a star, which loads all that it gives
         "Node": "spec.lang.node",  # nor this: a star would replace a sort of that name
         "Cluster": "spec.lang.cluster",
+        "LinearizationPoints": "spec.lang.linearization",
         "Recorder": "model_check.observed.logs.recorder",
         "Result": "model_check.answers.result",
         "check": "api",

@@ -57,7 +57,9 @@ from .models import cases
 from .test_interpret_plain import chosen, explored
 from .two_engines import loaded
 
-MODELS = [f for f in shipped_models() if not f.model.slow]
+EVERY = [f for f in shipped_models() if not hasattr(f.model.protocol, "node_class")]
+"""A circuit has a variable for each value of a node, and those of the bases are too many."""
+MODELS = [f for f in EVERY if not f.model.slow]
 STEPS = 4  # depth of the whole questions about models without a bug
 STATES = 1_500  # so many states at most stand for a model that is compared state by state
 
@@ -196,8 +198,6 @@ def test_in_given_states(found: FoundModel) -> None:
 
 
 # ------------------------------------------------------------------ whole questions, of all models
-EVERY = shipped_models()
-
 LARGE = {
     "broken.smr_unnumbered_commit_notice/3-replicas-2-ballots-1-write-and-1-read": 7,
     "broken.smr_unnumbered_commit_notice/3-replicas-2-ballots-1-write-and-1-read-repaired": 7,

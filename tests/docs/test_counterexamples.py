@@ -73,6 +73,8 @@ def refutation(model: Model, *, large: bool = False) -> Verdict:
     threads. ``check`` chooses the first with an eye on the clock and the second by the processors
     that are there; here the number of states alone decides.
     """
+    if hasattr(model.protocol, "node_class") and getattr(model.expect, "steps", None) is None:
+        return check(model, resources=Resources(threads=1))  # too deep for all but the reduced one
     if not large:
         verdict = check(model, engine=Engine.INTERPRET, limits=Limits(states=QUICK))
         if not isinstance(verdict, Unknown):

@@ -59,6 +59,7 @@ UNBOUNDED = (
     "impl.paxos.multi",
     "impl.paxos.single_decree",
     "impl.raft",
+    "nodes.abd",
     "nodes.paxos",
     "nodes.raft",
     "paxos.reconfiguration",

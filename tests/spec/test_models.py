@@ -43,8 +43,11 @@ def test_yields_what_it_says(found: FoundModel) -> None:
 
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
 def test_says_exactly_what_to_expect(found: FoundModel) -> None:
-    """No shipped model is without an expectation, and none leaves out a figure."""
+    """No shipped model is without an expectation, and none leaves out a figure. Only the reduced
+    search of node code has neither exact counts nor shortest counterexamples."""
     match found.model.expect:
+        case Holds(None, None) | Violated(_, None) if hasattr(found.model.protocol, "node_class"):
+            pass
         case Holds(states, depth):
             assert states is not None
             assert depth is not None

@@ -17,6 +17,7 @@ from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import TlsContexts
 from .client import Client, InvalidKeyOrValue, validate_key_or_value
 from .cluster_folder import DEFAULT_FOLDER, read_cluster_file
+from .history_file import record_call
 from .wire import VALUE_LENGTH, Call
 
 __all__ = ["ClusterClient", "connect"]
@@ -40,10 +41,12 @@ class ClusterClient:
     ) -> None:
         self.names = [format_server_name(n) for n in range(len(addresses))]
         self.addresses, self.security, self.cluster = addresses, security, cluster
+        self.history: str | PathLike[str] | None = None
+        """A file to which requests and answers are appended, for ``ballotproof linearize``."""
         self._client = Client(addresses, security, timeout, ClusterIdentity(cluster))
 
     def request(self, request: object, to: str = "s1") -> Any:
-        """Send a request, at most once, and return the node's next output."""
+        """Send a request, at most once, and return the node's reply, or else its next output."""
         return self.call("ask", to, json.dumps(_to_json(request)))
 
     def submit(self, request: object, to: str = "s1") -> None:
@@ -74,7 +77,10 @@ class ClusterClient:
             raise InvalidKeyOrValue(f"there is no node {to!r}; use {', '.join(self.names)}")
         validate_key_or_value("request", text, VALUE_LENGTH)
         call = Call(self._client.name, 0, name, syntax, text, self.cluster)
-        answer = self._wait_for(self._client.call_once(self.names.index(to), call))
+        with record_call(None if name == "outputs" else self.history, text) as results:
+            answer = self._wait_for(self._client.call_once(self.names.index(to), call))
+            if answer.value is not None:
+                results.append(answer.value)
         return None if answer.value is None else json.loads(answer.value)
 
     def _wait_for(self, call: Awaitable[T]) -> T:

@@ -12,6 +12,7 @@ from .client import InvalidKeyOrValue, NoAnswer
 from .cluster_folder import DEFAULT_FOLDER
 from .options import (
     DIRECTORY,
+    FILE,
     CommandFailed,
     InvalidUsage,
     add_optional_connection_options,
@@ -38,6 +39,7 @@ __all__ = ["main"]
     show_default=True,
     help="How long to wait.",
 )
+@click.option("--history", type=FILE, help="Append the call and its reply, for `linearize --spec`.")
 @add_optional_connection_options
 def main(
     *,
@@ -47,6 +49,7 @@ def main(
     no_wait: bool,
     outputs: bool,
     deadline_s: float,
+    history: Path | None = None,
     peers: tuple[str, ...],
     cert: Path | None,
     key: Path | None,
@@ -71,6 +74,7 @@ def main(
         client = ClusterClient(parse_peer_options(peers), security, name, deadline_s)
     else:
         client = connect(data, deadline_s)
+    client.history = history
     try:
         found = client.outputs(to) if outputs else _send(client, words, to, wait=not no_wait)
     except InvalidKeyOrValue as error:

@@ -83,6 +83,10 @@ class RequestHost(CoreHost[Core]):
         text = json.dumps(self.output_to_json(value))
         log.info("%s outputs %s", format_server_name(self.me), text)
         self.outputs.append(text)
+        self.answer_output(text)
+
+    def answer_output(self, text: str) -> None:
+        """Give an output to the clients that wait for one."""
         waiting, self.waiting = self.waiting, {}
         for reply, number in waiting.items():
             if len(text) > MOST_ANSWER_BYTES:

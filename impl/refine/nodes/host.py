@@ -16,17 +16,17 @@ from ....spec.lang.errors import shown_path
 from ....spec.lang.node import Node, hosted_by
 from ....spec.lang.protocol import Disabled
 from ...core import Deliver, Persist, Receive, Send, TimerExpired
-from ...host.live.core_host import Environment
+from ...host.live.core_host import Environment, Reply
 from ...host.live.program import HandlerError, HostedProgram
 from ...host.live.request_host import RequestHost, RequestRefused
 from ...host.live.trace_file_writer import TimestampedTraceLines
-from ...host.live.wire import Envelope, Packet, open_envelope
+from ...host.live.wire import Answer, Call, Envelope, Packet, open_envelope
 from ...host.transport.frames import MalformedFrame
 from .node_class import NodeClass
 from .patches import Differ
 from .schema import explain_lost_meaning, has_own_equality, reachable_types
 from .stored_fields import FORM, read_fields, write_fields
-from .trace import NodeTraceFormat, Request
+from .trace import NodeTraceFormat, Replied, Request
 from .tracked import may_bypass_barrier
 from .transactions import NodeFields
 
@@ -113,6 +113,11 @@ class _Effects:
     def output(self, node: Any, value: Any) -> None:
         self.effects.append(Deliver(self.encode(value, self.types.output or Any)))
 
+    def reply(self, node: Any, result: Any) -> None:
+        if (operations := self.host.code.operations) is None:
+            raise TypeError("reply() needs `linearizable_as = ...` in the node class")
+        self.effects.append(Deliver(Replied(self.encode(result, operations[1]))))
+
 
 class NodeHost(RequestHost[Node[Any, Any]]):
     """Messages, requests and outputs pass through the host in their JSON form."""
@@ -149,6 +154,24 @@ class NodeHost(RequestHost[Node[Any, Any]]):
 
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         return super().stamp_start(effects, new=not self.journal.last)  # until a step is logged
+
+    def handle_request(self, call: Call, reply: Reply) -> None:
+        """A node with operations takes one call at a time, until its client stops waiting."""
+        if self.code.operations is not None and self.waiting:
+            why = "the request had no effect: another call is in progress; try again"
+            reply(Answer(call.number, refused=why))
+        else:
+            super().handle_request(call, reply)
+
+    def handle_core_output(self, value: Any) -> None:
+        if isinstance(value, Replied):
+            super().answer_output(json.dumps(value.data))
+        else:
+            super().handle_core_output(value)
+
+    def answer_output(self, text: str) -> None:
+        if self.code.operations is None:  # or else only a reply answers a call
+            super().answer_output(text)
 
     def step_core(self, given: Any) -> None:
         """A step that is refused is not taken: its message is lost, and its timer stays set."""

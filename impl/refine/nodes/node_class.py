@@ -15,7 +15,7 @@ from ....model_check.discovery.model_overrides import Overrides, apply_overrides
 from ....model_check.observed.logs.typed_json import TypedJson, describe_type, field_types
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
-from ....spec.lang.node import Node, durable_fields, node_types
+from ....spec.lang.node import Node, durable_fields, node_types, operation_types
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
@@ -55,6 +55,7 @@ class NodeClass:
         used = sorts_of(self.cluster_class) if self.cluster_class else ()
         self.sized_sorts = [x for x in used if not issubclass(x, SubsetOf)]
         types, self.durable = node_types(cls), durable_fields(cls)
+        self.operations = operation_types(cls)
         self.fields = {x: kind for x, kind in (field_types(cls) or {}).items() if x != "me"}
         check_size(cls, [*types[1:], *self.fields.values()])
         refuse_namesakes([*types, *self.durable.values()])

@@ -11,13 +11,19 @@ from ...core import Deliver, Receive, Send, TimerExpired
 from ...host.observed import Observed
 from .node_class import NodeClass
 
-__all__ = ["NodeTraceFormat", "Request"]
+__all__ = ["NodeTraceFormat", "Replied", "Request"]
 
 RESTARTS = 1_000_000
 
 
 class Request(NamedTuple):
     """The input for a client's request, in its JSON form."""
+
+    data: Any
+
+
+class Replied(NamedTuple):
+    """The output for the reply to a call, in its JSON form."""
 
     data: Any
 
@@ -72,7 +78,11 @@ class NodeTraceFormat:
         del fields["is"], fields["me"]
         sent = [[me, repr(code.ids[e.to]), e.message] for e in x.effects if isinstance(e, Send)]
         outputs = [
-            [me, e.value] for e in x.effects if isinstance(e, Deliver) and types.output is not None
+            [me, e.value]
+            for e in x.effects
+            if isinstance(e, Deliver)
+            and types.output is not None
+            and not isinstance(e.value, Replied)
         ]
         added = {"sent": sent, "outputs": outputs}
         return {"nodes": {me: fields}} | {name: {"has": new} for name, new in added.items() if new}

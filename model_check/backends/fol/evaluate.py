@@ -902,6 +902,11 @@ class SymbolicEvaluator:
         other = "`prove --bounded` supports it, for the instances of the proof"
         if self.is_node_code:
             other = "`check`, `sweep` and `run` support it"
+            if is_in_cluster_model(node.span) and any(
+                f.name == "returns" for f in self.spec.fields
+            ):
+                what = "`linearizable` tries every order of the calls"
+                other = "name one order, in a proof with the base `LinearizationPoints`"
         raise Unsupported(f"{node.span}: no first-order form: {what}{excerpt}\n    = {other}")
 
     @cached_property

@@ -40,14 +40,15 @@ def translate_node_method(
         return [n.Let(scope.names.fresh("ignored"), x, span=x.span) for x in values]
     if not inspect.isfunction(target):
         is_cluster = hasattr(protocol, "node_class")
+        needed = "define `on_timeout(self, timer: ...)`"
+        if name == "reply":
+            needed = "write `linearizable_as = ...`"
         raise m.make_error(
             Diagnostic.NODE_CLASS,
             call,
             cls=protocol.__name__,
             problem=f"cannot carry out {name}()",
-            advice="define `on_timeout(self, timer: ...)` in the node class"
-            if is_cluster
-            else "derive it from `Cluster[...]`",
+            advice=f"{needed} in the node class" if is_cluster else "derive it from `Cluster[...]`",
         )
     m.check_may_write(call)
     return Callee(target), ast.copy_location(ast.Call(call.func, arguments, []), call)

@@ -8,8 +8,10 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector, Span
+from ....spec.lang.linearization import LinearizationPoints
 from ....spec.lang.protocol import Protocol, field_names
 from ....spec.lang.source import class_ast, name_span, span_in, span_of, tree_of
 from ....spec.lang.values import Const
@@ -140,7 +142,9 @@ def _check_shadowing_by_bases(protocol: type[Protocol], errors: ErrorCollector) 
             marked = getattr(method, "__kind__", None) or getattr(used, "__kind__", None)
             if issubclass(owner, cls) or not marked or "super" in used.__code__.co_names:
                 continue
-            if (at := span_of(method)) == span_of(used) and hasattr(protocol, "node_class"):
+            if used is LinearizationPoints.linearizable:
+                continue  # it is meant to replace the cluster's
+            if is_in_cluster_model(at := span_of(method)) and is_in_cluster_model(span_of(used)):
                 continue  # a variant's instance of the cluster model replaces that of its base
             errors.add(
                 Diagnostic.HIDDEN_BY_BASE.error(

@@ -171,6 +171,8 @@ def _warn_of_uncalled_helpers(
                 "inbox",
                 "requests",
                 "_crash",
+                "_applied",
+                "_is_linearization",
             ):
                 continue  # parts of the cluster model, which a node class need not use
             meant = _find_similar_method(

@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from ....spec.lang.classes import replace
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
+from ....spec.lang.linearization import follows_linearization_points
 from ....spec.lang.proof import Proof
 from ...ir import nodes as n
 from ...ir import walk
@@ -101,6 +102,8 @@ def _check_original_properties_kept(proof: Proof, of: n.Spec, extended: n.Spec) 
     for name, p in old.items():
         if name not in new:
             raise Diagnostic.PROOF_CLAIM.error(proof.at("protocol"), name=name, protocol=of.name)
+        if name == "linearizable" and follows_linearization_points(proof.protocol, proof.of):
+            continue  # the witness implies it
         if not is_alpha_equivalent_property(p, new[name]):
             raise Diagnostic.PROOF_CLAIM.error(new[name].span, name=name, protocol=of.name)
     for name, p in new.items():

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.model import Model
+from ....spec.lang.node import operation_types
 from ....spec.lang.source import hints_of
 from .read import LogLine
 from .typed_json import TypedJson
@@ -36,4 +37,7 @@ def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     members = {"__module__": cluster.__module__, "__qualname__": cluster.__qualname__}
     variant: Any = type(cluster.__name__, (cluster,), members)
     variant.requests = requests
+    if operation_types(cluster.node_class) is not None:
+        variant.linearizable = None  # the logs do not order the calls in real time
+        model = replace(model, constants={**model.constants, "max_calls": len(lines)})
     return replace(model, protocol=variant) if logged else model

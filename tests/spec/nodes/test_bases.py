@@ -47,6 +47,7 @@ def test_a_variant_with_a_bug_is_refuted_and_differs_from_its_base(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_a_safe_variant_is_proved_from_the_lemmas_of_its_base(tmp_path):
     write_variant(tmp_path, PROMISE, "m.ballot.round > self.promised.round")
     code, said = run_here(["prove", "mine.py", "--jobs", "1"], tmp_path)
@@ -116,3 +117,23 @@ def test_raft_keeps_its_log_when_all_nodes_are_killed(tmp_path):
         assert first_answer(cluster, raft.Submit("c2"), ["s2", "s3"]) == first
     assert (first["index"], first["entry"]["command"]) == (1, "c1")
     assert_conforms(cluster, tmp_path)
+
+
+def test_the_reduced_search_tries_every_draw(tmp_path):
+    gossip = "def on_message(self, sender: Id, m: int) -> None:\n        "
+    gossip += "self.broadcast(random.randint(0, 2)); self.output(self.base + m)\n    "
+    start = "def on_start(self) -> None:\n        self.broadcast(0)\n    "
+    text = COINS.replace("def on_request", f"{gossip}{start}def on_request")
+    for limit, expected in ((1, 12), (2, 0)):
+        (tmp_path / "coins.py").write_text(text.replace("base + 1", f"base + {limit}"), "utf-8")
+        code, said = run_here(["check", "coins.py", "--size", "Id=3", "--threads", "1"], tmp_path)
+        assert code == expected, said
+    assert "reduced search" in said
+
+
+def test_prove_names_an_unreadable_loop_without_a_search_for_lemmas(tmp_path):
+    loop = "k = 1\n        while k < self.base:\n            k *= 2\n        self.output("
+    (tmp_path / "coins.py").write_text(COINS.replace("self.output(", loop), "utf-8")
+    code, said = run_here(["prove", "coins.py", "--jobs", "1"], tmp_path)
+    assert (code, "coins.py:9:15: no first-order form" in said) == (14, True), said
+    assert "--time" not in said

@@ -70,6 +70,7 @@ WITHOUT_FORM = {
     "paxos.state_machine_replication": "a loop that reads",
     "broken.smr_unnumbered_commit_notice": "a loop that reads",
     "raft.ongaro": "Bag",
+    "nodes.abd": "tries every order",
 }
 """Specifications with a part that the encoding refuses, and what it says."""
 
@@ -77,6 +78,7 @@ TOO_LARGE = (
     "impl.paxos.multi",
     "impl.paxos.single_decree",
     "impl.raft",
+    "nodes.abd",
     "nodes.paxos",
     "nodes.raft",
     "paxos.reconfiguration",
