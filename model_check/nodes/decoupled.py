@@ -6,6 +6,7 @@ needs it. The kernel has its own dense numbers for local states.
 
 from __future__ import annotations
 
+import itertools
 import re
 from array import array
 from collections.abc import Iterator, Sequence
@@ -176,6 +177,7 @@ class DecoupledSearch:
             for i in range(nodes):
                 moves[first + i] = image = self.graph.node_image(i, turn)
                 moves[first + nodes + 64 * width * i] = 64 * width * image
+        checks = self.tables.list_checks()
         settings = {
             at.NODES: nodes,
             at.WIDTH: width,
@@ -185,6 +187,7 @@ class DecoupledSearch:
             at.GROUP: self._group,
             at.ZONED: self.tables.bounds.is_zoned,
             at.FORGETS: forgets,
+            at.CHECKS: self._store([len(checks), *itertools.chain(*checks)]),
             at.RELEVANT: self._store(inboxes),
             at.MOVES: self._store(moves),
         }
@@ -340,8 +343,7 @@ class DecoupledSearch:
             self._serve_kernel()
         h, found = self._h.words, list[Combination]()
         while cell := h[at.UNCHECKED]:
-            h[at.UNCHECKED], block, state, node, step = h[cell : cell + 5].tolist()
-            predicate, *views = h[block + at.ITEMS : block + at.ITEMS + 1 + self._nodes].tolist()
+            h[at.UNCHECKED], predicate, state, node, step, *views = h[cell : cell + 5 + self._nodes]
             found.append(Combination(predicate, tuple(views), state, node, step))
         return sorted(found[::-1], key=lambda x: x.predicate)  # noqa: C415  # stable, oldest first
 

@@ -6,20 +6,24 @@ random sources, run under several orders of its sets, and watched for changes to
 
 from __future__ import annotations
 
+import ast
 import dataclasses
 import dis
 import inspect
-import itertools
+import logging
+import random
+import sys
 from collections import deque
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import AbstractContextManager, ExitStack, nullcontext
 from types import CodeType, FunctionType
 from typing import Any
 
 from ...spec.lang.callees import is_user_function, named_objects, names_in
 from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.draws import delay_calls
 from ...spec.lang.errors import Span, SpecError
-from ...spec.lang.source import class_span, span_of
+from ...spec.lang.source import class_span, method_ast, span_of
 from .effects import Call, Effects, Fields
 from .iteration_orders import Orders
 from .values import Values, is_immutable, record_field_names
@@ -39,7 +43,7 @@ OUTSIDE = {
 CLOCKS = frozenset({"now", "utcnow", "today"})
 ADVICE = {
     "the clock": "set a timer, or let a request carry the time",
-    "a random source": "let a request carry the random value",
+    "a random source": "draw only the delay in a call of set_timer(), or let a request carry it",
 }
 REPEAT_FIRST, REPEAT_EVERY = 64, 61
 """The first calls, and every so many later ones, are repeated."""
@@ -51,6 +55,10 @@ class DictOrderMatters(Exception):
 
 def find_functions(*classes: type[Any]) -> list[FunctionType]:
     """Return the user's methods of some classes, and the functions and methods that they name."""
+    return [x for x in _find_code(*classes) if inspect.isfunction(x)]
+
+
+def _find_code(*classes: type[Any]) -> list[Any]:
     work: list[Any] = list(classes)
     seen = set(map(id, work))
     for item in work:  # the list grows during iteration
@@ -60,7 +68,7 @@ def find_functions(*classes: type[Any]) -> list[FunctionType]:
             if id(x) not in seen and (is_user_function(x) or isinstance(x, type)):
                 seen.add(id(x))
                 work.append(x)
-    return [x for x in work if inspect.isfunction(x)]
+    return work
 
 
 def _members(cls: type[Any]) -> Iterator[Any]:
@@ -77,11 +85,13 @@ def _members(cls: type[Any]) -> Iterator[Any]:
 class DeterminismChecks:
     """The checks for code that the front end has accepted, which needs none."""
 
+    are_properties_pure = True
+
     def __init__(self, node_class: type[Any], values: Values) -> None:
         self.node_class, self.values = node_class, values
         self._errors: dict[str, SpecError] = {}
 
-    def applying(self) -> AbstractContextManager[None]:
+    def applying(self) -> AbstractContextManager[object]:
         """Return the context in which handlers and predicates have to be called."""
         return nullcontext()
 
@@ -132,35 +142,47 @@ class DeterminismChecks:
 class PythonChecks(DeterminismChecks):
     """The checks for any Python. **Errors** SpecError if it names the clock or the like."""
 
+    are_properties_pure = False
+
     def __init__(self, cluster: type[Any], values: Values) -> None:
         super().__init__(cluster.node_class, values)
         self._functions = find_functions(cluster.node_class, cluster)
         self._orders = Orders(permutes_dicts=not values.ordered_dicts)
         self._unordered = Values()
         self._calls = 0
-        self._assigned = {x for f in self._functions for x in _assigned(f.__code__, "STORE_ATTR")}
+        later = (f for f in self._functions if f.__name__ not in ("__init__", "__post_init__"))
+        self._assigned = {x for f in later for x in _assigned(f.__code__, "STORE_ATTR")}
+        self._global_parts: dict[int, object] = {}
+        self._unordered.visit = lambda part: self._global_parts.update({id(part): part})
         self._globals: dict[int, tuple[Any, Any, FunctionType]] = {}
+        classes = [x for x in _find_code(cluster.node_class, cluster) if isinstance(x, type)]
+        self._attributes: dict[tuple[type, str], tuple[Any, FunctionType]] = {}
         for function in self._functions:
             self._refuse_outside_sources(function)
-            names = (x for x in names_in(function.__code__) if not x.startswith("__"))
-            shared = [inspect.getattr_static(self.node_class, x, None) for x in names]
+            names = {x for x in names_in(function.__code__) if not x.startswith("__")}
+            places = [(c, x) for c in classes for x in names if _is_class_variable(c, x)]
+            shared = [getattr(*x) for x in places]
+            self._attributes |= {x: (getattr(*x), function) for x in places}
             for value in (*named_objects(function), *(function.__defaults__ or ()), *shared):
+                if isinstance(value, Iterator):
+                    problem = f"uses an iterator in {function.__name__}() that is not in a field"
+                    raise self.error(problem, "count in a field of the node", span_of(function))
                 if id(value) not in self._globals and _holds_state(value):
                     self._globals[id(value)] = value, self._snapshot(value), function
+        self._unordered.visit = None
 
     def _refuse_outside_sources(self, function: FunctionType) -> None:
         names = set(names_in(function.__code__))
         for x in named_objects(function):
-            owner = getattr(x, "__self__", None)
-            is_bound = owner is not None and not inspect.ismodule(owner)
-            module = getattr(type(owner) if is_bound else x, "__module__", None) or ""
-            source = OUTSIDE.get(module) if callable(x) or "environ" in names else None
+            source = OUTSIDE.get(module := _module_of(x))
             if module == "datetime" and names & CLOCKS:
                 source = "the clock"
-            elif x is id or x is hash or x is input:
+            elif x is input or ((x is id or x is hash) and function.__name__ != "__hash__"):
                 source = "a value that differs between processes"
+            elif module in ("random", "_random") and _draws_only_delays(function):
+                continue
             if source is not None:
-                name = getattr(x, "__name__", "environ")
+                name = getattr(x, "__name__", type(x).__name__)
                 advice = ADVICE.get(source, "keep all that it depends on in fields")
                 problem = f"reads {source} through `{name}` in {function.__name__}()"
                 raise self.error(problem, advice, _place_of_name(function, name))
@@ -170,14 +192,22 @@ class PythonChecks(DeterminismChecks):
 
     def _snapshot(self, value: Any) -> Any:
         try:
-            return repr(value) if type(value) is itertools.count else self._unordered.pack(value)
+            return self._unordered.pack(value)
         except (TypeError, RecursionError):  # it cannot be copied, as a lock or a file
             return None
 
-    def applying(self) -> AbstractContextManager[None]:
-        return self._orders.controlling(self._functions)
+    def applying(self) -> AbstractContextManager[object]:
+        with ExitStack() as stack:
+            stack.callback(logging.disable, logging.root.manager.disable)
+            logging.disable()  # the calls are not those of a behaviour
+            stack.enter_context(self._orders.controlling(self._functions))
+            return stack.pop_all()
 
     def check_outside_state(self) -> None:
+        for (cls, name), (before, function) in self._attributes.items():
+            if getattr(cls, name) is not before:
+                problem = f"assigns {cls.__name__}.{name}, which is not in a field of the node"
+                raise self.error(problem, "make it a field", span_of(function))
         for value, before, function in self._globals.values():
             if self._snapshot(value) != before:
                 problem = f"changes a {type(value).__name__} that is not in a field of the node"
@@ -206,9 +236,9 @@ class PythonChecks(DeterminismChecks):
     def run_predicate(self, call: Callable[[], bool], method: Callable[..., Any]) -> bool:
         self._orders.met_dict = False
         self._orders.largest = 0
-        first = call()
+        first = bool(call())
         for _ in self._orders.further_turns():
-            if call() != first:
+            if bool(call()) != first:
                 raise self._order_error(method)
         return first
 
@@ -248,16 +278,17 @@ class PythonChecks(DeterminismChecks):
             raise self.error(problem, "store plain data", self._span(handler)) from None
         finally:
             values.visit = None
-        if met and len({*map(id, met)} - self._globals.keys()) < len(met):
+        if met and len({*map(id, met)} - self._global_parts.keys()) < len(met):
             self._refuse_sharing(met, handler)
         return numbers
 
     def _refuse_sharing(self, met: list[object], handler: str) -> None:
         """The tables give each place its own copy, and a host does not. That makes no difference
-        only for a record whose fields nothing assigns."""
-        for part in (x for x in met if id(x) in self._globals or sum(x is y for y in met) > 1):
+        only for an object whose fields nothing assigns."""
+        for part in (x for x in met if id(x) in self._global_parts or sum(x is y for y in met) > 1):
             cls: Any = type(part)
-            names = record_field_names(cls)
+            is_object = hasattr(part, "__dict__") and not isinstance(part, Collection)
+            names = record_field_names(cls) or (vars(part) if is_object else None)
             if names is None or not self._assigned.isdisjoint(names):
                 problem = (
                     f"leaves one {cls.__name__} in two places after {handler}(), so that a "
@@ -266,8 +297,35 @@ class PythonChecks(DeterminismChecks):
                 raise self.error(problem, "store a copy, such as `list(x)`", self._span(handler))
 
 
+def _is_class_variable(cls: type, name: str) -> bool:
+    """Whether a class of the user's has data under this name."""
+    is_standard = cls.__module__.partition(".")[0] in sys.stdlib_module_names
+    value = inspect.getattr_static(cls, name, len)
+    return not (is_standard or callable(value) or hasattr(type(value), "__get__"))
+
+
+def _draws_only_delays(function: FunctionType) -> bool:
+    """Whether each random value of a function becomes a timer's delay, which the model ignores."""
+    try:
+        tree = method_ast(function)
+    except SpecError:
+        return False
+    ignored = {x for call in delay_calls(tree) for x in ast.walk(call)}
+    others = (x for x in ast.walk(tree) if isinstance(x, ast.Name) and x not in ignored)
+    values = (function.__globals__.get(x.id) for x in others)
+    return not any(x is random or _module_of(x) in ("random", "_random") for x in values)
+
+
+def _module_of(x: Any) -> str:
+    """Return the module that defines a function or class, or the class of any other object."""
+    owner = getattr(x, "__self__", None)
+    if owner is not None and not inspect.ismodule(owner):
+        return type(owner).__module__
+    return getattr(x if callable(x) else type(x), "__module__", None) or ""
+
+
 def _holds_state(value: Any) -> bool:
-    if isinstance(value, list | set | dict | deque | bytearray | itertools.count):
+    if isinstance(value, list | set | dict | deque | bytearray):
         return True
     is_own = dataclasses.is_dataclass(value) or any(map(is_user_function, _members(type(value))))
     return is_own and not callable(value) and not is_immutable(value)

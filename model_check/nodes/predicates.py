@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from operator import itemgetter
 from typing import Any
 
@@ -69,6 +70,7 @@ class _Reader:
         self.examples: list[int] = []
         """A local state for each view."""
         self._results: dict[Any, Any] = {}
+        self._copies: dict[int, Any] = {}
 
     def view(self, local: int) -> int:
         key = self._project(self.graph.states[local])
@@ -77,11 +79,19 @@ class _Reader:
             self.examples.append(local)
         return view
 
+    def _node(self, local: int) -> Any:
+        """The front end has shown that no property changes a node, so its copies can be kept."""
+        if (node := self._copies.get(local)) is None:
+            node = self.graph.nodes.make(self.graph.states[local])
+            if self.graph.checks.are_properties_pure:
+                self._copies[local] = node
+        return node
+
     def call(self, method: Callable[..., Any], locals_: Sequence[int], *arguments: Any) -> Any:
         """**Errors** SpecError for a run-time error; NotLocal if it reads the network."""
         graph = self.graph
         whole = object.__new__(graph.cluster)
-        nodes = {graph.ids[graph.node_of[x]]: graph.nodes.make(graph.states[x]) for x in locals_}
+        nodes = {graph.ids[graph.node_of[x]]: self._node(x) for x in locals_}
         vars(whole)["nodes"] = Map(nodes) if len(nodes) == len(graph.ids) else _OneNode(nodes)
         for name in self._fields:
             vars(whole)[name] = graph.whole_field(name, locals_)
@@ -137,11 +147,10 @@ class Predicate(_Reader):
     def evaluate(self, locals_: Sequence[int]) -> bool:
         """Return the value for one local state of each node. **Errors** SpecError, NotLocal."""
         run = self.graph.checks.run_predicate
-
-        def conjunction() -> bool:
-            return all(run(lambda m=m: bool(self.call(m, locals_)), m) for m in self.methods)  # type: ignore[misc]  # binds m
-
-        return bool(self._tracking(conjunction))
+        for method in self.methods:
+            if not self._tracking(partial(run, partial(self.call, method, locals_), method)):
+                return False
+        return True
 
     def holds(self, locals_: Sequence[int]) -> bool:
         """The same, evaluated once for each combination of views."""

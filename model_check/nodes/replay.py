@@ -79,7 +79,8 @@ def replay_on_live_nodes(
     """
     graph, number = system.graph, system.graph.values.number
     nodes, host = system.whole(path.initial).nodes, _CopyingHost(graph.ids)
-    for action, (me, *given), target in (*path.steps, *filter(None, [last])):
+    for step in (*path.steps, *filter(None, [last])):
+        action, (me, *given), target = step
         arguments = [graph.values.copy(x) if type(x) is int else x for x in given]
         sent = ((a, b, number(x)) for a, b, x in host.sent)
         is_possible = action != "receive" or (given[0], me, given[1]) in sent
@@ -92,6 +93,8 @@ def replay_on_live_nodes(
                     getattr(nodes[me], handler)(*arguments)
         except (Exception, SystemExit) as error:
             raise as_spec_error(error) from error
+        if step is last:
+            return
         expected = graph.states[target.locals[me.index]]  # type: ignore[attr-defined]  # a ClusterState
         found = tuple(number(getattr(nodes[me], name)) for name in graph.nodes.names)
         if not is_possible or found != expected[: len(found)]:

@@ -193,6 +193,7 @@ class ReducedSearch(Search):
                 self._check(search, combination)
                 if i % 1024 == 1023:
                     self.report_progress()
+            search.require_same_views()
         task.work += self._work() - before
         return task.search.is_finished
 
@@ -224,14 +225,16 @@ class ReducedSearch(Search):
         if found.predicate and predicate.name not in self.tables.open:
             return
         locals_ = [predicate.examples[x] for x in found.views]
+        version = predicate.version
         try:
-            is_true = predicate.holds(locals_) if found.predicate else bounds.confirm(locals_)
+            is_true = predicate.evaluate(locals_) if found.predicate else bounds.confirm(locals_)
         except SpecError:
             search.require_same_views()
             goal = Goal(locals_, predicate.view, lambda x: _raises(predicate, x))
             self._error_path = self._find_path(search, found, goal)
             raise
-        search.require_same_views()
+        if predicate.version != version:
+            raise ViewsChanged
         name = predicate.name
         if not found.predicate:
             return

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from enum import Enum, auto
 from functools import cache
+from itertools import combinations
 from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError
+from .arity import find_arity
 from .local_graph import Edge, LocalGraph
 from .predicates import Constraint, Predicate
 
@@ -130,6 +132,21 @@ class Tables:
         """Changes whenever the descriptions of local states do."""
         readers = (self.bounds.constraint, *self.predicates)
         return self.bounds.locality, [(x.name, x.version) for x in readers]
+
+    def list_checks(self) -> list[tuple[int, int]]:
+        """Return the number of each view with each set of nodes to vary for it, as a bit set."""
+        nodes, cluster = range(len(self.graph.ids)), self.graph.cluster
+        bounding = [find_arity(x, cluster) for x in self.bounds.constraint.methods]
+        arities = [1 if set(bounding) <= {0, 1} else None, 1]
+        for predicate in self.predicates:
+            (method,) = predicate.methods
+            is_invariant = getattr(method, "__kind__", None) == "invariant"
+            arities.append(find_arity(method, cluster) if is_invariant else None)
+        return [
+            (view, sum(1 << x for x in varied))
+            for view, arity in enumerate(arities)
+            for varied in combinations(nodes, min(arity or len(nodes), len(nodes)))
+        ]
 
     def admit(self, message: int) -> int:
         """Return the column of a message. A new one gets one together with its images."""

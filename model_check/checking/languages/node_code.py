@@ -54,7 +54,7 @@ MISTAKES = (
     Diagnostic.OVERRIDE_NOT_MARKED, Diagnostic.CONST_WITHOUT_TYPE, Diagnostic.RESTART_DEFINED,
     Diagnostic.ASSUMPTION_READS_STATE, Diagnostic.LIVENESS_PARAMETER, Diagnostic.SAME_NAME,
     Diagnostic.DEFINED_TWICE, Diagnostic.HIDDEN_BY_BASE, Diagnostic.SAME_MEMBER,
-    Diagnostic.SOURCE_DIFFERS, Diagnostic.NODE_CLASS, Diagnostic.REQUIRE_IN_PROPERTY,
+    Diagnostic.SOURCE_DIFFERS, Diagnostic.REQUIRE_IN_PROPERTY,
     Diagnostic.UNKNOWN_NAME, Diagnostic.METHOD_NOT_CALLED, Diagnostic.NOT_A_TRUTH_VALUE,
     Diagnostic.INCOMPARABLE, Diagnostic.NEVER_MEMBER, Diagnostic.TOO_DEEP,
 )  # fmt: skip
@@ -96,6 +96,7 @@ class LoadedCluster(LoadedProtocol):
         except SpecError as refusal:
             codes = {x.value[0] for x in MISTAKES}
             is_mistake = any(x.code in codes or x.code > "BP5" for x in refusal.each)
+            is_mistake |= any("cannot carry out" in x.message for x in refusal.each)  # an effect
             if is_mistake or not self._has_choice_of_engine() or why_not_tabulated(self.model):
                 raise
             check_requests(self.model.protocol)

@@ -430,47 +430,70 @@ def add_state(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, node: int
     return 1
 
 
+def note_combination(h: Memory, t: Memory, predicate: int, state: int, node: int, step: int) -> int:
+    """Hand the driver the views in ``t[DIGITS:]``. A node that is not varied has the first view of
+    its set in ``t[BEST:]``."""
+    nodes = ld(h, at.NODES)
+    cell = reserve(h, 5 + nodes)
+    if cell:
+        sto(h, cell, ld(h, at.UNCHECKED))
+        sto(h, cell + 1, predicate)
+        sto(h, cell + 2, state)
+        sto(h, cell + 3, node)
+        sto(h, cell + 4, step)
+        for i in range(nodes):
+            view = ld(t, ld(h, at.DIGITS) + 2 + i)
+            sto(h, cell + 5 + i, view if view >= 0 else first_member(h, ld(t, ld(h, at.BEST) + i)))
+        sto(h, at.UNCHECKED, cell)
+    return cell
+
+
 def list_combinations(h: Memory, t: Memory, product: int, state: int, node: int, step: int) -> int:
-    """Hand the driver each new combination of one view from each set of a product."""
+    """Hand the driver each new combination of one view from each set of a product. The product's
+    value is the combination at which to go on, and 1 after the last."""
     nodes = ld(h, at.NODES)
     digits = ld(h, at.DIGITS)
     sto(t, digits, at.A_COMBINATION)
     sto(t, digits + 1, ld(h, product + at.ITEMS))
     for i in range(nodes):
-        sto(t, digits + 2 + i, first_member(h, ld(h, product + at.ITEMS + 1 + i)))
+        views = ld(h, product + at.ITEMS + 1 + i)
+        sto(t, digits + 2 + i, first_member(h, views) if views else -1)
+        if ld(h, product + 1):
+            sto(t, digits + 2 + i, ld(h, ld(h, product + 1) + at.ITEMS + 1 + i))
+    listed = 0
     i = 0
     while i < nodes:
         combination = intern(h, t, digits, nodes + 2)
         if combination == 0:
             return 0
+        sto(h, product + 1, combination)
         if ld(h, combination + 1) == 0:
-            cell = reserve(h, 5)
-            if cell == 0:
+            if listed == at.MOST_UNCHECKED:
                 return 0
-            sto(h, cell, ld(h, at.UNCHECKED))
-            sto(h, cell + 1, combination)
-            sto(h, cell + 2, state)
-            sto(h, cell + 3, node)
-            sto(h, cell + 4, step)
-            sto(h, at.UNCHECKED, cell)
+            if note_combination(h, t, ld(t, digits + 1), state, node, step) == 0:
+                return 0
             sto(h, combination + 1, 1)
+            listed += 1
         i = 0
         while i < nodes:
             views = ld(h, product + at.ITEMS + 1 + i)
-            following = member_after(h, views, ld(t, digits + 2 + i))
-            sto(t, digits + 2 + i, following if following >= 0 else first_member(h, views))
-            if following >= 0:
-                break
+            if views:
+                following = member_after(h, views, ld(t, digits + 2 + i))
+                sto(t, digits + 2 + i, following if following >= 0 else first_member(h, views))
+                if following >= 0:
+                    break
             i += 1
     sto(h, product + 1, 1)
     return 1
 
 
 def check_sets(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int, step: int) -> int:
-    """Have each predicate evaluated on all combinations of the local states in ``t[NEXT:]``."""
+    """Have each predicate evaluated on the combinations of the local states in ``t[NEXT:]``."""
     key = ld(h, at.KEY)
     product = ld(h, at.TRIED)
-    for predicate in range(ld(h, at.VIEWS)):
+    checks = ld(h, at.CHECKS)
+    for check in range(ld(h, checks)):
+        predicate = ld(h, checks + 1 + 2 * check)
         sto(t, product, at.A_PRODUCT)
         sto(t, product + 1, predicate)
         for i in range(ld(h, at.NODES)):
@@ -483,11 +506,13 @@ def check_sets(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int
                 sto(c, memo + 1, map_members(h, d, t, members, column))
             if memo == 0 or ld(c, memo + 1) == 0:
                 return 0
-            sto(t, product + 2 + i, ld(c, memo + 1))
+            is_varied = ld(h, checks + 2 + 2 * check) >> i & 1
+            sto(t, product + 2 + i, ld(c, memo + 1) if is_varied else 0)
+            sto(t, ld(h, at.BEST) + i, ld(c, memo + 1))
         block = intern(h, t, product, ld(h, at.NODES) + 2)
         if block == 0:
             return 0
-        if ld(h, block + 1) == 0 and list_combinations(h, t, block, state, node, step) == 0:
+        if ld(h, block + 1) != 1 and list_combinations(h, t, block, state, node, step) == 0:
             return 0
     return 1
 

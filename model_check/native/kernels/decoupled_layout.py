@@ -28,6 +28,7 @@ VIEWS = 10  # the number of predicates
 GROUP = 11  # the number of permutations
 ZONED = 12  # whether it takes several nodes to tell if a state is within the bounds
 FORGETS = 13  # whether the network keeps only the messages of the latest step that sent any
+CHECKS = 14  # their number, and for each a predicate and a bit for each node that it varies
 RELEVANT = 15  # for each node, the mask of the messages that it sends or receives
 MOVES = 16  # for each permutation, the image of each node and of each bit of a mask
 
@@ -57,7 +58,7 @@ STEPS = 36
 EFFORT = 37  # edges that were read, as a measure of time that is the same on every machine
 STAMP = 38
 MISSED = 39  # the number of local states in `t[MISSES:]`, each with the messages that it lacks
-UNCHECKED = 40  # a list of combinations of views: next, block, state, node, step
+UNCHECKED = 40  # a list of combinations: next, predicate, state, node, step, the views
 UNZONED = 41  # a block of zones whose value the driver has to set
 CROWDED = 42  # `t[LOUD:]` is too small
 BEYOND = 43  # steps that left the constraints
@@ -107,3 +108,4 @@ DISABLED = 3
 
 MOST_GROUPS = 4096
 MOST_MISSES = 4096
+MOST_UNCHECKED = 4096

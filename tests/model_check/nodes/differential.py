@@ -26,7 +26,7 @@ from .generated_nodes import load_generated
 MOST_STATES = 4_000
 
 
-def generate_model(seed, folder, *, draws=False):
+def generate_model(seed, folder, *, draws=True):
     module, choose = load_generated(seed, folder, draws=draws), random.Random(seed)
     cluster = module.Whole
     if cluster.restart is not None and choose.random() < 0.2:

@@ -128,7 +128,7 @@ class _Writer:
         fields = self.random.sample(OBSERVED, self.pick([1, 1, 2, 4]))
         same = " and ".join(f"self.nodes[n].{x} == self.nodes[n].{x}" for x in fields)
         text += "\n    @invariant\n    def observed(self) -> bool:\n"
-        text += f"        return all({same} for n in Id)"
+        text += f"        return len([n for n in Id if {same}]) > 0"
         text += " and len(self.outputs) >= 0" * (self.random.random() < 0.7)
         asked = "len({m.k for _, _to, m in self.sent if isinstance(m, A)}) >= 0"
         text += f" and {asked}" * (self.random.random() < 0.2)

@@ -209,6 +209,11 @@ class Whole(Cluster[Peer]):
 """
 
 
+TIMEOUT = "def on_timeout(self, timer: int) -> None: pass"
+TAKE = """class Ids:
+    taken = []
+    @classmethod
+    def take(cls): cls.taken.append(1)"""
 ENTRY = "@dataclass\nclass Entry:\n    term: int = 0"
 OBJECT = """class Log:
     def __init__(self): self.items = []
@@ -243,6 +248,7 @@ OBJECT = """class Log:
             ),
             0,
         ),
+        (plain("self.set_timer(1, int(random.uniform(1, 9)))", TIMEOUT), 0),
         (plain("self.by = {x: 0 for x in self.heard}", "by: dict = {}"), 0),
     ],
 )
@@ -272,6 +278,14 @@ def test_the_order_of_a_dict_counts_where_a_handler_observes_it(run, first):
         (plain("SEEN.append(1)", before="SEEN = []"), "not in a field of the node"),
         (plain("global SEEN\nSEEN = 1", before="SEEN = 0"), "assigns the global `SEEN`"),
         (plain("self.other = self.heard", "other: object = None"), "one set in two places"),
+        (plain("self.weight = next(IDS)", before="IDS = iter(range(9999))"), "uses an iterator"),
+        (plain("Ids.last += 1", before="class Ids:\n    last = 0"), "assigns Ids.last"),
+        (plain("Ids.take()", before=TAKE), "not in a field of the node"),
+        (plain("self.weight = DICE.random()", before="DICE = random.Random()"), "a random source"),
+        (
+            plain("self.log = EMPTY", "log: object = None", before=f"{OBJECT}\nEMPTY = Log()"),
+            "two places",
+        ),
         (plain("self.typo = 1"), "declares no such field"),
         (plain("x = [1]\nself.send(sender, x)\nx.append(2)"), "after it has sent it"),
     ],

@@ -34,7 +34,7 @@ def counts(system):
 def test_the_tables_have_the_states_of_the_cluster_model(is_translated, tmp_path, sample):
     compared = 0
     for seed in range(1000, 1010 if sample else 1040):
-        model = generate_model(seed, tmp_path, draws=False)
+        model = generate_model(seed, tmp_path, draws=is_translated)
         if hasattr(model.protocol, "max_crashes"):  # the tables count restarts for each node
             continue
         expected = counts(build_transition_system(model, Engine.INTERPRET))
