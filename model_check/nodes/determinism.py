@@ -156,11 +156,12 @@ class PythonChecks(DeterminismChecks):
         self._unordered.visit = lambda part: self._global_parts.update({id(part): part})
         self._globals: dict[int, tuple[Any, Any, FunctionType]] = {}
         classes = [x for x in _find_code(cluster.node_class, cluster) if isinstance(x, type)]
+        variables = {(c, x) for c in classes for x in _list_class_variables(c)}
         self._attributes: dict[tuple[type, str], tuple[Any, FunctionType]] = {}
         for function in self._functions:
             self._refuse_outside_sources(function)
             names = {x for x in names_in(function.__code__) if not x.startswith("__")}
-            places = [(c, x) for c in classes for x in names if _is_class_variable(c, x)]
+            places = [x for x in variables if x[1] in names]
             shared = [getattr(*x) for x in places]
             self._attributes |= {x: (getattr(*x), function) for x in places}
             for value in (*named_objects(function), *(function.__defaults__ or ()), *shared):
@@ -297,11 +298,14 @@ class PythonChecks(DeterminismChecks):
                 raise self.error(problem, "store a copy, such as `list(x)`", self._span(handler))
 
 
-def _is_class_variable(cls: type, name: str) -> bool:
-    """Whether a class of the user's has data under this name."""
-    is_standard = cls.__module__.partition(".")[0] in sys.stdlib_module_names
-    value = inspect.getattr_static(cls, name, len)
-    return not (is_standard or callable(value) or hasattr(type(value), "__get__"))
+def _list_class_variables(cls: type) -> Iterator[str]:
+    """Yield the names under which a class of the user's has data."""
+    for base in cls.__mro__:
+        if base.__module__.partition(".")[0] not in sys.stdlib_module_names:
+            for name in vars(base):
+                value = inspect.getattr_static(cls, name)
+                if not (callable(value) or hasattr(type(value), "__get__")):
+                    yield name
 
 
 def _draws_only_delays(function: FunctionType) -> bool:

@@ -13,7 +13,7 @@ import ast
 import itertools
 import math
 from collections import Counter
-from collections.abc import ItemsView, Iterable, Iterator, KeysView, ValuesView
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache
 from types import CodeType, FunctionType
@@ -37,7 +37,8 @@ ITERATING = frozenset({
 CHOOSING = frozenset({"min", "max", "sorted", "sum"})
 """Those that iterate over their first argument, and depend on its order for ties or a sum of lists.
 """
-DICTS: tuple[type, ...] = (dict, KeysView, ValuesView, ItemsView)
+EMPTY: dict[object, object] = {}
+DICTS: tuple[type, ...] = (dict, type(EMPTY.keys()), type(EMPTY.values()), type(EMPTY.items()))
 
 
 class Orders:
@@ -75,6 +76,8 @@ class Orders:
 
     def loop(self, collection: Any) -> Any:
         """Like :meth:`items`, for a loop that must not change the size of its collection."""
+        if not isinstance(collection, self._unordered):
+            return collection
         items = self.items(collection)
         return items if items is collection else _while_size_is_constant(items, collection)
 

@@ -6,6 +6,7 @@ import itertools
 import math
 from collections.abc import Callable
 from functools import cache
+from inspect import getattr_static
 from typing import TYPE_CHECKING, Any
 
 from ...spec.lang import cluster_model
@@ -53,8 +54,8 @@ def why_not_tabulated(model: Model) -> str | None:
         if own != ["crashes"] or not hasattr(cluster, "max_crashes"):
             return f"the cluster has the field `{own[0]}`"
     for name in dir(plain):
-        if name not in ("init", "requests") and _is_in_model(getattr(plain, name, None)):
-            method = getattr(cluster, name)
+        if name not in ("init", "requests") and _is_in_model(getattr_static(plain, name)):
+            method = getattr_static(cluster, name)
             if not _is_in_model(method) and not (method is None and name in ACTIONS):
                 return f"the cluster overrides `{name}`"
     if parameter_names(cluster.init):

@@ -38,6 +38,10 @@ CALL, ENTRY, LOCAL, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 1, 25, 10, 25, 0.
 TURN = 20_000
 HEAD_START = 100_000
 """The complete search has this much work to itself, which is all that most models need."""
+SHARED = 0.1
+"""A search is charged this part of its work in Python, whose results all tasks need."""
+GROWTH, MOST_WEIGHT = 0.5e-6, 8
+"""The longer a search on the real tables runs, the less likely it is to beat the quotient."""
 SMALL_SHARE = 3
 """The small network gets this many times the work of the other tasks, since it ends soonest."""
 SMALL_NETWORK_BYTES = 1 << 30
@@ -47,9 +51,16 @@ LOCAL_STATE_BYTES, ENTRY_BYTES = 1000, 12
 class _Task:
     """A decoupled search that starts again when its tables have outgrown it."""
 
-    def __init__(self, start: Callable[[], DecoupledSearch], work: float = 0) -> None:
+    def __init__(
+        self, start: Callable[[], DecoupledSearch], work: float = 0, growth: float = 0
+    ) -> None:
         self.start, self.work = start, work
         self.search = start()
+        self.growth = growth
+
+    def charge(self, work: float) -> None:
+        """With ``growth``, each further unit counts for more, so that other tasks get ahead."""
+        self.work += work * min(MOST_WEIGHT, 1 + self.growth * max(0, self.work))
 
 
 class ReducedSearch(Search):
@@ -105,8 +116,10 @@ class ReducedSearch(Search):
 
     def _take_turns(self) -> None:
         start = partial(DecoupledSearch, self._code, self.tables)
-        self._plain = _Task(start, -self.head_start)
-        self._small = _Task(partial(start, forgets=True)) if self.tries_small_network else None
+        self._plain = _Task(start, -self.head_start, GROWTH)
+        self._small = (
+            _Task(partial(start, forgets=True), 0, GROWTH / 4) if self.tries_small_network else None
+        )
         self._completion, self._completing = None, 0.0
         while True:
             complete, small = self._merged or self._plain, self._small
@@ -141,7 +154,7 @@ class ReducedSearch(Search):
             for future in filter(None, futures):
                 future.result()
         for task, effort in waiting:
-            task.work += EFFORT * (task.search.count(at.EFFORT) - effort)
+            task.charge(EFFORT * (task.search.count(at.EFFORT) - effort))
         self.finish()
 
     def _advance_complete_search(self) -> bool:
@@ -178,7 +191,7 @@ class ReducedSearch(Search):
 
     def _advance(self, task: _Task) -> bool:
         """Give a search one turn, and return whether it has finished."""
-        before = self._work()
+        before, in_kernel = self._work(), 0.0
         while not task.search.is_finished and self._work() < before + TURN:
             search = task.search
             effort, loaded = search.count(at.EFFORT), search.loaded
@@ -187,14 +200,15 @@ class ReducedSearch(Search):
             except TooNarrow:
                 task.search = task.start()
                 continue
-            self._counted += EFFORT * (search.count(at.EFFORT) - effort) + LOAD
+            in_kernel += (spent := EFFORT * (search.count(at.EFFORT) - effort))
+            self._counted += spent + LOAD
             self._counted += LOAD * (search.loaded - loaded) + EVALUATION * len(found)
             for i, combination in enumerate(found):
                 self._check(search, combination)
                 if i % 1024 == 1023:
                     self.report_progress()
             search.require_same_views()
-        task.work += self._work() - before
+        task.charge(in_kernel + SHARED * (self._work() - before - in_kernel))
         return task.search.is_finished
 
     def _require_memory(self, *tasks: _Task | None) -> None:
