@@ -162,7 +162,7 @@ def select_models(
 # -------------------------------------------------------------------------- check and simulate
 def run_check(options: Options) -> int:
     """``ballotproof check``."""
-    options = default_to_project(options)
+    options = _add_real_cores(default_to_project(options))
     if options.checkpoint is not None and options.begun_in is None:
         from ..tla.model.module_lookup import folders_in_tla_path  # noqa: PLC0415  # loads the parser
 
@@ -171,6 +171,18 @@ def run_check(options: Options) -> int:
     if options.coverage and options.json:
         print_warnings([UnusedCodeWarning("JSON has no line coverage; leave out --json to see it")])
     return build_check_runner(options).run()
+
+
+def _add_real_cores(options: Options) -> Options:
+    """Let a core stand for its untranslated models too, unless an option is about the others."""
+    shown = ("targets", "json", "quiet", "details", "diagram", "strict", "every_model", "cache")
+    kept = {x: getattr(options, x) for x in (*shown, "time_s", "threads", "memory_bytes")}
+    if not any(x.startswith("impl.") for x in options.targets) or options != Options(**kept):
+        return options
+    from ..discovery.discover import REAL_CORES  # noqa: PLC0415  # TLA+ does not need it
+
+    real = (REAL_CORES[x] for x in options.targets if x in REAL_CORES)
+    return replace(options, targets=(*real, *options.targets))
 
 
 def build_check_runner(options: Options) -> ModelCommandRunner:

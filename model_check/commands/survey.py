@@ -23,6 +23,7 @@ from ..answers.text_report import align_columns
 from ..answers.verdict import ExitCode, worst_exit_code
 from ..checking.bound import properties_if_all_unsupported
 from ..discovery.discover import (
+    REAL_CORES,
     SPEC,
     FoundModel,
     FoundProof,
@@ -49,7 +50,7 @@ from .run_models import ModelCommandRunner, select_python_models
 
 __all__ = ["run_survey"]
 
-WHOLE_S = 135.0
+WHOLE_S = 160.0
 """The processor time for all shipped specifications, measured with an empty cache."""
 
 MOST_ROWS = 20
@@ -61,6 +62,7 @@ FIRST = (
     "paxos",
     "raft.election",
     "raft.replication",
+    "impl.raft.real",
     "raft",
 )
 """The rows that such a table starts with."""
@@ -86,15 +88,19 @@ def run_survey(options: Options) -> int:
             raise UsageError("survey is for specifications in Python; run `ballotproof ci`")
         options = replace(project, targets=python)
     found, left_out = select_python_models(options)
+    real: list[FoundModel] = []
+    if not options.targets:
+        real, skipped = select_python_models(replace(options, targets=(*REAL_CORES.values(),)))
+        left_out += skipped
     about = proofs_for_models(found, replace(options, every_model=True))
     proofs = [p for p in about if options.every_model or not p.proof.slow]
-    table: dict[str, SurveyRow] = {f.module: SurveyRow() for f in found}
+    table: dict[str, SurveyRow] = {f.module: SurveyRow() for f in (*found, *real)}
     for one in proofs:
         table.setdefault(table_row_name_of_proof(one), SurveyRow())
 
     jobs = count_processors()
     if not (options.targets or options.json):
-        print_time_estimate(len(found), len(proofs), jobs)
+        print_time_estimate(len(found) + len(real), len(proofs), jobs)
     progress = Progress(sys.stderr, quiet=options.quiet or options.json)
     reports: list[str] = []
     told_of: set[str] = set()
@@ -110,7 +116,7 @@ def run_survey(options: Options) -> int:
                 told_of.add(result.mistakes)
             yield result
 
-    for result in run_models("check", found):
+    for result in run_models("check", [*real, *found]):
         table[result.module].explored.append(result)
     if not was_any_run_interrupted(table):
         asked = [f for f in found if not properties_if_all_unsupported(f.model)]

@@ -57,6 +57,7 @@ from .specification_files import find_specifications, local_imports
 __all__ = [
     "EXAMPLES",
     "PROOFS",
+    "REAL_CORES",
     "SPEC",
     "FoundModel",
     "FoundProof",
@@ -84,8 +85,17 @@ CORES = {
     "impl.paxos.single_decree": "impl.paxos.single_decree",
     "impl.paxos.multi": "impl.searches.multi_paxos",
     "impl.raft": "impl.searches.raft",
+    "impl.paxos.real": "impl.searches.real_paxos",
+    "impl.raft.real": "impl.searches.real_raft",
 }
-"""The cores that the front end reads, each with the module of ``proofs`` that has its models."""
+"""The cores, each with the module of ``proofs`` that has its models. The front end reads the first
+three, with sorts in place of some types. The other two are the cores as the hosts import them."""
+REAL_CORES = {
+    "impl.raft": "impl.raft.real",
+    "impl.paxos.multi": "impl.paxos.real/multi-paxos-3-servers-2-ballots",
+    "impl.paxos.single_decree": "impl.paxos.real/single-decree-3-servers-2-ballots",
+}
+"""For each core, the models that only plain Python can run, and so only ``check`` takes."""
 ON_REQUEST = "broken.deployed"
 """A package with many slow models, which is loaded only when a target names it in full."""
 

@@ -226,7 +226,8 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
         "raft_core.": "instance hints contract_tests stages storms comparison",
     }
     used |= {f"{package}.impl.{at}{name}" for at, names in parts.items() for name in names.split()}
-    used |= {f"{package}.impl.searches.{name}" for name in ("raft", "raft_instance", "multi_paxos")}
+    searches = ("raft", "raft_instance", "multi_paxos", "real_raft", "real_paxos")
+    used |= {f"{package}.impl.searches.{name}" for name in searches}
     assert {f"{package}.{name}" for name in shipped_modules(package)} <= used
 
 

@@ -1,0 +1,201 @@
+"""The Raft core as the hosts import it, with its real log, integers and bytes, as node code.
+
+The network loses, repeats and reorders every message, and servers restart without limit. Leases
+need a clock that all servers share, so :mod:`.raft` has their model.
+"""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+from ....impl.core import Deliver, Persist, Receive, Send, SetTimer, TimerExpired
+from ....impl.raft import records, restart, step
+from ....impl.raft.config import Config
+from ....impl.raft.configuration import Configuration
+from ....impl.raft.log import Entry, Log
+from ....impl.raft.requests import Applied, ChangeMembership, Compact, Propose, Remove, Restored
+from ....impl.raft.server import Effects, Input, Role, Server
+from ....spec.lang import Const, Durable, Holds, Model, Sort, invariant, reachable, require
+from ....spec.lang.cluster import Cluster
+from ....spec.lang.node import Node
+
+__all__ = ["MODELS", "RaftNode", "RealRaft"]
+
+
+class Id(Sort, prefix="s"):
+    """A server. The core knows ``s1`` as 0."""
+
+
+@cache
+def settings(*, pre_vote: bool, window: int) -> Config:
+    return Config(
+        most_entries=2 if window else 1,
+        window=window,
+        backtrack=window > 0,
+        pre_vote=pre_vote,
+        check_quorum=False,
+        chunk_bytes=1,
+        keep_entries=0,
+    )
+
+
+class RaftNode(Node[Id, Any]):
+    """A server with its host. The state machine is the terms of the applied entries, as bytes."""
+
+    max_term = Const[int]()
+    max_entries = Const[int]()
+    """The length of a log, in which each leader's first entry is empty."""
+    pre_vote = Const[bool]()
+    window = Const[int]()
+    """Above 0, messages also carry two entries, and rejections carry hints."""
+
+    disk: Durable[records.Durable] = records.Durable()
+    server: Any = None
+    machine: bytes = b""
+    # What the properties read.
+    leads: int | None = None
+    log: Durable[Log] = Log()
+    applied: Durable[tuple[Entry | int, ...]] = ()
+    """All that it has ever applied; of an entry in a snapshot, the term."""
+
+    def on_start(self) -> None:
+        config = settings(pre_vote=self.pre_vote, window=self.window)
+        founders = Configuration(tuple(range(len(Id))))
+        self.carry_out(*restart.recovered(self.me.index, founders, self.disk, config))
+
+    def on_message(self, sender: Id, message: Any) -> None:
+        self.handle(Receive(sender.index, message))
+
+    def on_timeout(self, timer: Any) -> None:
+        self.handle(TimerExpired(timer))
+
+    def on_request(self, request: Any) -> None:
+        if request is Compact:
+            request = Compact(len(self.machine), self.machine)
+        self.handle(request)
+
+    def handle(self, given: Input) -> None:
+        before: Server = self.server
+        after, effects = step.step(before, given)
+        require(after.term <= self.max_term and after.log.last_index <= self.max_entries)
+        if after.log is not before.log and before.role is after.role is Role.LEADER:
+            is_kept = agree(before.log, after.log, before.log.last_index)
+            assert is_kept, "a leader overwrites or deletes an entry"
+        self.carry_out(after, effects)
+
+    def carry_out(self, s: Server, effects: Effects) -> None:
+        """Do what ``impl.core`` requires of a host."""
+        self.server, self.log = s, s.log
+        self.leads = s.term if s.role is Role.LEADER else None
+        for effect in effects:
+            match effect:
+                case Send(to, message):
+                    self.send(Id.element(to), message)
+                case SetTimer(timer):
+                    self.set_timer(timer)
+                case Persist(record):
+                    assert effect is effects[0], "an effect precedes the record"
+                    self.disk = records.written(self.disk, record)
+                case Deliver(Applied(index, entry)):
+                    assert index == len(self.machine) + 1, "an entry is skipped or repeated"
+                    self.apply(entry)
+                case Deliver(Restored(snapshot)):
+                    assert len(snapshot.data) >= len(self.machine), "the state machine goes back"
+                    self.machine = b""
+                    for term in snapshot.data:
+                        self.apply(term)
+                case _:
+                    pass
+        in_memory = records.Durable(s.term, s.voted_for, s.log, s.snapshot, s.counts)
+        assert self.disk == in_memory, "the disk differs from the memory"
+
+    def apply(self, entry: Entry | int) -> None:
+        earlier = self.applied[len(self.machine) :]
+        assert not earlier or is_same(earlier[0], entry), "a restart has changed an applied entry"
+        self.applied += () if earlier else (entry,)
+        self.machine += bytes([term_of(entry)])
+
+
+def term_of(entry: Entry | int) -> int:
+    return entry if isinstance(entry, int) else entry.term
+
+
+def is_same(one: Entry | int, other: Entry | int) -> bool:
+    return one == other if type(one) is type(other) else term_of(one) == term_of(other)
+
+
+def agree(a: Log, b: Log, n: int) -> bool:
+    """Whether two logs have the same entries up to index n, where neither is compacted."""
+    first = max(a.base, b.base) + 1
+    return n <= min(a.last_index, b.last_index) and all(
+        a.at(i) == b.at(i) for i in range(first, n + 1)
+    )
+
+
+class RealRaft(Cluster[RaftNode]):
+    """Servers that run the Raft core."""
+
+    snapshots = Const[bool]()
+    """Whether a server may compact all that it has applied."""
+    removal = Const[bool]()
+    """Whether a leader may remove the last server."""
+
+    def requests(self, node: Id) -> frozenset[Any]:
+        change = ChangeMembership((Remove(len(Id) - 1),))
+        return frozenset([change if self.removal else Propose(b""), *[Compact] * self.snapshots])
+
+    @invariant
+    def election_safety(self) -> bool:
+        """No two servers lead one term."""
+        terms = [n.leads for n in self.nodes.values() if n.leads is not None]
+        return len(terms) == len(set(terms))
+
+    @invariant
+    def log_matching(self) -> bool:
+        """Two logs with the same term at an index have the same entries up to there."""
+        logs = [n.log for n in self.nodes.values()]
+        return all(
+            agree(a, b, i)
+            for k, a in enumerate(logs)
+            for b in logs[:k]
+            for i in range(max(a.base, b.base), a.last_index + 1)
+            if b.holds(i, a.term_at(i))
+        )
+
+    @invariant
+    def state_machine_safety(self) -> bool:
+        """All servers apply the same entry at an index, directly or through a snapshot."""
+        histories = [n.applied for n in self.nodes.values()]
+        return all(all(map(is_same, a, b)) for a in histories for b in histories)
+
+    @reachable
+    def all_entries_applied(self) -> bool:
+        """Some server applies as many entries as the model allows."""
+        return any(len(n.applied) == n.max_entries for n in self.nodes.values())
+
+
+FIGURE_2 = {
+    "max_term": 2, "max_entries": 2, "pre_vote": False, "window": 0, "snapshots": False,
+    "removal": False,
+}  # fmt: skip
+CHANGES: dict[str, dict[str, int]] = {
+    "Figure 2": {},
+    "three terms": {"max_term": 3},
+    "pre-vote": {"pre_vote": True},
+    "pipelining": {"window": 2},
+    "snapshots": {"snapshots": True},
+    "membership": {"removal": True},
+}
+
+MODELS = [
+    Model(
+        name=f"{name}, 3 servers",
+        protocol=RealRaft,
+        sizes={Id: 3},
+        constants=FIGURE_2 | change,
+        expect=Holds(),
+        slow=bool(change),
+    )
+    for name, change in CHANGES.items()
+]
