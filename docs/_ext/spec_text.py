@@ -47,6 +47,8 @@ PROPERTY_KINDS = {
 SPELLED = {
     "multi paxos": "Multi-Paxos",
     "paxos": "Paxos",
+    "abd": "ABD",
+    "node raft": "node Raft",
     "fpaxos": "Flexible Paxos",
     "epaxos": "EPaxos",
     "caspaxos": "CASPaxos",
