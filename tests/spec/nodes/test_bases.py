@@ -39,6 +39,7 @@ def write_variant(folder, old, new):
     (folder / "mine.py").write_text(text.replace(old, new), "utf-8")
 
 
+@pytest.mark.slow
 def test_a_variant_with_a_bug_is_refuted_and_differs_from_its_base(tmp_path):
     write_variant(tmp_path, "Promise(m.ballot, self.accepted)", "Promise(m.ballot, None)")
     assert run_here(["check", "mine.py"], tmp_path)[0] == 12
