@@ -298,8 +298,9 @@ class DecoupledSearch:
 
     def _classify_zones(self, block: int) -> None:
         bounds, h = self.tables.bounds, self._h.words
-        zones = h[block + at.ITEMS : block + at.ITEMS + self._nodes].tolist()
-        h[at.UNZONED], h[block + 1] = 0, (at.INSIDE, at.OUTSIDE, at.DISABLED)[bounds.place(zones)]
+        *zones, node, left = h[block + at.ITEMS : block + at.ITEMS + self._nodes + 2]
+        place = (at.INSIDE, at.OUTSIDE, at.DISABLED)[bounds.place(node, left, zones)]
+        h[at.UNZONED], h[block + 1] = 0, place
 
     # ---------------------------------------------------------------------------------- search
     def _serve_kernel(self) -> None:

@@ -256,6 +256,7 @@ class PythonChecks(DeterminismChecks):
                 frozenset((i, unordered(v)) for i, v in x.writes)
                 - {(i, unordered(fields[i])) for i, _ in x.writes if self.values.ordered_dicts},
                 x.timers,
+                x.reply < 0 or (unordered(x.reply),),
                 frozenset(map(unordered, x.outputs)),
                 frozenset((source, to, unordered(v)) for source, to, v in x.sends),
             )

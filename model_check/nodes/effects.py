@@ -29,6 +29,7 @@ class Effects(NamedTuple):
     outputs: frozenset[int] = frozenset()
     sends: frozenset[tuple[int, int, int]] = frozenset()
     error: SpecError | None = None
+    reply: int = -1
 
 
 Call = Callable[[], list[Effects]]

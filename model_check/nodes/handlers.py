@@ -84,6 +84,7 @@ class _RecordingHost:
         self.timers: dict[int, bool] = {}
         self.outputs: list[int] = []
         self.mutable: list[tuple[Any, int]] = []
+        self.replied = -1
         self.drawn: list[int] = []
         self.counts: list[int] = []
 
@@ -114,6 +115,10 @@ class _RecordingHost:
 
     def cancel_timer(self, node: Any, timer: Any) -> None:
         self.timers[self._number(timer)] = False
+
+    def reply(self, node: Any, result: Any) -> None:
+        if self.replied < 0:  # a later one answers nothing
+            self.replied = self._number(result)
 
     def output(self, node: Any, value: Any) -> None:
         if self.has_outputs:
@@ -237,4 +242,5 @@ class Handlers:
             frozenset(host.timers.items()),
             frozenset(host.outputs),
             frozenset(host.sends),
+            reply=host.replied,
         )

@@ -8,16 +8,18 @@ step by step, and ``tests/model_check/nodes`` compares the two.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ...spec.lang.node import durable_fields, hosted_by, node_types, overrides
+from ...spec.lang.node import durable_fields, hosted_by, node_types, operation_types, overrides
 from ...spec.lang.protocol import field_names
 from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
 from .effects import Effects, Input
 from .handlers import NO_EFFECT, Handlers, LazyNodes, as_spec_error
+from .history import HISTORY_FIELDS, History, is_in_order
 from .values import Values
 
 __all__ = ["LOCAL_FIELDS", "Edge", "Label", "LocalGraph", "Message", "NotLocal", "Permutation"]
@@ -26,7 +28,7 @@ Edge = tuple[int, int]
 """The local state after a step, and the number of the batch of messages that the step sends."""
 Permutation = Mapping[Sort, Sort]
 START = Input("on_start")
-LOCAL_FIELDS = ("timers", "outputs", "started")
+LOCAL_FIELDS = ("timers", "outputs", "started", *HISTORY_FIELDS)
 """The fields of a cluster of which each local state has its part."""
 
 
@@ -53,8 +55,10 @@ class LocalGraph:
     """The local states that are known so far. Use it inside the model's universe.
 
     ``states[i]`` has the number of a value for each field of the node, and for the slots
-    ``timers``, ``outputs``, ``sent``, ``started``, ``crashes`` and ``error``. A step whose handler
-    raises an exception leads to a state with an error. **Errors** NotLocal, SpecError.
+    ``timers``, ``outputs``, ``sent``, ``started``, ``crashes``, ``error`` and ``history``. A step
+    whose handler raises an exception leads to a state with an error.
+
+    **Errors** NotLocal, SpecError.
     """
 
     def __init__(
@@ -76,11 +80,12 @@ class LocalGraph:
         self.handlers = Handlers(self.nodes, values, self.ids, checks, has_outputs=has_outputs)
         count = len(self.nodes.names)
         self.timers, self.outputs, self.sent = range(count, count + 3)
-        self.started, self.crashes, self.error = range(count + 3, count + 6)
+        self.started, self.crashes, self.error, self.history = range(count + 3, count + 7)
         self.observed: tuple[type, ...] = ()
         """The classes of the messages that the slot ``sent`` remembers, each with its recipient."""
         self._observed_sends: dict[frozenset[tuple[int, int, int]], frozenset[Any]] = {}
         self.max_crashes: int | None = getattr(cluster, "max_crashes", None)
+        self.max_calls: int | None = self.cluster.max_calls if operation_types(node_class) else None
 
         self.states: list[tuple[int, ...]] = []
         self.node_of: list[int] = []
@@ -137,6 +142,7 @@ class LocalGraph:
                     number(started[me]),
                     number(0),
                     self._none,
+                    self.values.number_of_packed(History()),
                 ),
                 me.index,
             )
@@ -166,14 +172,33 @@ class LocalGraph:
         return sort_key(self.values.shown(packed))
 
     def whole_field(self, name: str, locals_: Sequence[int]) -> Any:
-        """Return the cluster's field ``timers``, ``outputs`` or ``started``, for some nodes; or
-        the observed part of ``sent``."""
-        slot, copy = getattr(self, name), self.values.copy
+        """Return the cluster's part of one of the ``LOCAL_FIELDS`` for some nodes, or the observed
+        part of ``sent``."""
+        if name in HISTORY_FIELDS:
+            return self._history_field(name, locals_)
+        slot, copy = self.slot_of(name), self.values.copy
         parts = [(self.ids[self.node_of[x]], self.states[x][slot]) for x in locals_]
         if name == "started":
             return Map({me: copy(number) for me, number in parts})
         pairs = [(me, copy(x)) for me, number in parts for x in self.members(number)]
         return _ListedSet([(me, *x) for me, x in pairs] if name == "sent" else pairs)
+
+    def slot_of(self, name: str) -> int:
+        slot: int = getattr(self, "history" if name in HISTORY_FIELDS else name)
+        return slot
+
+    def _history_of(self, local: int) -> History:
+        history: History = self.values.packed[self.states[local][self.history]]
+        return history
+
+    def _history_field(self, name: str, locals_: Sequence[int]) -> Any:
+        parts = {self.ids[self.node_of[x]]: self._history_of(x) for x in locals_}
+        if name == "pending":
+            return Map({me: x.pending for me, x in parts.items()})
+        if name == "call_count":
+            return sum(len(x.calls) for x in parts.values())
+        events = sorted((y for x in parts.values() for y in getattr(x, name)), key=itemgetter(0))
+        return _ListedSet([(*x[:-1], self.values.unpack(x[-1])) for x in events])
 
     def build_cluster(self, locals_: Sequence[int], sent: Iterable[int] | None) -> Any:
         """Return an instance of the cluster with copies of some local states, and of some messages
@@ -200,8 +225,15 @@ class LocalGraph:
         """Return the number of restarts so far, if the cluster limits it; otherwise 0."""
         return sum(self.values.packed[self.states[x][self.crashes]] for x in locals_)
 
-    def has_too_many_crashes(self, locals_: Sequence[int]) -> bool:
-        return self.max_crashes is not None and self.count_crashes(locals_) > self.max_crashes
+    def admits(self, before: int, node: int, locals_: Sequence[int]) -> bool:
+        """Whether a node's step from a local state to one of these is a step of the cluster, which
+        counts all restarts and all calls."""
+        if self.max_crashes is not None and self.count_crashes(locals_) > self.max_crashes:
+            return False
+        if self.max_calls is None:
+            return True
+        every = [*map(self._history_of, locals_)]
+        return is_in_order(self._history_of(before), every[node], every)
 
     # ----------------------------------------------------------------------------------- steps
     def receive(self, local: int, message: int) -> list[Edge]:
@@ -237,14 +269,17 @@ class LocalGraph:
             edges = self._run(local, expired, Input("on_timeout", value=timer))
             yield from self._labelled(Label("timeout", timer), edges)
         for request in self.requests(local):
-            edges = self._run(local, state, Input("on_request", value=request))
-            yield from self._labelled(Label("request", request), edges)
+            for called in self._with_event(state, History.after_call, request):
+                edges = self._run(local, called, Input("on_request", value=request))
+                yield from self._labelled(Label("request", request), edges)
         if getattr(cluster, "restart", None) is not None:
             yield from self._labelled(Label("restart"), self._restart(local))
 
     def _restart(self, local: int) -> list[Edge]:
         state, node = self.states[local], self.node_of[local]
         lost = [*self._defaults[node], (self.timers, self._empty)]
+        displaced = self._history_of(local)._replace(pending=None)
+        lost.append((self.history, self.values.number_of_packed(displaced)))
         if self.max_crashes is not None:
             if (crashes := self.values.packed[state[self.crashes]]) >= self.max_crashes:
                 return []
@@ -253,6 +288,17 @@ class LocalGraph:
         return (
             self._run(local, state, START) if self._has_start else [(self._number(state, node), 0)]
         )
+
+    def _with_event(
+        self, state: tuple[int, ...], event: Callable[..., Iterator[History]], value: int
+    ) -> list[tuple[int, ...]]:
+        """Return a state with a call or a reply added, once for each guess of its number."""
+        if self.max_calls is None:
+            return [state]
+        packed = self.values.packed
+        histories = event(packed[state[self.history]], packed[value], self.max_calls)
+        numbers = map(self.values.number_of_packed, histories)
+        return [self._replaced(state, [(self.history, x)]) for x in numbers]
 
     def _labelled(self, label: Label, edges: list[Edge]) -> Iterator[tuple[Label, Edge]]:
         for edge in edges:
@@ -273,17 +319,20 @@ class LocalGraph:
     def _edges(self, local: int, state: tuple[int, ...], outcomes: list[Effects]) -> list[Edge]:
         edges = []
         for effects in outcomes:
-            writes, timers, outputs, sends, error = effects
+            writes, timers, outputs, sends, error, reply = effects
             after = state
             if writes or timers or outputs or error:
                 after = self._apply(state, effects)
             if sends and self.observed:
                 after = self._remember(after, sends)
-            if (target := self._numbers.get(after)) is None:
-                target = self._number(after, self.node_of[local])
             if (batch := self._batch_numbers.get(sends)) is None:
                 batch = self._add_batch(sends)
-            edges.append((target, batch))
+            for each in (
+                (after,) if reply < 0 else self._with_event(after, History.after_reply, reply)
+            ):
+                if (target := self._numbers.get(each)) is None:
+                    target = self._number(each, self.node_of[local])
+                edges.append((target, batch))
         return edges
 
     def _apply(self, state: tuple[int, ...], effects: Effects) -> tuple[int, ...]:

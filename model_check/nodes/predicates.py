@@ -48,7 +48,7 @@ class _Reader:
                 graph.observed = (*graph.observed, *classes.difference(graph.observed))
                 self._fields += ["sent"] * bool(classes)
         self.slots = {0, *(i for i, x in enumerate(graph.nodes.names) if x in named)}
-        self.slots.update(getattr(graph, x) for x in self._fields)
+        self.slots.update(graph.slot_of(x) for x in self._fields)
         self.version = 0
         """Grows when a further slot is read, which invalidates all views."""
         self._forget()
@@ -102,7 +102,7 @@ class _Reader:
             if name not in LOCAL_FIELDS or len(locals_) < len(graph.ids):
                 raise NotLocal(f"{method.__name__} reads `{name}`") from None
             self._fields.append(name)
-            graph.nodes.reads.append(getattr(graph, name))
+            graph.nodes.reads.append(graph.slot_of(name))
             return self.call(method, locals_, *arguments)
 
     def call_on(self, method: Callable[..., Any], whole: Any, *arguments: Any) -> Any:

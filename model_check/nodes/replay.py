@@ -66,6 +66,9 @@ class _CopyingHost:
     def cancel_timer(self, node: Any, timer: Any) -> None:
         pass
 
+    def reply(self, node: Any, result: Any) -> None:
+        pass
+
     def output(self, node: Any, value: Any) -> None:
         pass
 

@@ -11,6 +11,7 @@ from ...spec.lang.protocol import field_names, methods_of
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Map, Set, Universe
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
+from .history import HISTORY_FIELDS
 from .local_graph import Edge, Label, LocalGraph, NotLocal
 from .predicates import Constraint, Predicate
 
@@ -89,9 +90,9 @@ class TabulatedSystem:
         return known.get(label, [])
 
     def after(self, state: ClusterState, node: int, edge: Edge) -> ClusterState | None:
-        """Return the state after a step; None if it would exceed the limit on restarts."""
+        """Return the state after a step; None if only the node by itself could take it."""
         locals_ = (*state.locals[:node], edge[0], *state.locals[node + 1 :])
-        if self.graph.has_too_many_crashes(locals_):
+        if not self.graph.admits(state.locals[node], node, locals_):
             return None
         batch = self.graph.batches[edge[1]]
         return ClusterState(locals_, state.sent.union(batch) if batch else state.sent)
@@ -101,7 +102,9 @@ class TabulatedSystem:
         if move.label.action == "receive" and move.label.argument not in state.sent:
             return None
         edges = self.edges(state.locals[move.node], move.label)
-        return self.after(state, move.node, edges[move.outcome]) if edges[move.outcome :] else None
+        others = edges if self.graph.max_calls else []  # which guess another number of a call
+        targets = (self.after(state, move.node, x) for x in (*edges[move.outcome :][:1], *others))
+        return next(filter(None, targets), None)
 
     def transition(self, move: Move, target: ClusterState) -> Transition:
         """A message, timer or request is given by its number, and a node as itself."""
@@ -215,7 +218,7 @@ class TabulatedSystem:
             return Set((me, x) for me in ids for x in self._shown(states[me.index][slot]))
 
         messages = (graph.messages[x] for x in sent)
-        shown = {
+        shown: dict[str, Any] = {
             "nodes": Map(dict(zip(ids, nodes, strict=True))),
             "sent": Set((ids[a], ids[b], self._shown(x)) for a, b, x in messages),
             "timers": pairs(graph.timers),
@@ -223,6 +226,9 @@ class TabulatedSystem:
             "started": graph.whole_field("started", locals_),
             "crashes": graph.count_crashes(locals_),
         }
+        for name in HISTORY_FIELDS:
+            value = graph.whole_field(name, locals_)
+            shown[name] = Set(map(graph.values.show, value)) if isinstance(value, Set) else value
         return {name: shown.get(name, 0) for name in field_names(graph.cluster)}
 
     def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:

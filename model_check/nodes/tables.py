@@ -44,7 +44,7 @@ class Description(NamedTuple):
 
 
 class Bounds:
-    """The constraints and the limit on restarts.
+    """The constraints, the limit on restarts, and the order of calls.
 
     A *zone* is a set of local states between which they do not distinguish. Its number is odd if
     they are outside the bounds whatever the other nodes do, as after an error.
@@ -60,7 +60,8 @@ class Bounds:
     @property
     def is_zoned(self) -> bool:
         """Whether it takes the zones of all nodes to tell if a state is within the bounds."""
-        return self.locality is not Locality.EACH_NODE or self.graph.max_crashes is not None
+        counts = self.graph.max_crashes, self.graph.max_calls
+        return self.locality is not Locality.EACH_NODE or counts != (None, None)
 
     def is_excluded(self, local: int) -> bool:
         return self.locality is not Locality.NONE and self.constraint.excludes(local)
@@ -70,16 +71,22 @@ class Bounds:
         state = graph.states[local]
         is_out = graph.error_of(local) is not None or self.is_excluded(local)
         view = -1 if self.locality is Locality.EACH_NODE else constraint.view(local)
-        key = state[graph.crashes], state[graph.error], constraint.version, view
+        key = (
+            state[graph.crashes],
+            state[graph.error],
+            state[graph.history],
+            constraint.version,
+            view,
+        )
         zone = 2 * self._zones.setdefault(key, len(self._zones)) + is_out
         self.examples.setdefault(zone, local)
         return zone
 
-    def place(self, zones: Sequence[int]) -> int:
-        """Return 0 for zones that are within the bounds, 1 for those outside, and 2 for those that
-        no step may enter."""
+    def place(self, node: int, left: int, zones: Sequence[int]) -> int:
+        """Return 0 if the zones are within the bounds after a node has left one, 1 if they are
+        outside, and 2 if there is no such step."""
         locals_ = [self.examples[x] for x in zones]
-        if self.graph.has_too_many_crashes(locals_):
+        if not self.graph.admits(self.examples[left], node, locals_):
             return 2
         if any(x & 1 for x in zones) or self.locality is Locality.EACH_NODE:
             return int(any(x & 1 for x in zones))

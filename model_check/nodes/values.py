@@ -188,6 +188,9 @@ class Values:
             return packed
         return _build_record(cls, [self.permute(getattr(packed, x), images) for x in names])
 
+    def show(self, value: Any) -> Any:
+        return self.shown(self.pack(value))
+
     def shown(self, packed: Any) -> Any:
         """Return a value in the immutable form that reports and traces have (``stored_types``)."""
         cls: Any = type(packed)

@@ -517,8 +517,8 @@ def check_sets(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int
     return 1
 
 
-def classify(h: Memory, d: Memory, t: Memory, node: int) -> int:
-    """Tell whether the state in ``t[NEXT:]`` is within the bounds, after a step of a node."""
+def classify(h: Memory, d: Memory, t: Memory, node: int, left: int) -> int:
+    """Tell whether the state in ``t[NEXT:]`` is within the bounds, after a node has left a set."""
     key = ld(h, at.KEY)
     sto(t, key, at.A_ZONE)
     for i in range(ld(h, at.NODES)):
@@ -526,7 +526,10 @@ def classify(h: Memory, d: Memory, t: Memory, node: int) -> int:
         sto(t, key + 1 + i, ld(d, local * ld(h, at.STRIDE) + at.ZONE))
     if ld(h, at.ZONED) == 0:
         return at.OUTSIDE if ld(t, key + 1 + node) & 1 else at.INSIDE
-    zones = intern(h, t, key, ld(h, at.NODES) + 1)
+    end = key + 1 + ld(h, at.NODES)
+    sto(t, end, node)
+    sto(t, end + 1, ld(d, first_member(h, left) * ld(h, at.STRIDE) + at.ZONE))
+    zones = intern(h, t, key, ld(h, at.NODES) + 3)
     if zones and ld(h, zones + 1) == 0:
         sto(h, at.UNZONED, zones)
     return ld(h, zones + 1) if zones else 0
@@ -552,8 +555,9 @@ def take_step(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int,
     sets = ld(h, at.NEXT)
     network = sets + ld(h, at.NODES)
     load_state(h, t, state, sets)
+    left = ld(t, sets + node)
     sto(t, sets + node, ld(h, step + at.ITEMS + 1))
-    place = classify(h, d, t, node)
+    place = classify(h, d, t, node, left)
     if place == at.OUTSIDE:
         sto(h, at.BEYOND, 1)
         return check_sets(h, c, d, t, state, node, step)
