@@ -59,7 +59,7 @@ def translate_python_constant(m: MethodContext, value: Any, span: Span) -> n.Exp
         return make_literal(m, value, span)
     if type(value) in (str, bytes):
         return make_string_literal(m, value, span)
-    if isinstance(value, TotalOrder) and value.index == 0:
+    if issubclass(type(value), TotalOrder) and value.index == 0:
         order = m.declared.annotations.translate_sort_class(type(value))
         assert isinstance(order, ir.ElementSort)
         return n.LeastElement(order, span=span)

@@ -152,6 +152,14 @@ class LoadedCluster(LoadedProtocol):
         return "deadlock is checked" if claims.deadlock else why_not_tabulated(self.model)
 
     def search(self) -> Exploration:
+        found = self._choose_and_run_search()
+        steps = (step for x in found.findings if x.path for step in x.path.steps)
+        if any(step.action == "timeout" for step in steps):
+            note = "delays are ignored: any timer that is set may expire next"
+            self.remarks = replace(self.remarks, notes=(*self.remarks.notes, note))
+        return found
+
+    def _choose_and_run_search(self) -> Exploration:
         if self._wants_exact_search():
             return self._search_all_states()
         small = search_within_budget(

@@ -138,3 +138,11 @@ def test_prove_names_an_unreadable_loop_without_a_search_for_lemmas(tmp_path):
     code, said = run_here(["prove", "coins.py", "--jobs", "1"], tmp_path)
     assert (code, "coins.py:9:15: no first-order form" in said) == (14, True), said
     assert "--time" not in said
+
+
+def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
+    timers = 'def on_start(self) -> None:\n        self.set_timer("late", 1000)\n    '
+    timers += "def on_timeout(self, timer: str) -> None:\n        self.output(9)\n    "
+    (tmp_path / "coins.py").write_text(COINS.replace("def on_r", f"{timers}def on_r"), "utf-8")
+    code, said = run_here(["check", "coins.py"], tmp_path)
+    assert (code, "delays are ignored" in said) == (12, True), said
