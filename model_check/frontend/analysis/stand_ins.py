@@ -270,8 +270,9 @@ class _Uses:
                 return _mentions(self.tree.returns, self.found.aliases)
             case ast.keyword(name):
                 return name in self.found.members and self._is_record_call(self.parents[node])
-            case ast.Call(ast.Name(name), arguments) if node in arguments:
-                return self._takes_container(self.names.get(name), arguments.index(node))
+            case ast.Call(ast.Name(name), arguments) if isinstance(node, ast.expr):
+                callee = self.names.get(name)
+                return node in arguments and self._takes_container(callee, arguments.index(node))
             case _:
                 return self._is_condition(node)
 

@@ -1,5 +1,8 @@
 """Compare the Multi-Paxos core with its proved model: ``proofs/impl/side_by_side.py``."""
 
+# Type checkers cannot read the sorts of the instance as types.
+# pyright: reportInvalidTypeForm=false
+
 from __future__ import annotations
 
 from collections import Counter

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from functools import cache, partial
+from itertools import pairwise
 from random import Random
 from typing import Any
 
@@ -116,8 +117,8 @@ class Recorded(RaftCore):
     def note(self, kind: str, effects: core.Effects) -> None:
         vars(self)[kind] += effects
 
-    def recover(self, *arguments: Any) -> Any:
-        result = super().recover(*arguments)
+    def recover(self, node: Id, disk: core.Durable, joins: bool) -> Any:
+        result = super().recover(node, disk, joins)
         vars(self)["recovery"] = result[1]
         return result
 
@@ -362,11 +363,12 @@ def make_log(base: int, base_term: int, entries: tuple[Any, ...]) -> Any:
 
 
 def make_table(placed: tuple[Any, ...]) -> Any:
-    slots: list[Any] = [None] * (placed[-1].index + 1 if len(placed) > 1 else 0)
-    for earlier, x in zip(placed, placed[1:], strict=False):  # noqa: RUF007  # as quick
+    first, last = placed[0], placed[-1]
+    slots: list[Any] = [None] * (last.index + 1 if len(placed) > 1 else 0)
+    for earlier, x in pairwise(placed):
         assert earlier.index < x.index, "the configurations are not in order"
         slots[x.index] = x.configuration
-    return instance.Configurations(placed[0], placed[-1], tuple(slots))
+    return instance.Configurations(first, last, tuple(slots))
 
 
 def normalise_log(log: Any) -> Any:
