@@ -23,7 +23,7 @@ from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Function, Term
 from ..obligations.proof_obligations import ProofObligation
 from ..solving.queries import Query, QueryEncoder
-from .checker import BOOL, INT, TRUE, TermTable
+from .checker import BOOL, INT, TRUE, Rejected, TermTable
 
 __all__ = ["FormulaTranslator", "SymbolTable"]
 
@@ -73,6 +73,12 @@ class SymbolTable:
 
     def make_lambda_lifted_forall(self, variables: Sequence[int], body: int) -> int:
         """The lambda-lifted quantifier; the body itself if it has none of the variables."""
+        try:
+            return self._lift(variables, body, shares=self._shares)
+        except Rejected:  # one parameter for each occurrence is more than the checker takes
+            return self._lift(variables, body, shares=True)
+
+    def _lift(self, variables: Sequence[int], body: int, *, shares: bool) -> int:
         terms = self.terms
         bound = {
             x: terms.make("variable", (i, terms.sort[x]))
@@ -90,13 +96,13 @@ class SymbolTable:
                 return bound[term]
             operator, label, parts = terms.rows[term]
             sort = terms.sort[term]
-            may_lift = self._shares or sort != BOOL or operator == "variable"
+            may_lift = shares or sort != BOOL or operator == "variable"
             if may_lift and inside.isdisjoint(terms.free[term]):
                 arguments.append(term)
                 lifted = terms.make("parameter", (len(arguments) - 1, sort))
             else:
                 lifted = terms.make(operator, label, *map(lift_subterms, parts))
-            if self._shares:
+            if shares:
                 bound[term] = lifted
             return lifted
 
