@@ -63,7 +63,8 @@ errors."""
 @dataclass(frozen=True, slots=True)
 class CheckOrProofJob:
     """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
-    key, because it may read files and the environment during the search. Nor have some proofs."""
+    key, because it may read files and the environment during the search. Nor have some proofs,
+    and node code that is not translated."""
 
     found: FoundModel | FoundProof | Path
     at: SourceLocation
@@ -186,6 +187,9 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                     from ..runs.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
 
                     subject = with_lemmas_first(found).proof
+                if isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model):
+                    questions.append(CheckOrProofJob(found, at, None))
+                    continue
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 asked += [keys.compute_key(subject), f"details={options.details}"]
                 # Warnings depend on other files too.

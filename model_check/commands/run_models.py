@@ -370,7 +370,9 @@ class ModelCommandRunner:
         if alone and (advice := suggest_next_command(self.command, verdict, options)):
             shown.append(f"  next: {advice}")
         echo_lines(shown if alone else ["", *shown, ""])
-        if options.coverage:
+        if options.coverage and not verdict.evidence.remarks.is_translated:
+            echo_lines(["", "line coverage is measured only for code that is translated"])
+        elif options.coverage:
             echo_lines(["", *self.measure_line_coverage(result.found)])
 
     def print_error_once(self, error: BallotproofError) -> None:

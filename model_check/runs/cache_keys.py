@@ -12,7 +12,7 @@ import linecache
 from collections.abc import Iterator
 from dataclasses import fields, replace
 
-from ...spec.lang.errors import shown_path
+from ...spec.lang.errors import SpecError, shown_path
 from ...spec.lang.model import Model, constants_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, can_restart
@@ -60,6 +60,16 @@ class VerdictCacheKeys:
             else self._proof_key_parts(subject)
         )
         return hash_key_parts([package_source_digest(), *question, *parts])
+
+    def is_untranslated_cluster(self, model: Model) -> bool:
+        """Whether a model is node code without an IR. Its check may still run it as Python."""
+        if not hasattr(model.protocol, "node_class"):
+            return False
+        try:
+            self._protocol_digest(model)
+        except SpecError:
+            return True
+        return False
 
     def _model_key_parts(self, model: Model) -> Iterator[str]:
         universe = build_universe_reporting_all_errors(model)

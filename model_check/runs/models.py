@@ -94,6 +94,10 @@ class ModelRun:
                 for x in results
             ):
                 continue
+            if not all(
+                x.outcome.verdict.evidence.remarks.is_translated for x in results if x.outcome
+            ):
+                continue  # the test of a change compares the translations
             from .variants import VariantCheck  # noqa: PLC0415  # only for a variant
 
             variant = VariantCheck(

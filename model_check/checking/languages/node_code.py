@@ -6,7 +6,7 @@ The front end's refusal of a handler does not end a check, since the tables need
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, nullcontext
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, TypeVar, cast
@@ -23,7 +23,15 @@ from ...answers.phrases import pluralise
 from ...discovery.system_loading import Engine
 from ...explore.engine_takeover import search_within_budget
 from ...explore.property_checks import PropertyChecker
-from ...explore.search import Exploration, Finding, Limits, Path, RuntimeErrorFound
+from ...explore.search import (
+    Exploration,
+    Finding,
+    LimitReached,
+    Limits,
+    Path,
+    RuntimeErrorFound,
+    StopReason,
+)
 from ...explore.system import Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...nodes.determinism import DictOrderMatters
@@ -152,7 +160,15 @@ class LoadedCluster(LoadedProtocol):
         return "deadlock is checked" if claims.deadlock else why_not_tabulated(self.model)
 
     def search(self) -> Exploration:
-        found = self._choose_and_run_search()
+        """An untranslated handler may loop for ever, so a signal enforces the time limit."""
+        deadline = self.context.deadline
+        try:
+            with deadline.enforce() if self._refusal else nullcontext():
+                found = self._choose_and_run_search()
+        except TimeoutError:
+            raise LimitReached(StopReason.TIME) from None
+        if found.stopped is StopReason.INTERRUPTED and deadline.left_s == 0:
+            found.stopped = StopReason.TIME
         steps = (step for x in found.findings if x.path for step in x.path.steps)
         if any(step.action == "timeout" for step in steps):
             note = "delays are ignored: any timer that is set may expire next"

@@ -303,6 +303,17 @@ def test_simulate_and_liveness_work_without_a_translation(run):
     assert run(stuck, nodes=1).exit_code == 13
 
 
+def test_the_time_limit_ends_a_handler_that_loops(run):
+    assert run(plain("while True:\n    pass"), "--time", "0.2", nodes=1).exit_code == 20
+
+
+def test_ci_checks_untranslated_code_every_time(run, tmp_path):
+    text = plain("self.weight /= 4", claim="n.weight > 0.1")
+    assert run(text, nodes=2, command="ci").exit_code == 12
+    again = CliRunner().invoke(main, ["ci", str(tmp_path)])
+    assert (again.exit_code, "cached" in again.output) == (12, False)
+
+
 def test_bound_still_needs_the_translation(run):
     result = run(plain("pass"), command="bound")
     assert (result.exit_code, "BP105" in result.output) == (65, True)
