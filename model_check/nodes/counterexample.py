@@ -81,7 +81,7 @@ class _Planner:
             elif node >= 0:
                 real = graph.node_image(node, back), messages(new), graph.images(target)[back]
                 found.append(Phase(*real, messages(known)))
-            elif known:
+            else:
                 found.append(Phase(-1, new, -1, messages(known)))
         return found, sorted(
             (graph.images(x)[back] for x in locals_), key=graph.node_of.__getitem__

@@ -375,13 +375,13 @@ class DecoupledSearch:
 
     def list_phases(self, found: Combination) -> list[Phase]:
         """Return the loud steps that lead to a combination. A phase of the node -1 has only a
-        permutation and a network: one is first, and one follows the last stored state."""
+        permutation, or else the network of the last stored state."""
         phases = [] if found.node < 0 else [self._phase(found.state, found.node, found.step)]
         state = found.state
         phases.append(Phase(-1, frozenset(), -1, self._messages(state + at.NETWORK)))
         while state:
             parent, node, step, turn = self._h.words[state + at.PARENT : state + at.SETS].tolist()
-            phases.append(Phase(-1, frozenset(), -1, frozenset(), turn))
+            phases += [Phase(-1, frozenset(), -1, frozenset(), turn)] if turn else []
             if parent:
                 taken = (
                     self._saturating_phases(parent)

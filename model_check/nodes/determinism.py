@@ -10,7 +10,6 @@ import ast
 import dataclasses
 import dis
 import inspect
-import logging
 import random
 import sys
 from collections import deque
@@ -199,8 +198,9 @@ class PythonChecks(DeterminismChecks):
 
     def applying(self) -> AbstractContextManager[object]:
         with ExitStack() as stack:
-            stack.callback(logging.disable, logging.root.manager.disable)
-            logging.disable()  # the calls are not those of a behaviour
+            if logging := sys.modules.get("logging"):  # the calls are not those of a behaviour
+                stack.callback(logging.disable, logging.root.manager.disable)
+                logging.disable()
             stack.enter_context(self._orders.controlling(self._functions))
             return stack.pop_all()
 

@@ -46,7 +46,7 @@ class Orders:
     iterated over, and ``met_dict`` whether one was a dict."""
 
     def __init__(self, *, permutes_dicts: bool) -> None:
-        self._unordered = (set, frozenset, *(DICTS if permutes_dicts else ()))
+        self._unordered: Any = (set, frozenset, *(DICTS if permutes_dicts else ()))
         self.turn = self.largest = 0
         self.met_dict = False
 

@@ -431,4 +431,4 @@ class _ListedSet(Set[Any]):
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Set) and len(self) == len(other) and all(x in other for x in self)
 
-    __hash__ = Set.__hash__
+    __hash__ = None  # as in the base class

@@ -19,7 +19,7 @@ from ballotproof.model_check.nodes import search as reduced
 from ballotproof.model_check.nodes.decoupled import load_kernel
 from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.spec.lang.cluster_options import with_faults
-from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.errors import InternalError, SpecError
 
 from .generated_nodes import load_generated
 
@@ -111,7 +111,12 @@ if __name__ == "__main__":
     kinds = Counter()
     with tempfile.TemporaryDirectory() as name:
         for number in itertools.count(int(sys.argv[2]) if sys.argv[2:] else 0):
-            kinds[compare(number, Path(name))] += 1
+            try:
+                kinds[compare(number, Path(name))] += 1
+            except (AssertionError, InternalError) as error:
+                print(f"seed {number} differs: {error!r}", flush=True)
+                kinds["different"] += 1
             if kinds.total() - kinds["too large"] == int(sys.argv[1]):
                 break
-    print("no difference:", dict(kinds))
+    print(dict(kinds))
+    sys.exit(bool(kinds["different"]))

@@ -314,6 +314,26 @@ def test_ci_checks_untranslated_code_every_time(run, tmp_path):
     assert (again.exit_code, "cached" in again.output) == (12, False)
 
 
+@pytest.mark.usefixtures("always_reduced")
+def test_a_step_out_of_the_constraint_comes_last_even_if_nothing_was_sent(run):
+    text = """
+    class Peer(Node[Id, int]):
+        count: int = 0
+        def on_request(self, request: Go) -> None:
+            self.count += 1
+
+    class Whole(Cluster[Peer]):
+        @constraint
+        def few(self) -> bool:
+            return all(n.count <= 1 for n in self.nodes.values())
+
+        @invariant
+        def total(self) -> bool:
+            return sum(n.count for n in self.nodes.values()) <= 2
+    """
+    assert run(text, nodes=2).output.startswith("total violated in 3 steps")
+
+
 def test_bound_still_needs_the_translation(run):
     result = run(plain("pass"), command="bound")
     assert (result.exit_code, "BP105" in result.output) == (65, True)
