@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import logging
+import sys
 from collections.abc import Callable
 from typing import Any
 
@@ -16,6 +16,8 @@ LEVELS = ("debug", "info", "warning", "error", "critical")
 
 def is_logger(value: object) -> bool:
     """Return whether the ``LEVELS`` of this object only write to a log."""
+    if (logging := sys.modules.get("logging")) is None:  # it is slow to load
+        return False
     return value is logging or type(value) in (logging.Logger, logging.RootLogger)
 
 
