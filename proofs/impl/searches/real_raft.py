@@ -9,9 +9,10 @@ from __future__ import annotations
 from functools import cache
 from typing import Any
 
+from msgspec.structs import replace
+
 from ....impl.core import Deliver, Persist, Receive, Send, SetTimer, TimerExpired
-from ....impl.raft import records, restart, step
-from ....impl.raft.config import Config
+from ....impl.raft import config, records, restart, step
 from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import Entry, Log
 from ....impl.raft.requests import Applied, ChangeMembership, Compact, Propose, Remove, Restored
@@ -28,16 +29,8 @@ class Id(Sort, prefix="s"):
 
 
 @cache
-def settings(*, pre_vote: bool, window: int) -> Config:
-    return Config(
-        most_entries=2 if window else 1,
-        window=window,
-        backtrack=window > 0,
-        pre_vote=pre_vote,
-        check_quorum=False,
-        chunk_bytes=1,
-        keep_entries=0,
-    )
+def settings(*, pre_vote: bool, window: int) -> config.Config:
+    return replace(config.FIGURE_2, pre_vote=pre_vote, window=window)
 
 
 class RaftNode(Node[Id, Any]):
@@ -48,7 +41,7 @@ class RaftNode(Node[Id, Any]):
     """The length of a log, in which each leader's first entry is empty."""
     pre_vote = Const[bool]()
     window = Const[int]()
-    """Above 0, messages also carry two entries, and rejections carry hints."""
+    """Above 0, a leader sends so many messages with entries before it waits for a reply."""
 
     disk: Durable[records.Durable] = records.Durable()
     server: Any = None
@@ -60,9 +53,9 @@ class RaftNode(Node[Id, Any]):
     """All that it has ever applied; of an entry in a snapshot, the term."""
 
     def on_start(self) -> None:
-        config = settings(pre_vote=self.pre_vote, window=self.window)
+        chosen = settings(pre_vote=self.pre_vote, window=self.window)
         founders = Configuration(tuple(range(len(Id))))
-        self.carry_out(*restart.recovered(self.me.index, founders, self.disk, config))
+        self.carry_out(*restart.recovered(self.me.index, founders, self.disk, chosen))
 
     def on_message(self, sender: Id, message: Any) -> None:
         self.handle(Receive(sender.index, message))
