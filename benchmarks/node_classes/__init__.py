@@ -1,0 +1,1 @@
+"""Node classes on which `benchmarks.nodes` times the reduced search."""
