@@ -26,6 +26,9 @@ ATTEMPTS = (
 )
 """Whether Z3 is given the guard, whether it builds models, and its limit in resource units."""
 
+MOST_LINKS_WITH_MODELS = 300
+"""In a larger proof of code, Z3 may not return from building a model, whatever its limit."""
+
 
 def add_links(
     statement: CertificateTransitionSystem,
@@ -43,9 +46,13 @@ def add_links(
 
     # On the large formulas of a core, building models can take minutes within that limit.
     attempts = ATTEMPTS[:-1] if statement.style.by_reads else ATTEMPTS
+    needed = needed_links(entries)
+    may_build_models = not statement.style.by_reads or len(needed) <= MOST_LINKS_WITH_MODELS
 
     def prove(place: str, name: str, converse: bool, premises: Premises) -> dict[str, Any] | None:
         for seed, (guarded, models, resources) in enumerate(attempts):
+            if models and not may_build_models:
+                continue
             query = statement.link_query(place, name, converse=converse, guarded=guarded)
             instances = instantiator.find_refuting_instantiations(
                 query, statement.style, resources=resources, seed=seed, models=models
@@ -56,7 +63,7 @@ def add_links(
 
     tasks: dict[tuple[str, str], Callable[[], dict[str, Any] | None]] = {
         (place, name): partial(prove, place, name, converse, premises)
-        for (place, name), converse in needed_links(entries).items()
+        for (place, name), converse in needed.items()
         if (premises := system.link(place, name, converse)) is not None
     }
     entry_of = {entry["obligation"][2]: entry for entry in entries}
