@@ -87,8 +87,11 @@ def refuse_namesakes(kinds: Iterable[Any]) -> None:
 
 
 def has_own_equality(kind: Any) -> bool:
-    """Return whether two records of this type can be equal although their fields differ."""
-    cls = split_type(kind)[0]
+    """Return whether two values of this type can be equal although they are stored differently."""
+    cls, parts = split_type(kind)
+    if cls is Union:  # named tuples of two classes can be equal, and so can True and 1
+        classes = [x for x, _ in map(split_type, parts) if isinstance(x, type)]
+        return any(sum(issubclass(x, base) for x in classes) > 1 for base in (tuple, int, str))
     if field_types(kind) is None:
         return False
     if dataclasses.is_dataclass(cls) and not all(x.compare for x in dataclasses.fields(cls)):

@@ -8,14 +8,15 @@ into the tree is then copied, so that no two places share an object, as in the c
 from __future__ import annotations
 
 import copy
+import json
 from collections import deque
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cache
-from itertools import count, islice
+from itertools import count, islice, permutations
 from operator import is_not
-from typing import Any
+from typing import Any, Union
 
 from msgspec import Struct
 from msgspec.structs import force_setattr
@@ -23,7 +24,7 @@ from msgspec.structs import force_setattr
 from ....model_check.observed.logs.typed_json import MAPPINGS, SETS, field_types, split_type
 from ....spec.lang.values import Map
 from .patches import Differ, Edit, Path, alternative_of, keeps_order
-from .schema import reachable_types
+from .schema import has_own_equality, reachable_types
 from .tracked import ABSENT, TRACKED, Splice, WriteLog, items_between
 
 __all__ = ["NodeFields"]
@@ -39,6 +40,21 @@ def _is_mutable(cls: Any) -> bool:
 @cache
 def _holds_mutable(kind: Any) -> bool:
     return any(_is_mutable(split_type(x)[0]) for x in reachable_types([kind]))
+
+
+def _defeats_patches(kind: Any) -> bool:
+    """Return whether a key may be stored differently from an equal one, or the class of a mutable
+    value may fit two members of a union."""
+    cls, parts = split_type(kind)
+    if cls in (*SETS, *MAPPINGS):
+        return any(map(has_own_equality, reachable_types(parts[:1])))
+    for one, other in permutations(parts if cls is Union else (), 2):
+        own, base = split_type(one)[0], split_type(other)[0]
+        family: Any = next((x for x in (SETS, MAPPINGS) if base in x), base)
+        if _holds_mutable(one) and isinstance(own, type) and isinstance(family, type | tuple):
+            if issubclass(own, family):
+                return True
+    return False
 
 
 @dataclass(slots=True, eq=False)
@@ -76,6 +92,10 @@ class NodeFields:
         self.distrusts_barrier = distrusts_barrier
         classes = {split_type(x)[0] for x in reachable_types(kinds.values())}
         self._record_classes = [x for x in classes if _is_mutable(x) and x not in TRACKED]
+        self._stored_whole = {
+            x for x in durable if any(map(_defeats_patches, reachable_types([kinds[x]])))
+        }
+        """The durable fields that stay outside the tree. Each step works on a copy of them."""
         self._places: dict[int, _Place] = {}
         self._log, self._before = WriteLog(self._places), dict[str, Any]()
         self._ranks = count()
@@ -89,6 +109,8 @@ class NodeFields:
     def step(self) -> Iterator[None]:
         """Log the changes inside the block. Afterwards call :meth:`commit` or :meth:`undo`."""
         self._log, self._before = WriteLog(self._places), dict(vars(self.node))
+        for name in self._stored_whole:
+            self._adopt_field(name)
         if not self.distrusts_barrier:
             with self._log.recording(self._record_classes):
                 yield
@@ -143,7 +165,13 @@ class NodeFields:
         for name in assigned:
             if name in self.durable:
                 self.last_field, new = name, getattr(self.node, name)
-                edits += self.differ.between(before[name], new, self.kinds[name], (name,))
+                kind, encode = self.kinds[name], self.differ.encode
+                if name not in self._stored_whole:
+                    edits += self.differ.between(before[name], new, kind, (name,))
+                elif json.dumps(data := encode(new, kind)) != json.dumps(
+                    encode(before[name], kind)
+                ):
+                    edits.append(((name,), "put", data))
         for name in assigned:
             self._release(before[name])
             self._adopt_field(name)
@@ -191,9 +219,16 @@ class NodeFields:
 
     # ----------------------------------------------------------------------------- the tree
     def _adopt_field(self, name: str) -> None:
-        setattr(
-            self.node, name, self._adopt(getattr(self.node, name), self.kinds[name], None, name)
-        )
+        value = getattr(self.node, name)
+        if name in self._stored_whole:
+            setattr(self.node, name, copy.deepcopy(value))
+        else:
+            setattr(self.node, name, self._adopt(value, self.kinds[name], None, name))
+
+    def _unshare(self, value: Any) -> Any:
+        """Return a value for a place that is not watched. It must not be an object of the tree,
+        which would be released when that place gets another value."""
+        return copy.deepcopy(value) if id(value) in self._places else value
 
     def _adopt(self, value: Any, kind: Any, parent: _Place | None, key: Any) -> Any:
         """Return a copy of a value for a place in the tree, or the value itself if it is immutable.
@@ -203,19 +238,19 @@ class NodeFields:
         if cls is frozenset and isinstance(value, set):
             return frozenset(value)
         if not _holds_mutable(kind) or cls is frozenset:
-            return value
+            return self._unshare(value)
         is_durable = key in self.durable if parent is None else parent.is_durable
         family = next((x for x in (SETS, MAPPINGS) if cls in x), cls)
         is_exact = type(value) in (cls, TRACKED.get(cls))
         if not (is_exact or (is_durable and isinstance(family, type | tuple))):
-            return value
+            return self._unshare(value)
         depth = 0 if parent is None else parent.depth + 1
         place = _Place(None, kind, parent, key, is_durable, depth)
         if (fields := field_types(kind)) is not None:
             inside = {x: self._adopt(getattr(value, x), y, place, x) for x, y in fields.items()}
             place.value = _copy_record(value, inside)
         elif not parts:
-            return value
+            return self._unshare(value)
         elif cls in MAPPINGS:
             entries = dict(value.items())
             if _holds_mutable(parts[1]):
