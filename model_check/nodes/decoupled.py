@@ -35,7 +35,7 @@ FUNCTIONS = ("add_edges", "add_initial_state", "explore", "find_steps", "reserve
 
 @cache
 def load_kernel(*, native: bool = True, cached: bool = True) -> Code:
-    """Return the kernel as machine code. Without LLVM, as in a browser, CPython runs it."""
+    """Return the kernel as native code. Without LLVM, as in a browser, CPython runs it."""
     constants = "".join(f"{k} = {x}\n" for k, x in vars(at).items() if k.isupper())
     source = constants + join_kernel_sources("interned_sets", "decoupled")
     if native:

@@ -45,7 +45,7 @@ ADVICE = {
     "a random source": "draw only the delay in a call of set_timer(), or let a request carry it",
 }
 REPEAT_FIRST, REPEAT_EVERY = 64, 61
-"""The first calls, and every so many later ones, are repeated."""
+"""The first calls, and a sample of the later ones, are repeated."""
 
 
 class DictOrderMatters(Exception):

@@ -41,7 +41,7 @@ class RaftNode(Node[Id, Any]):
     """The length of a log, in which each leader's first entry is empty."""
     pre_vote = Const[bool]()
     window = Const[int]()
-    """Above 0, a leader sends so many messages with entries before it waits for a reply."""
+    """If above 0, how many messages with entries a leader sends before it waits for a reply."""
 
     disk: Durable[records.Durable] = records.Durable()
     server: Any = None
