@@ -37,6 +37,7 @@ from ..ir import sorts as ir
 from ..ir.sorts import NEVER, is_subsort
 from ..ir.walk import statements_in
 from .analysis.cross_step_aliases import CrossStepSharingFacts
+from .analysis.stand_ins import refuse_inexact_equality
 from .annotations import AnnotationTranslator
 from .coercion import show_sort, try_coerce
 from .diagnostics.advice import (
@@ -274,6 +275,7 @@ class MethodContext:
         """Return the sort of the elements of a set. **Errors** BP340 if they are mutable."""
         if not is_hashable(sort):
             raise self.make_error(Diagnostic.UNHASHABLE, node, type=sort)
+        refuse_inexact_equality(self, sort, sort, node)
         return sort
 
     def refuse_unhashable_lookup(self, sort: ir.Sort, node: ast.AST) -> None:
@@ -281,6 +283,7 @@ class MethodContext:
         if can_hashing_raise(sort):
             what = f"looking for a value of type {show_sort(sort)} in a set or dict"
             raise self.unsupported_error(node, what, "it cannot be hashed; use tuples, not lists")
+        refuse_inexact_equality(self, sort, sort, node)
 
     def refuse_repeated_mutable_object(self, e: n.Expr, node: ast.AST, instead: str) -> None:
         """Refuse to put one mutable object into many places."""

@@ -11,6 +11,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..analysis.stand_ins import refuse_inexact_equality
 from ..builders import (
     fresh_variable,
     make_generator,
@@ -403,6 +404,7 @@ def translate_count_or_index(
     given, at, of = translate_immutable_value(m, argument, scope), m.span(node), items.sort.of
     if join_sorts(given.sort, of) != of or has_unknown_element_sort(of):
         raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
+    refuse_inexact_equality(m, given.sort, of, node)
     i = fresh_variable(scope, "i", ir.INT, at)
     indices = n.Range(make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
     op, body = (n.FoldOp.SUM, make_int_literal(1, at)) if name == "count" else (n.FoldOp.MIN, i)

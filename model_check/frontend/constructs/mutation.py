@@ -9,6 +9,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import subexpressions
 from ..analysis.local_uses import METHODS
+from ..analysis.stand_ins import refuse_inexact_equality
 from ..builders import (
     fresh_variable,
     make_assertion,
@@ -254,6 +255,7 @@ def _translate_set_mutation(
     m, of, at, frozen = c.m, c.of, c.at, ir.SetSort(sort.of)
     if name == "add":
         x = c.translate_stored_value(argument, sort.of)
+        refuse_inexact_equality(m, sort.of, sort.of, argument)
         return c.assign_new_value(n.WithElement(of, x, sort, span=at), x)
     if name in ("discard", "remove"):
         given = translate_immutable_value(m, argument, c.scope)
@@ -401,6 +403,7 @@ def translate_item_or_attribute_assignment(
             translate_map_key(m, target.slice, sort, scope),
             c.translate_stored_value(value, sort.value),
         )
+        refuse_inexact_equality(m, sort.key, sort.key, target.slice)
         new = make_dict_with_entry(underlying_map(m.declared, of) or of, key, x, scope, at)
         if isinstance(sort, DictSort) and sort.is_map:  # a Map gains no keys
             new = make_let_expression(scope, make_dict_lookup(m, of, key, scope, at), lambda _: new)
