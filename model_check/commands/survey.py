@@ -119,8 +119,7 @@ def run_survey(options: Options) -> int:
     for result in run_models("check", [*real, *found]):
         table[result.module].explored.append(result)
     if not was_any_run_interrupted(table):
-        asked = [f for f in found if not properties_if_all_unsupported(f.model)]
-        for result in run_models("bound", asked):
+        for result in run_models("bound", [f for f in found if suits_bounded_check(f)]):
             table[result.module].bounded.append(result)
     if not was_any_run_interrupted(table):
         run = ProofRun(replace(options, quiet=False), progress)
@@ -147,6 +146,13 @@ def run_survey(options: Options) -> int:
             f"{counts} left out; --all takes {'them' if sum(slow.values()) > 1 else 'it'} too"
         )
     return int(code)
+
+
+def suits_bounded_check(found: FoundModel) -> bool:
+    """A formula has a variable for each value of a node, and the node bases have too many."""
+    if any(x.__module__.startswith(f"{SPEC}.nodes.") for x in found.model.protocol.__mro__):
+        return False
+    return not properties_if_all_unsupported(found.model)
 
 
 def proofs_for_models(found: Sequence[FoundModel], options: Options) -> list[FoundProof]:
