@@ -18,7 +18,8 @@ STDLIB, PACKAGES = (str(Path(sysconfig.get_path(name)).resolve()) for name in ("
 UNNEEDED = (
     "_pydatetime", "_pydecimal", "_pyio", "_pyrepl/", "_strptime", "argparse", "asyncio/",
     "bdb", "cProfile", "calendar", "cmd", "compileall", "concurrent/", "configparser", "csv",
-    "ctypes/", "dbm/", "doctest", "email/", "encodings/cp", "encodings/iso", "encodings/k",
+    "ctypes/_aix", "ctypes/macholib/", "ctypes/util", "ctypes/wintypes",
+    "dbm/", "doctest", "email/", "encodings/cp", "encodings/iso", "encodings/k",
     "encodings/mac", "fileinput", "ftplib", "gettext", "html/parser", "http/", "imaplib",
     "importlib/metadata", "ipaddress", "logging/", "mailbox", "mimetypes", "modulefinder",
     "multiprocessing/", "ntpath", "optparse", "pdb", "pickletools", "plistlib", "poplib", "profile",

@@ -153,12 +153,16 @@ def search_within_budget(
     **Errors** RuntimeErrorFound.
     """
     search = _BudgetedSearch(system, claims, context)
-    search.most_states, search.until_cpu_s = most_states, time.thread_time() + most_cpu_s
+    search.most_states, search.until_cpu_s = most_states, _thread_cpu_s() + most_cpu_s
     search.most_steps = most_steps
     try:
         return search.run()
     except _SearchBudgetExceeded:
         return None
+
+
+def _thread_cpu_s() -> float:
+    return getattr(time, "thread_time", time.process_time)()  # a browser has no threads
 
 
 class _SearchBudgetExceeded(Exception):
@@ -177,7 +181,7 @@ class _BudgetedSearch(BreadthFirstSearch):
         if found.transitions > self.most_steps / 20 and self._depth != len(found.levels):
             self._depth = len(found.levels)
             is_large |= estimate_steps_from_growth(found) > 3 * self.most_steps
-        if is_large or time.thread_time() > self.until_cpu_s:
+        if is_large or _thread_cpu_s() > self.until_cpu_s:
             raise _SearchBudgetExceeded
         super().report_progress()
 

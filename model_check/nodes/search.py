@@ -19,6 +19,7 @@ from ...spec.lang.errors import SpecError
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import LimitReached, Path, Search, SearchContext, StopReason
 from ..native.kernels import decoupled_layout as at
+from ..native.machine.interpreted import InterpretedProgram
 from .counterexample import Goal, find_behaviour
 from .decoupled import Combination, DecoupledSearch, TooNarrow
 from .predicates import Predicate
@@ -35,6 +36,8 @@ __all__ = ["ReducedSearch"]
 
 # Work is counted in units of about a microsecond.
 CALL, ENTRY, LOCAL, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 1, 25, 10, 25, 0.1, 0.02
+INTERPRETED = 100
+"""How many times as long the kernel takes in Python."""
 TURN = 20_000
 HEAD_START = 100_000
 """The complete search has this much work to itself, which is all that most models need."""
@@ -88,6 +91,7 @@ class ReducedSearch(Search):
         self.moves: dict[Path, list[Move]] = {}
         self.failing_move: Move | None = None
         """The step after the current path that raises an error, if one does."""
+        self._effort = EFFORT * (INTERPRETED if isinstance(code, InterpretedProgram) else 1)
         self._counted = 0.0
         self._pool: Executor | None = None
         self._merged: _Task | None = None
@@ -105,7 +109,7 @@ class ReducedSearch(Search):
 
     def explore(self) -> None:
         with ExitStack() as stack:
-            if self.threads > 1:
+            if self.threads > 1 and not isinstance(self._code, InterpretedProgram):
                 from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # slow to load
 
                 self._pool = stack.enter_context(ThreadPoolExecutor(self.threads - 1))
@@ -146,7 +150,7 @@ class ReducedSearch(Search):
         """Let other searches go on during a turn, as far as they can without Python. With one
         thread they do so before it, so that the results are the same."""
         waiting = [(x, x.search.count(at.EFFORT)) for x in tasks if x is not None]
-        runs = [partial(x.search.run_kernel, int(TURN / EFFORT)) for x, _ in waiting]
+        runs = [partial(x.search.run_kernel, int(TURN / self._effort)) for x, _ in waiting]
         futures = [run() if self._pool is None else self._pool.submit(run) for run in runs]
         try:
             yield
@@ -154,7 +158,7 @@ class ReducedSearch(Search):
             for future in filter(None, futures):
                 future.result()
         for task, effort in waiting:
-            task.charge(EFFORT * (task.search.count(at.EFFORT) - effort))
+            task.charge(self._effort * (task.search.count(at.EFFORT) - effort))
         self.finish()
 
     def _advance_complete_search(self) -> bool:
@@ -196,11 +200,11 @@ class ReducedSearch(Search):
             search = task.search
             effort, loaded = search.count(at.EFFORT), search.loaded
             try:
-                found = search.advance(int(TURN / EFFORT))
+                found = search.advance(int(TURN / self._effort))
             except TooNarrow:
                 task.search = task.start()
                 continue
-            in_kernel += (spent := EFFORT * (search.count(at.EFFORT) - effort))
+            in_kernel += (spent := self._effort * (search.count(at.EFFORT) - effort))
             self._counted += spent + LOAD
             self._counted += LOAD * (search.loaded - loaded) + EVALUATION * len(found)
             for i, combination in enumerate(found):

@@ -66,6 +66,12 @@ def _find_differences(
                     yield f"{name}.{member}", getattr(b, "fget", b)
 
 
+def _without_positions(code: CodeType) -> CodeType:
+    """Stored bytecode may lack columns, as under PYTHONNODEBUGRANGES and in the playground."""
+    constants = (_without_positions(x) if isinstance(x, CodeType) else x for x in code.co_consts)
+    return code.replace(co_linetable=b"", co_consts=tuple(constants))
+
+
 def _is_same(old: Any, new: Any, module: ModuleType) -> bool:
     """Whether two executions of one text can have made these two objects."""
     if isinstance(old, property) and isinstance(new, property):
@@ -75,7 +81,7 @@ def _is_same(old: Any, new: Any, module: ModuleType) -> bool:
     if isinstance(old, FunctionType) and isinstance(new, FunctionType):
         is_own = old.__code__.co_filename == module.__file__
         return (
-            old.__code__ == new.__code__
+            _without_positions(old.__code__) == _without_positions(new.__code__)
             and (new.__globals__ is vars(module) or not is_own)
             and repr((old.__defaults__, old.__kwdefaults__))
             == repr((new.__defaults__, new.__kwdefaults__))

@@ -17,6 +17,7 @@ from .browser import (
     with_modules,
     with_playground,
 )
+from .pages import ROOT
 
 pytestmark = with_playground
 
@@ -136,6 +137,29 @@ def test_an_exercise_is_marked_in_the_page(tab, site):
     tab.keyboard.type("require(m.number > self.number[m.dest])")
     press(exercise, "Check")
     expect(exercise.locator(".result > .mark")).to_have_text("✓ Solved.")
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_three_nodes_of_paxos_are_searched_to_the_end_in_the_page(tab, site):
+    tab.goto(f"{site}/playground.html")
+    append(tab, "")
+    tab.locator(".cm-content").press("Control+A")
+    tab.keyboard.insert_text((ROOT / "benchmarks/node_classes/lean_paxos.py").read_text())
+    press(tab, "Check")
+    says(tab, "Checking")
+    expect(tab.locator(".bp-edit > .message")).not_to_contain_text("Checking", timeout=600_000)
+    result = tab.locator(".result").text_content()
+    assert "holds for Id=3" in result
+    assert "reduced search" in result
+
+
+def test_node_code_is_checked_in_the_page(tab, site):
+    tab.goto(f"{site}/playground.html")
+    tab.get_by_label("Example").select_option("examples.election")
+    expect(tab.locator(".cm-content")).to_contain_text("import")
+    press(tab, "Check")
+    says(tab, "violated")
 
 
 def test_a_damaged_link_is_refused(tab, site):
