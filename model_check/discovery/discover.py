@@ -421,7 +421,8 @@ def find_protocol(source: str) -> type[Protocol]:
 def _matches_module(pattern: str, module: str) -> bool:
     """Whether a pattern matches a module's dotted name, its last component or its folder."""
     dotted = pattern.replace("/", ".")
-    last = module if module.startswith("impl.") else module.rpartition(".")[2]  # a core's in full
+    needs_folder = module.startswith(("impl.", "nodes."))  # `raft` alone names the family
+    last = module if needs_folder else module.rpartition(".")[2]
     return (
         fnmatch.fnmatchcase(module, dotted)
         or fnmatch.fnmatchcase(last, dotted)
