@@ -22,21 +22,28 @@ import typing
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ....spec.lang.errors import SpecError
 from ....spec.lang.instantiation import Instantiation, instantiation_of
 from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
 
-if TYPE_CHECKING:
-    from ..context import MethodContext
-
 __all__ = ["find_inexact_uses", "refuse_inexact_equality", "refuse_inexact_truth"]
 
 SCALARS = (int, bytes, str)
 CONSUMERS = ("tuple", "list", "set", "frozenset", "sorted", "any", "all", "sum", "min", "max")
 """The built-in functions that read an iterable once."""
+
+
+class _Method(typing.Protocol):
+    """The part of a ``MethodContext`` that is needed here. Its module imports this one."""
+
+    method: Callable[..., Any]
+    node: Any
+    declared: Any
+
+    def unsupported_error(self, node: ast.AST, what: str, advice: str = "") -> SpecError: ...
 
 
 @dataclass
@@ -51,7 +58,7 @@ class _StandIns:
     aliases: set[str] = field(default_factory=set)
 
 
-def _stand_ins_in(m: MethodContext) -> _StandIns | None:
+def _stand_ins_in(m: _Method) -> _StandIns | None:
     made = instantiation_of(m.method)
     found = None if made is None else _collect_stand_ins(made, len(made.instances))
     return None if found == _StandIns() else found
@@ -121,7 +128,7 @@ def _mentions(hint: ast.expr | str | None, aliases: set[str]) -> bool:
 
 
 # ---------------------------------------------------------------------------- truth and equality
-def _classes_in(m: MethodContext, sort: ir.Sort, *, nested: bool) -> Iterator[type[Any]]:
+def _classes_in(m: _Method, sort: ir.Sort, *, nested: bool) -> Iterator[type[Any]]:
     """Yield the classes that a value may have. ``nested`` adds those in tuples and collections."""
     parts: tuple[ir.Sort, ...] = ()
     if isinstance(sort, ir.OptionSort):
@@ -138,7 +145,7 @@ def _classes_in(m: MethodContext, sort: ir.Sort, *, nested: bool) -> Iterator[ty
         yield from _classes_in(m, part, nested=nested)
 
 
-def refuse_inexact_truth(m: MethodContext, sort: ir.Sort, node: ast.expr) -> None:
+def refuse_inexact_truth(m: _Method, sort: ir.Sort, node: ast.expr) -> None:
     """Refuse to test the truth of a value that is a number, bytes or a tuple in the real code."""
     if (found := _stand_ins_in(m)) is None:
         return
@@ -153,7 +160,7 @@ def refuse_inexact_truth(m: MethodContext, sort: ir.Sort, node: ast.expr) -> Non
             )
 
 
-def refuse_inexact_equality(m: MethodContext, a: ir.Sort, b: ir.Sort, node: ast.AST) -> None:
+def refuse_inexact_equality(m: _Method, a: ir.Sort, b: ir.Sort, node: ast.AST) -> None:
     """Refuse to compare values whose stand-ins may be equal when they are not, or the reverse."""
     if (found := _stand_ins_in(m)) is None:
         return
@@ -171,7 +178,7 @@ def refuse_inexact_equality(m: MethodContext, a: ir.Sort, b: ir.Sort, node: ast.
 
 
 # ------------------------------------------------------------------------ classes and containers
-def find_inexact_uses(m: MethodContext) -> Iterator[SpecError]:
+def find_inexact_uses(m: _Method) -> Iterator[SpecError]:
     """Yield an error for each use of a stand-in's class, and each misuse of a container."""
     if (found := _stand_ins_in(m)) is None:
         return
