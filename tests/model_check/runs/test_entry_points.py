@@ -34,13 +34,15 @@ CASES = {
         "reboot() is never called",
     ),
     "dead_action": (
-        with_method(RETIRE, 'require(self.role[n] == "retired")'),
+        with_method(RETIRE, 'require(self.role[n] == "retired")', 'self.role[n] = "retired"'),
         0,
         15,
         "retire was never enabled",
     ),
     "vacuous_premise": (
-        with_invariant('all(False for n in Id if self.role[n] == "retired")'),
+        with_fields(
+            with_invariant("all(False for n in Id if n in self.gone)"), gone=("set[Id]", "set()")
+        ),
         0,
         0,
         "two is vacuous: its premise never holds",

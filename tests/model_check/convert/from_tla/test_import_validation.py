@@ -222,7 +222,7 @@ Inv == \A x \in sent : x.to[2] = N"""
     found = tla_import.import_module_as_inductive_proof(
         DiscoveredTlaModel("It", TlaModel(Path(path)))
     )
-    assert found.import_cross_checked == (405, 21)
+    assert found.import_cross_checked == (413, 21)
 
 
 def test_a_threshold_that_no_literal_shows_is_found(tmp_path):

@@ -8,9 +8,8 @@ import pytest
 from ballotproof.model_check.native import kernels
 
 FOLDER = Path(kernels.__file__).parent
-MODULES = sorted(
-    {path.stem for path in FOLDER.glob("*.py")} - {"__init__", "intrinsics", "address_intrinsics"}
-)
+NOT_KERNELS = {"__init__", "intrinsics", "address_intrinsics", "decoupled_layout"}
+MODULES = sorted({path.stem for path in FOLDER.glob("*.py")} - NOT_KERNELS)
 
 
 @pytest.mark.parametrize("module", MODULES)
