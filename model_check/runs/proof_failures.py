@@ -74,9 +74,11 @@ def format_open_obligations(
 def find_handler(conditions: VerificationConditions, action: str) -> n.Function | None:
     """Return the function of a core after which an action of its cluster model is named."""
     proof = conditions.proof
-    if "step" not in contracts_of(proof.of):
+    if not contracts_of(proof.of):
         return None
-    functions = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
+    every = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
+    # The stand-ins with which `step` is proved have the names of the handlers.
+    functions = (f for f in every if not (f.span and f.span.file.endswith("stages.py")))
     names = (action, f"on_{action}", f"{action}_step", *["recovered"] * (action == "restart"))
     # A function gets a number if an action has taken its name.
     plain = (replace(f, name=re.sub(r"_\d+$", "", f.name)) for f in functions if f.result)
@@ -228,7 +230,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield f"  next: `ballotproof {search} {quote_word(target)}` looks for a real violation"
     elif not asked:
         return
-    elif "step" in contracts_of(found.proof.of):  # a core is too large for `--bounded` or `--auto`
+    elif contracts_of(found.proof.of):  # a core is too large for `--bounded` or `--auto`
         yield "  The code may be wrong, or the lemma may no longer describe it."
         yield f"  next: `ballotproof sweep {quote_word(target)}` looks for a real violation"
     elif all(isinstance(x, RefinementPremise) for x in premises):
