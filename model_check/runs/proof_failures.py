@@ -78,7 +78,7 @@ def find_handler(conditions: VerificationConditions, action: str) -> n.Function 
         return None
     every = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
     # The stand-ins with which `step` is proved have the names of the handlers.
-    functions = (f for f in every if not (f.span and f.span.file.endswith("stages.py")))
+    functions = (f for f in every if not f.span.file.endswith("stages.py"))
     names = (action, f"on_{action}", f"{action}_step", *["recovered"] * (action == "restart"))
     # A function gets a number if an action has taken its name.
     plain = (replace(f, name=re.sub(r"_\d+$", "", f.name)) for f in functions if f.result)
