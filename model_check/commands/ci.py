@@ -184,7 +184,7 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                     continue
                 at = SourceLocation(at.file, definition_line_of(found, file))
                 if isinstance(found, FoundProof) and len(subject.protocol.__bases__) > 1:
-                    from ..runs.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
+                    from ..runs.proving.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
 
                     subject = with_lemmas_first(found).proof
                 if isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model):

@@ -26,7 +26,7 @@ from ..induction.mutation.mutants import generate_mutants
 from ..induction.mutation.result_cache import CachingClassifier
 from ..induction.mutation.search import SearchLimits
 from ..induction.solving.prover import ProverSettings
-from ..runs.prove import ProofResult, cpu_time_s, prove
+from ..runs.proving.prove import ProofResult, cpu_time_s, prove
 from ..support.resources import count_processors
 from ..support.worker_pool import run_in_parallel
 from .common import echo_json, echo_lines

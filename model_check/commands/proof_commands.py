@@ -237,7 +237,7 @@ def prove(**given: Any) -> int:
 def _print_import_timeout_as_json(error: ImportTimeoutError) -> int:
     from ..answers.json_output import error_to_json  # noqa: PLC0415  # keeps --help quick
     from ..induction.bounded.bounded_json import ProofErrorJson  # noqa: PLC0415  # likewise
-    from ..runs.prove_json import ProveRunJson  # noqa: PLC0415  # likewise
+    from ..runs.proving.prove_json import ProveRunJson  # noqa: PLC0415  # likewise
     from .common import echo_json, print_error  # noqa: PLC0415  # likewise
 
     code = int(print_error(error))

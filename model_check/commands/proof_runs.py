@@ -18,8 +18,8 @@ from ..discovery.file_listing import protocols_without_proof
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from ..explore.system import UnusedCodeWarning
 from ..runs.options import Options
-from ..runs.proof_settings import apply_options_to_proof
-from ..runs.proofs import with_lemmas_first
+from ..runs.proving.proof_settings import apply_options_to_proof
+from ..runs.proving.proofs import with_lemmas_first
 from .common import print_error, print_warnings
 from .targets import resolve_targets
 from .tla import given_python_only_flags, reject_options_invalid_for_tla

@@ -18,18 +18,18 @@ from ..induction.bounded.bounded_json import proof_error_to_json
 from ..induction.file_names import unique_file_names
 from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_by_file_suffix
 from ..induction.solving.prover import ProofStatus, ProverSettings
-from ..runs.certify import Certifier, prepend_inherited_proofs
-from ..runs.lemma_inference import (
+from ..runs.options import Options
+from ..runs.proving.certify import Certifier, prepend_inherited_proofs
+from ..runs.proving.lemma_inference import (
     StartingProofFinder,
     validate_inference_options,
     write_inferred_proof,
 )
-from ..runs.options import Options
-from ..runs.proof_details import summarise_needed_lemmas
-from ..runs.proof_report import format_headline, format_proof_report
-from ..runs.proofs import ProofAnswer, ProofRun
-from ..runs.prove import ProofResult
-from ..runs.prove_json import ProofJson, ProveRunJson, answer_to_json
+from ..runs.proving.proof_details import summarise_needed_lemmas
+from ..runs.proving.proof_report import format_headline, format_proof_report
+from ..runs.proving.proofs import ProofAnswer, ProofRun
+from ..runs.proving.prove import ProofResult
+from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
 from .common import (
     default_to_project,
     echo_json,

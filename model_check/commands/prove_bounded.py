@@ -10,8 +10,8 @@ from ..answers.ansi_colours import colouriser_for
 from ..induction.bounded.bounded_json import (
     ProofErrorJson,
 )
-from ..runs.bounded_proofs import BoundedProofRun
 from ..runs.options import Options
+from ..runs.proving.bounded_proofs import BoundedProofRun
 from .common import (
     default_to_project,
     echo_json,

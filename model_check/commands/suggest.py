@@ -27,9 +27,9 @@ from ..induction.inference.proof_source import import_lines
 from ..induction.inference.starting_proof import StartingProof
 from ..induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..induction.solving.prover import ObligationResult, ProverSettings
-from ..runs.infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
-from ..runs.lemma_inference import StartingProofFinder
-from ..runs.prove import prove
+from ..runs.proving.infer import QUERY_RESOURCES, InferenceResult, infer_lemmas_and_prove
+from ..runs.proving.lemma_inference import StartingProofFinder
+from ..runs.proving.prove import prove
 from .common import echo_json, echo_lines
 from .proof_runs import find_target_proofs, run_on_each_proof_catching_errors
 

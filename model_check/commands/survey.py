@@ -35,9 +35,9 @@ from ..discovery.discover import (
 from ..discovery.specification_files import find_specifications
 from ..runs.models import Method
 from ..runs.options import Options
-from ..runs.proof_report import format_headline, format_proof_report
-from ..runs.proofs import ProofAnswer, ProofRun, with_lemmas_first
-from ..runs.prove_json import answer_to_json
+from ..runs.proving.proof_report import format_headline, format_proof_report
+from ..runs.proving.proofs import ProofAnswer, ProofRun, with_lemmas_first
+from ..runs.proving.prove_json import answer_to_json
 from ..support.resources import count_processors
 from .common import (
     default_to_project,

@@ -43,7 +43,7 @@ from ..support.time_limit import Deadline
 from ..support.worker_pool import run_until_deadline
 from .cache_keys import VerdictCacheKeys, open_verdict_cache
 from .options import Options
-from .prove import cross_check_encodings_with_python
+from .proving.prove import cross_check_encodings_with_python
 
 __all__ = ["ComparisonRun", "Failure"]
 

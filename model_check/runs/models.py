@@ -32,7 +32,7 @@ from .settings import (
     search_resources_from_options,
     simulation_settings_from_options,
 )
-from .unaltered_variants import group_by_variant
+from .variant_checks.unaltered_variants import group_by_variant
 
 if TYPE_CHECKING:
     from ..discovery.discover import FoundModel
@@ -98,7 +98,7 @@ class ModelRun:
                 x.outcome.verdict.evidence.remarks.is_translated for x in results if x.outcome
             ):
                 continue  # the test of a change compares the translations
-            from .variants import VariantCheck  # noqa: PLC0415  # only for a variant
+            from .variant_checks.variants import VariantCheck  # noqa: PLC0415  # only for a variant
 
             variant = VariantCheck(
                 results, self.options, self.deadline, stands_for_file=with_listed_models

@@ -27,7 +27,7 @@ from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..explore.search import StopReason
 from .models import check_one_model
 from .options import Options
-from .unaltered_variants import LARGER_INSTANCE
+from .variant_checks.unaltered_variants import LARGER_INSTANCE
 
 __all__ = ["check_and_build_report_entry", "make_error_entries"]
 
@@ -151,8 +151,8 @@ def _check_tla_module_as_entry(
 
 
 def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
-    from .proof_report import format_proof_report, summarise_proof  # noqa: PLC0415  # brings the solver
-    from .proofs import ProofRun, with_lemmas_first  # noqa: PLC0415  # likewise
+    from .proving.proof_report import format_proof_report, summarise_proof  # noqa: PLC0415  # brings the solver
+    from .proving.proofs import ProofRun, with_lemmas_first  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or 1)
     run = ProofRun(options, _start_progress(found.identity, options))

@@ -33,7 +33,7 @@ from ..sweep.strategy import Announce, SearchAttempt
 from .auxiliary import GuaranteeStatus, guarantee_names, mark_as_auxiliary, violates_only_auxiliary
 from .models import is_shipped_model
 from .options import Options
-from .variants import instances_of_other_classes
+from .variant_checks.variants import instances_of_other_classes
 
 __all__ = ["SweepResult", "SweepSettings", "command_line_for_instance", "sweep"]
 

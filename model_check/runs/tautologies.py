@@ -21,9 +21,9 @@ from ..backends.interpret import Interpreter
 from ..discovery.discover import SPEC
 from ..explore.system import UnusedCodeWarning
 from ..frontend.read import read
+from ..induction.validation.random_states import RandomStateGenerator
 from ..ir.sorts import BagSort, MapSort, SetSort, Sort
 from ..ir.walk import fields_read
-from ..validation.proofs.random_states import RandomStateGenerator
 
 if TYPE_CHECKING:
     from ..backends.circuit.unconstrained_states import ValueEnumerator

@@ -33,7 +33,7 @@ from .tautologies import warn_of_tautologies
 
 if TYPE_CHECKING:
     from ..induction.obligations.proof_obligations import VerificationConditions
-    from .prove import ProofResult
+    from .proving.prove import ProofResult
 
 __all__ = [
     "warn_of_unchecked_parts",

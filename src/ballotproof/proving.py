@@ -15,11 +15,11 @@ from .model_check.discovery.discover import FoundProof
 from .model_check.discovery.model_overrides import refuse_fault_arguments
 from .model_check.induction.inference.proof_source import ProofSource
 from .model_check.induction.inference.starting_proof import StartingProof, build_starting_proof
-from .model_check.runs.infer import InferenceResult
 from .model_check.runs.options import Options
-from .model_check.runs.proof_report import format_headline, format_proof_report
-from .model_check.runs.proof_settings import replace_faults, select_goals
-from .model_check.runs.proofs import ProofAnswer, ProofRun, with_lemmas_first
+from .model_check.runs.proving.infer import InferenceResult
+from .model_check.runs.proving.proof_report import format_headline, format_proof_report
+from .model_check.runs.proving.proof_settings import replace_faults, select_goals
+from .model_check.runs.proving.proofs import ProofAnswer, ProofRun, with_lemmas_first
 from .spec.lang.model import Model
 from .spec.lang.network import NetworkModel
 from .spec.lang.proof import Proof

@@ -27,7 +27,7 @@ from ballotproof.model_check.induction import vacuity_witnesses
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec import lang
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError, Unsupported

@@ -18,6 +18,8 @@ from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import SearchContext
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
+from ballotproof.model_check.induction.validation.finite_structure import FormulaNotEvaluableError
+from ballotproof.model_check.induction.validation.formulas import FormulaValidator
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
 from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
@@ -27,8 +29,6 @@ from ballotproof.model_check.native.search.breadth_first_search import search_wi
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.model_check.validation.bit_parallel_simulation import BitParallelSimulation
-from ballotproof.model_check.validation.proofs.finite_structure import FormulaNotEvaluableError
-from ballotproof.model_check.validation.proofs.formulas import FormulaValidator
 from ballotproof.model_check.validation.reference import PythonReference
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import InternalError, SpecError, Unsupported

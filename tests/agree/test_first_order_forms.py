@@ -44,7 +44,7 @@ def test_a_wrong_encoding_is_found_without_translation_validation(
 ) -> None:
     module, function, wrong, seed = FAULTS[name]
     assert "proved" not in list(outcomes(seed))
-    prove = import_module("ballotproof.model_check.runs.prove")
+    prove = import_module("ballotproof.model_check.runs.proving.prove")
     monkeypatch.setattr(prove, "cross_check_encodings_with_python", lambda *_: prove.NOT_VALIDATED)
     monkeypatch.setattr(module, function, wrong)
     with pytest.raises(Disagreement, match="is proved, and false in Python"):

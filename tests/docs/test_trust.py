@@ -9,7 +9,7 @@ ROOT = Path(__file__).resolve().parents[2]
 def test_the_sizes_are_within_a_tenth():
     page = (ROOT / "docs" / "reference" / "trust.md").read_text(encoding="utf-8")
     stated = re.findall(r"^\| `([\w/.]+)` \| ([\d,]+) \|", page, re.MULTILINE)
-    assert len(stated) == 13
+    assert len(stated) == 14
     for part, lines in stated:
         files = [ROOT / part] if part.endswith(".py") else (ROOT / part).rglob("*.py")
         size = sum(len(file.read_bytes().splitlines()) for file in files)

@@ -35,7 +35,7 @@ ROAD = (
     "sweep",
     "observed",
     "induction",
-    "validation.proofs",
+    "induction.validation",
     "convert",
     "runs",
     "commands",

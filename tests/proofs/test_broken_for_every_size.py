@@ -18,7 +18,7 @@ from ballotproof.model_check.induction.mutation.mutant import MutationKind
 from ballotproof.model_check.induction.mutation.mutants import generate_mutants
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.raft.replication import PROOFS
 
 from .broken_raft import BROKEN, Broken

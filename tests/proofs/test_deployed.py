@@ -17,7 +17,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.obligations.refinement import add_refinement_obligations
 from ballotproof.model_check.induction.proof_scope import compute_proof_scope
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.raft import abstract, deployed, membership_single, replication
 from ballotproof.spec.broken import deployed as broken
 from ballotproof.spec.broken.deployed.staged import Staged, staged

@@ -11,7 +11,7 @@ from ballotproof.model_check.frontend.read import refinement_targets
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.obligations.refinement import add_refinement_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.raft import deployed, layers
 from ballotproof.spec.raft.abstract import AbstractRaft
 from ballotproof.spec.raft.deployed import Deployed

@@ -11,7 +11,7 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.paxos import live as paxos
 from ballotproof.proofs.raft import live as raft
 from ballotproof.spec.lang import BagNetwork, Model, Proof, Protocol, action, require

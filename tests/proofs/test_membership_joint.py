@@ -12,7 +12,7 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.proof_reuse import combine_proof_with_variant
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.raft.membership_joint import PROOFS, JointConsensusProof
 from ballotproof.spec.broken import (
     raft_early_joint_exit,

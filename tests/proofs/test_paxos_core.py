@@ -18,7 +18,7 @@ from ballotproof.model_check.induction.solving.prover import Prover, ProverSetti
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.model_check.induction.solving.strategies import default_encoding
 from ballotproof.model_check.induction.vacuity_witnesses import find_non_vacuity_witnesses
-from ballotproof.model_check.validation.proofs.instances import _InstanceValidator
+from ballotproof.model_check.induction.validation.instances import _InstanceValidator
 from ballotproof.proofs.impl.paxos import single_decree as proof
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Execution

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.raft.pipelined_sessions import PROOFS, PipelinedSessionsProof
 from ballotproof.spec.raft.pipelined_sessions import PipelinedSessions, Session
 from ballotproof.spec.raft.sessions import Client

@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 from ballotproof.impl.raft import placed, step
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
-from ballotproof.model_check.runs.proof_failures import find_handler
-from ballotproof.model_check.runs.prove import prove
-from ballotproof.model_check.validation.proofs.contracts import run_contract_tests
+from ballotproof.model_check.induction.validation.contracts import run_contract_tests
+from ballotproof.model_check.runs.proving.proof_failures import find_handler
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.impl import raft as proof
 from ballotproof.proofs.impl.raft_core import instance, stages
 from ballotproof.proofs.impl.raft_core.contract_tests import CONTRACT_TESTS

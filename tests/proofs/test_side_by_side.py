@@ -17,7 +17,7 @@ from ballotproof.impl.paxos.multi import acceptors, messages
 from ballotproof.impl.paxos.multi import step as multi_step
 from ballotproof.impl.raft import log, placed, restart, server, snapshots, step
 from ballotproof.impl.raft.configuration import Configuration
-from ballotproof.model_check.validation.proofs.contracts import run_contract_tests
+from ballotproof.model_check.induction.validation.contracts import run_contract_tests
 from ballotproof.proofs.impl.paxos import multi_contract_tests
 from ballotproof.proofs.impl.raft_core import comparison
 from ballotproof.spec.lang.errors import SpecError
@@ -29,7 +29,7 @@ from .unread_code import CORES, files_of, proof_of, unread_trees
 MEASURE = """
 import json, sys, coverage
 from importlib import import_module
-from ballotproof.model_check.validation.proofs.contracts import run_each_test
+from ballotproof.model_check.induction.validation.contracts import run_each_test
 
 proof = import_module("ballotproof.proofs.impl." + sys.argv[1]).PROOFS[0]
 measured = coverage.Coverage(None, branch=True, config_file=False, include=sys.argv[3:])

@@ -14,7 +14,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.obligations.ranking import add_ranking_obligations
 from ballotproof.model_check.induction.obligations.refinement import add_refinement_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 
 from ..docs.pages import DOCS
 

@@ -22,8 +22,8 @@ from types import CodeType
 
 from ballotproof.impl.host.simulator.runs import KINDS, run_of
 from ballotproof.impl.refine.soak import judged
-from ballotproof.model_check.validation.proofs.contracts import run_each_test
-from ballotproof.model_check.validation.proofs.unread_conditions import unread_functions
+from ballotproof.model_check.induction.validation.contracts import run_each_test
+from ballotproof.model_check.induction.validation.unread_conditions import unread_functions
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiations_of
 

@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import SpecError
 

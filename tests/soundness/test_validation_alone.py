@@ -19,7 +19,7 @@ from ballotproof.model_check.checking.languages.python import LoadedProtocol
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.induction.solving import queries
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs import prove as proving
+from ballotproof.model_check.runs.proving import prove as proving
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
     Map,

@@ -35,6 +35,7 @@ from ...backends.codec import State as PythonState
 from ...explore.reachable import ReachableStates
 from ...explore.system import Transition
 from ...frontend.read import read
+from ...induction.validation.random_states import RandomStateGenerator
 from ...ir import nodes as n
 from ...tla.errors import TlaError
 from ...tla.evaluate.evaluator import Evaluator
@@ -43,7 +44,6 @@ from ...tla.evaluate.values import Value, show
 from ...tla.evaluate.work_budget import BudgetExceeded, check_deadline, limit_work
 from ...tla.system import TlaState, TlaSystem, as_tla_state
 from ...validation.boundary_states import compare_boundary_states
-from ...validation.proofs.random_states import RandomStateGenerator
 from ...validation.reference import PythonReference
 from .admissible_configurations import (
     choose_configurations,

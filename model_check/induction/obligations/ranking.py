@@ -46,7 +46,7 @@ finite behaviour has a fair continuation (machine closure; Abadi and Lamport, "A
 Recipe for Real Time", 1994). A premise that never holds is left to :mod:`..vacuity_witnesses`.
 
 Each premise is a generated step invariant, so the prover, its cache and certificates treat it like
-any other. :mod:`...validation.proofs.rankings` evaluates the same rule in plain Python.
+any other. :mod:`..validation.rankings` evaluates the same rule in plain Python.
 """
 
 from __future__ import annotations

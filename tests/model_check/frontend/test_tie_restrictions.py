@@ -6,7 +6,7 @@ import pytest
 
 from ballotproof import check
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import (
     Model,
     Proof,

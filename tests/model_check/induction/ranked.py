@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ballotproof.model_check.discovery.discover import FoundProof, find_proofs
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import ProofResult, prove
+from ballotproof.model_check.runs.proving.prove import ProofResult, prove
 
 TEMPLATE = """
 from ballotproof.spec.lang import *

@@ -20,7 +20,7 @@ from ballotproof.model_check.induction.lemma_graph import (
 )
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 
 NAMES = "abcdefgh"
 

@@ -26,7 +26,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import (
     generate_obligations,
 )
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.commit.two_phase import TwoPhaseProof
 from ballotproof.spec.commit.transaction_commit import ResourceManager, Status
 from ballotproof.spec.commit.two_phase import Decision, Outcome, Prepared, TwoPhase

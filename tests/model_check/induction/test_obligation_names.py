@@ -14,7 +14,7 @@ from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.proof_reuse import _unchanged_obligations
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 
 SPECIFICATION = """
 from ballotproof.spec.lang import *

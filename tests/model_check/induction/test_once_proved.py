@@ -12,8 +12,8 @@ from ballotproof.model_check.induction.bounded.check_on_instance import check_pr
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.ir.message_absence import find_tests_of_message_absence
-from ballotproof.model_check.runs.proof_details import format_obligation_matrix
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.proof_details import format_obligation_matrix
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import (
     Bag,
     BagNetwork,

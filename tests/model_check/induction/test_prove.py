@@ -19,7 +19,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.solving.strategies import ProofStrategy, default_encoding
 from ballotproof.model_check.native.machine.cache import VARIABLE
-from ballotproof.model_check.runs.prove import ProofResult, prove
+from ballotproof.model_check.runs.proving.prove import ProofResult, prove
 from ballotproof.spec.consensus import Consensus
 from ballotproof.spec.lang import (
     Map,

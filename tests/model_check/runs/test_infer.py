@@ -26,8 +26,8 @@ from ballotproof.model_check.induction.inference.instance_sizes import initial_i
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs import infer
-from ballotproof.model_check.runs.infer import QUERY_RESOURCES, infer_lemmas_and_prove
+from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.proving.infer import QUERY_RESOURCES, infer_lemmas_and_prove
 from ballotproof.spec.lang import (
     Map,
     Protocol,
@@ -345,9 +345,9 @@ def test_what_new_writes_is_proved(
 
 
 def test_the_time_limit_ends_a_phase_that_does_not_poll(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ballotproof.model_check.runs.infer.GRACE_S", 0.05)
+    monkeypatch.setattr("ballotproof.model_check.runs.proving.infer.GRACE_S", 0.05)
     monkeypatch.setattr(
-        "ballotproof.model_check.runs.infer._InferenceRun.run", lambda _: Event().wait(60)
+        "ballotproof.model_check.runs.proving.infer._InferenceRun.run", lambda _: Event().wait(60)
     )
     run = prove(CASES / "views.py", "--time", "0.05")
     assert run.exit_code == 14

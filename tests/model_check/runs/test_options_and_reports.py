@@ -9,7 +9,8 @@ import pytest
 import ballotproof
 from ballotproof.model_check.discovery.discover import import_file
 from ballotproof.model_check.native.search import memory_budget
-from ballotproof.model_check.runs import bounded_proofs, compare, models
+from ballotproof.model_check.runs import compare, models
+from ballotproof.model_check.runs.proving import bounded_proofs
 from ballotproof.model_check.support import shell, worker_pool
 from ballotproof.model_check.support.memory_share import sharing_memory
 

@@ -11,7 +11,7 @@ from ballotproof import check
 from ballotproof.model_check.answers.sequence_chart import SequenceChart
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, protocols_in, shipped_modules
-from ballotproof.model_check.runs.variants import instances_of_other_classes
+from ballotproof.model_check.runs.variant_checks.variants import instances_of_other_classes
 from ballotproof.model_check.sweep.inherited_instances import INSTANCES, inherited_instances
 
 BASE = """

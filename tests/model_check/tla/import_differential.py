@@ -43,6 +43,7 @@ from ballotproof.model_check.convert.from_tla.types import (
     short_error_message,
 )
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.induction.validation.random_states import RandomStateGenerator
 from ballotproof.model_check.tla import syntax as s
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.evaluate.evaluator import Evaluator
@@ -54,7 +55,6 @@ from ballotproof.model_check.tla.evaluate.work_budget import (
 from ballotproof.model_check.tla.large_stack import run_on_large_stack
 from ballotproof.model_check.tla.model.loading import load
 from ballotproof.model_check.tla.system import TlaState, TlaSystem, as_tla_state
-from ballotproof.model_check.validation.proofs.random_states import RandomStateGenerator
 from ballotproof.model_check.validation.reference import PythonReference
 from ballotproof.spec.lang.errors import SpecError
 

@@ -14,8 +14,8 @@ from ballotproof.model_check.induction.bounded.check_on_instance import (
 )
 from ballotproof.model_check.induction.bounded.finite_instance import FiniteInstance
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.validation.bounded import validate_finite_instance
 from ballotproof.model_check.validation.disagreement import Disagreement
-from ballotproof.model_check.validation.proofs.bounded import validate_finite_instance
 from ballotproof.spec.lang import (
     Map,
     Model,

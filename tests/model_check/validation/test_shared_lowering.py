@@ -2,7 +2,7 @@
 
 import pytest
 
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Proof
 
 from ...agree.from_text import PROVING

@@ -41,6 +41,7 @@ from ballotproof.model_check.backends.fol.values import (
 from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.discovery.discover import FoundModel, shipped_models, shipped_proofs
 from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.induction.validation.counting import CountingSymbols
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import (
     MapSort,
@@ -54,7 +55,6 @@ from ballotproof.model_check.ir.sorts import (
 )
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
-from ballotproof.model_check.validation.proofs.counting import CountingSymbols
 from ballotproof.spec.lang.errors import SpecError, Unsupported
 from ballotproof.spec.lang.model import Model
 

@@ -3,7 +3,7 @@
 import pytest
 
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Proof
 from ballotproof.spec.lang.errors import Unsupported
 

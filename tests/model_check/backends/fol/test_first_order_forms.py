@@ -20,8 +20,8 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
 from ballotproof.model_check.induction.vacuity_witnesses import find_non_vacuity_witnesses
-from ballotproof.model_check.runs.prove import prove
-from ballotproof.model_check.validation.proofs.instances import validate_proof
+from ballotproof.model_check.induction.validation.instances import validate_proof
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import Proof
 
 TEXT = """

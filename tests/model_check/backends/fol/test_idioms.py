@@ -15,8 +15,8 @@ from ballotproof.model_check.backends.fol.signature import EncodingOptions
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
-from ballotproof.model_check.validation.proofs.formulas import FormulaValidator
-from ballotproof.model_check.validation.proofs.random_states import RandomStateGenerator
+from ballotproof.model_check.induction.validation.formulas import FormulaValidator
+from ballotproof.model_check.induction.validation.random_states import RandomStateGenerator
 from ballotproof.model_check.validation.reference import PythonReference
 from ballotproof.spec.lang.errors import Unsupported
 

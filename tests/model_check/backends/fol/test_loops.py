@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.breadth_first import breadth_first
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 
 BEGIN = """
 from ballotproof.spec.lang import *

@@ -16,7 +16,7 @@ from ballotproof.model_check.induction.certificates.checker import Rejected, Sys
 from ballotproof.model_check.induction.certificates.produce import produce_certificate
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.model_check.validation.disagreement import Disagreement
 
 from . import everyday

@@ -41,7 +41,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import (
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.show import show_expr, show_stmt
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang.errors import InternalError
 
 HERE = Path(__file__).parent

@@ -20,7 +20,7 @@ from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.proof_reuse import find_existing_proof
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
 from ballotproof.model_check.runs.cache_keys import VerdictCacheKeys, is_cacheable
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.spec.lang import (
     Const,
     Durable,

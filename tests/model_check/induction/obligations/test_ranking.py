@@ -22,9 +22,9 @@ from ballotproof.model_check.induction.certificates import checker
 from ballotproof.model_check.induction.obligations import enabledness, ranking
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.ir import nodes as n
-from ballotproof.model_check.runs.certify import Certifier
-from ballotproof.model_check.runs.prove import prove
-from ballotproof.model_check.runs.prove_json import proof_to_json
+from ballotproof.model_check.runs.proving.certify import Certifier
+from ballotproof.model_check.runs.proving.prove import prove
+from ballotproof.model_check.runs.proving.prove_json import proof_to_json
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.errors import SpecError, Unsupported

@@ -20,7 +20,7 @@ from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import (
 from ballotproof.model_check.induction.obligations import refinement
 from ballotproof.model_check.induction.obligations.enabledness import TRUE
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import ProofResult, prove
+from ballotproof.model_check.runs.proving.prove import ProofResult, prove
 from ballotproof.model_check.validation.disagreement import Disagreement
 from ballotproof.spec.lang import (
     Const,

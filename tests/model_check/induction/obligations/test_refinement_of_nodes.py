@@ -19,7 +19,7 @@ from ballotproof import (
     require,
 )
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.prove import prove
+from ballotproof.model_check.runs.proving.prove import prove
 
 
 class Id(Sort):

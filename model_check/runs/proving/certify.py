@@ -8,15 +8,15 @@ from pathlib import Path
 
 import msgspec
 
-from ...spec.lang.errors import Unsupported, UsageError
-from ..answers.ansi_colours import Colouriser
-from ..answers.phrases import pluralise
-from ..answers.verdict import ExitCode
-from ..discovery.discover import FoundProof, slug_of
-from ..induction.file_names import unique_file_names
-from ..induction.solving.prover import ProverSettings
-from ..support.shell import quote_word
-from ..validation.proofs.instances import validate_proof
+from ....spec.lang.errors import Unsupported, UsageError
+from ...answers.ansi_colours import Colouriser
+from ...answers.phrases import pluralise
+from ...answers.verdict import ExitCode
+from ...discovery.discover import FoundProof, slug_of
+from ...induction.file_names import unique_file_names
+from ...induction.solving.prover import ProverSettings
+from ...induction.validation.instances import validate_proof
+from ...support.shell import quote_word
 from .prove import ProofResult, Report
 
 __all__ = ["CertificateJson", "Certifier", "prepend_inherited_proofs"]
@@ -66,7 +66,7 @@ class Certifier:
     """
 
     def __init__(self, path: Path, found: Sequence[FoundProof]) -> None:
-        from ..induction.certificates.directory import CertificateDirectory  # noqa: PLC0415  # slow
+        from ...induction.certificates.directory import CertificateDirectory  # noqa: PLC0415  # slow
 
         names = [f.identity for f in found]
         stems = unique_file_names(
@@ -79,7 +79,7 @@ class Certifier:
     def certify(self, name: str, p: ProofResult, settings: ProverSettings, report: Report) -> None:
         """**Errors** InternalError when the statement disagrees with plain Python, or the checker
         rejects a complete certificate."""
-        from ..induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
+        from ...induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
 
         if p.code is not ExitCode.HOLDS or p.scope is None:
             self.record_certification_failure(

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 
 import msgspec
 
-from ..answers.verdict import ExitCode
-from ..discovery.discover import FoundProof
-from ..induction.bounded.bounded_json import ProofErrorJson, encode_itf_trace
-from ..induction.solving.prover import ProofStatus
+from ...answers.verdict import ExitCode
+from ...discovery.discover import FoundProof
+from ...induction.bounded.bounded_json import ProofErrorJson, encode_itf_trace
+from ...induction.solving.prover import ProofStatus
 from .certify import CertificateJson
 from .lemma_inference import InferenceJson, inference_to_json
 from .proof_report import violated_invariant_names

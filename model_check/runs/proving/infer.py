@@ -1,6 +1,6 @@
 """Prove a protocol without lemmas from its author: infer them, and hand them to the prover.
 
-This is the driver of ``prove --auto``. The search (:mod:`..induction.inference`) is not trusted:
+This is the driver of ``prove --auto``. The search (:mod:`...induction.inference`) is not trusted:
 its result is the source of a proof, which :func:`.prove.prove` checks like any other. If the prover
 leaves an obligation open, the search learns from a larger instance and tries again.
 """
@@ -17,52 +17,56 @@ from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
-from ...spec.lang.model import Model
-from ..answers.counterexample import Behaviour
-from ..answers.verdict import ExitCode, Unknown, Verdict, violations_of
-from ..checking.check import check
-from ..explore.search import Limits, StopReason
-from ..induction.inference.concrete_replay import (
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
+from ....spec.lang.model import Model
+from ...answers.counterexample import Behaviour
+from ...answers.verdict import ExitCode, Unknown, Verdict, violations_of
+from ...checking.check import check
+from ...explore.search import Limits, StopReason
+from ...induction.inference.concrete_replay import (
     explain_failed_replay,
     models_covering_actions,
     replay_counterexample,
     replay_violation,
 )
-from ..induction.inference.history import declare_histories
-from ..induction.inference.instance_encoding import InstanceSizes
-from ..induction.inference.instance_sizes import (
+from ...induction.inference.history import declare_histories
+from ...induction.inference.instance_encoding import InstanceSizes
+from ...induction.inference.instance_sizes import (
     initial_instance_sizes,
     next_larger_sizes,
     next_smaller_sizes,
     sizes_from_solver_model,
 )
-from ..induction.inference.lemma import Claim
-from ..induction.inference.lemma_cache import LemmaCache
-from ..induction.inference.proof_hints import add_inferred_lemmas, lemmas_by_name, proved_hypotheses
-from ..induction.inference.proof_source import ProofSource
-from ..induction.inference.search import (
+from ...induction.inference.lemma import Claim
+from ...induction.inference.lemma_cache import LemmaCache
+from ...induction.inference.proof_hints import (
+    add_inferred_lemmas,
+    lemmas_by_name,
+    proved_hypotheses,
+)
+from ...induction.inference.proof_source import ProofSource
+from ...induction.inference.search import (
     LemmaSearch,
     RandomWalkViolationError,
     SearchLimits,
     SearchPausedError,
 )
-from ..induction.inference.starting_proof import StartingProof, hints_with_own_invariants
-from ..induction.obligations.proof_obligations import generate_obligations
-from ..induction.solving.prover import ProofStatus, ProverSettings
-from ..induction.solving.queries import QueryEncoder, is_trivially_preserved
-from ..induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
-from ..induction.vacuity_witnesses import (
+from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
+from ...induction.obligations.proof_obligations import generate_obligations
+from ...induction.solving.prover import ProofStatus, ProverSettings
+from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
+from ...induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
+from ...induction.vacuity_witnesses import (
     InvariantViolation,
     NonVacuityEvidence,
     find_non_vacuity_witnesses,
 )
-from ..support.time_limit import interrupt_after
+from ...support.time_limit import interrupt_after
 from .prove import ProofResult, cpu_time_s, prove
 
 if TYPE_CHECKING:
-    from ..sweep.incomplete_searches import ResumableSwarmSearch
+    from ...sweep.incomplete_searches import ResumableSwarmSearch
 
 __all__ = [
     "DEFAULT_SECONDS",
@@ -358,7 +362,7 @@ class _InferenceRun:
 
     @cached_property
     def swarm_search_schedule(self) -> Iterator[ResumableSwarmSearch]:
-        from ..sweep.search_before_proof import schedule_swarm_searches  # noqa: PLC0415  # slow to load
+        from ...sweep.search_before_proof import schedule_swarm_searches  # noqa: PLC0415  # slow to load
 
         restarts = self.start.proof.restarts
         return schedule_swarm_searches(self.start.models, self.conditions.goals, restarts=restarts)

@@ -5,14 +5,14 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 
-from ..answers.ansi_colours import Colouriser
-from ..answers.phrases import pluralise
-from ..answers.progress import format_duration
-from ..answers.terminal import can_encode, wrap_comma_separated
-from ..answers.text_report import align_columns
-from ..backends.fol.solver import cvc5_version, z3_version
-from ..induction.lemma_minimisation import MinimalProof
-from ..induction.solving.prover import ObligationResult, ProofStatus
+from ...answers.ansi_colours import Colouriser
+from ...answers.phrases import pluralise
+from ...answers.progress import format_duration
+from ...answers.terminal import can_encode, wrap_comma_separated
+from ...answers.text_report import align_columns
+from ...backends.fol.solver import cvc5_version, z3_version
+from ...induction.lemma_minimisation import MinimalProof
+from ...induction.solving.prover import ObligationResult, ProofStatus
 from .prove import ProofResult
 
 __all__ = [

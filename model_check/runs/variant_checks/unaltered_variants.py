@@ -5,10 +5,10 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator, Sequence
 
-from ...spec.lang.model import Model
-from ...spec.lang.protocol import Protocol
-from ...spec.lang.source import annotated_names
-from ..answers.text_report import ModelResult
+from ....spec.lang.model import Model
+from ....spec.lang.protocol import Protocol
+from ....spec.lang.source import annotated_names
+from ...answers.text_report import ModelResult
 
 __all__ = ["LARGER_INSTANCE", "group_by_variant", "is_same_variant"]
 

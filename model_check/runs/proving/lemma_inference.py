@@ -10,20 +10,20 @@ from pathlib import Path
 
 import msgspec
 
-from ...spec.lang.errors import UsageError
-from ...spec.lang.model import Model, constants_of, sorts_of
-from ...spec.lang.protocol import Protocol
-from ...spec.lang.restriction import IMPORTED_FROM
-from ..answers.verdict import ExitCode
-from ..discovery.discover import FoundProof, NoProofsError, find_models
-from ..discovery.tla_model import is_tla_target
-from ..induction.bounded.bounded_json import encode_itf_trace
-from ..induction.inference.starting_proof import StartingProof, build_starting_proof
-from ..support.shell import quote_word
+from ....spec.lang.errors import UsageError
+from ....spec.lang.model import Model, constants_of, sorts_of
+from ....spec.lang.protocol import Protocol
+from ....spec.lang.restriction import IMPORTED_FROM
+from ...answers.verdict import ExitCode
+from ...discovery.discover import FoundProof, NoProofsError, find_models
+from ...discovery.tla_model import is_tla_target
+from ...induction.bounded.bounded_json import encode_itf_trace
+from ...induction.inference.starting_proof import StartingProof, build_starting_proof
+from ...support.shell import quote_word
+from ..options import Options
+from ..settings import apply_instance_options
 from .infer import InferenceResult
-from .options import Options
 from .proof_settings import faults_from_options, refuse_faults_for_proof, select_goals
-from .settings import apply_instance_options
 
 __all__ = [
     "InferenceJson",

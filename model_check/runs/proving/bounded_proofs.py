@@ -7,22 +7,22 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ...spec.lang.classes import dataclass
-from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
-from ...spec.lang.model import Model
-from ...spec.lang.network import BagNetwork, NetworkModel, SetNetwork
-from ..answers.ansi_colours import PLAIN, Colouriser
-from ..answers.errors import error_message_and_exit_code
-from ..answers.instance_bounds import instance_bounds_of
-from ..answers.verdict import ExitCode, Violated, worst_exit_code
-from ..backends.circuit.solver import SolverName, solver_version
-from ..checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted, software_versions
-from ..discovery.discover import FoundProof
-from ..discovery.system_loading import Engine
-from ..explore.search import Limits
-from ..explore.system import UnusedCodeWarning
-from ..induction.bounded.bounded_json import (
+from ....spec.lang.classes import dataclass
+from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
+from ....spec.lang.model import Model
+from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
+from ...answers.ansi_colours import PLAIN, Colouriser
+from ...answers.errors import error_message_and_exit_code
+from ...answers.instance_bounds import instance_bounds_of
+from ...answers.verdict import ExitCode, Violated, worst_exit_code
+from ...backends.circuit.solver import SolverName, solver_version
+from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted, software_versions
+from ...discovery.discover import FoundProof
+from ...discovery.system_loading import Engine
+from ...explore.search import Limits
+from ...explore.system import UnusedCodeWarning
+from ...induction.bounded.bounded_json import (
     BoundedOutputJson,
     BoundedProofJson,
     InstanceResultJson,
@@ -30,22 +30,22 @@ from ..induction.bounded.bounded_json import (
     instance_result_to_json,
     proof_error_to_json,
 )
-from ..induction.bounded.check_on_instance import (
+from ...induction.bounded.check_on_instance import (
     InstanceProofResult,
     InstanceProofVerdict,
     ReachabilityLimits,
     check_proof_on_instance,
 )
-from ..induction.bounded.cti_reachability import InstanceSearchSummary
-from ..induction.bounded.finite_instance import ObligationStatus
-from ..induction.bounded.obligation_matrix import ObligationMatrix
-from ..induction.obligations.proof_obligations import VerificationConditions, generate_obligations
-from ..ir.message_absence import find_tests_of_message_absence
-from ..support.time_limit import Deadline
-from ..support.worker_pool import run_until_deadline
-from ..validation.proofs.bounded import validate_finite_instance
-from .options import Options
-from .vacuity import warn_of_unchecked_parts, warn_of_vacuous_properties
+from ...induction.bounded.cti_reachability import InstanceSearchSummary
+from ...induction.bounded.finite_instance import ObligationStatus
+from ...induction.bounded.obligation_matrix import ObligationMatrix
+from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...induction.validation.bounded import validate_finite_instance
+from ...ir.message_absence import find_tests_of_message_absence
+from ...support.time_limit import Deadline
+from ...support.worker_pool import run_until_deadline
+from ..options import Options
+from ..vacuity import warn_of_unchecked_parts, warn_of_vacuous_properties
 
 __all__ = ["BoundedProofRun", "InstanceAnswer"]
 

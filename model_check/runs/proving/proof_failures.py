@@ -9,28 +9,28 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ...spec.lang.restriction import contracts_of
-from ...spec.lang.values import Map
-from ..answers.ansi_colours import PLAIN, Colouriser
-from ..answers.counterexample import Behaviour
-from ..answers.state_diff import differences, format_whole_state
-from ..answers.terminal import width
-from ..answers.text_report import wrap_with_hanging_indent
-from ..answers.value_formatting import is_record, record_fields
-from ..answers.verdict import ExitCode
-from ..frontend.read import read
-from ..induction.bounded.cores import NOT_INDUCTIVE
-from ..induction.obligations.proof_obligations import (
+from ....spec.lang.restriction import contracts_of
+from ....spec.lang.values import Map
+from ...answers.ansi_colours import PLAIN, Colouriser
+from ...answers.counterexample import Behaviour
+from ...answers.state_diff import differences, format_whole_state
+from ...answers.terminal import width
+from ...answers.text_report import wrap_with_hanging_indent
+from ...answers.value_formatting import is_record, record_fields
+from ...answers.verdict import ExitCode
+from ...frontend.read import read
+from ...induction.bounded.cores import NOT_INDUCTIVE
+from ...induction.obligations.proof_obligations import (
     RefinementPremise,
     VerificationConditions,
     model_without_sort_sizes,
 )
-from ..induction.solving.prover import ProofStatus
-from ..induction.vacuity_witnesses import InvariantViolation
-from ..ir import nodes as n
-from ..ir import walk
-from ..ir.sorts import RecordSort
-from ..support.shell import quote_word
+from ...induction.solving.prover import ProofStatus
+from ...induction.vacuity_witnesses import InvariantViolation
+from ...ir import nodes as n
+from ...ir import walk
+from ...ir.sorts import RecordSort
+from ...support.shell import quote_word
 from .infer import UnresolvedCti
 from .proofs import ProofAnswer
 

@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ...spec.lang.errors import UsageError
-from ...spec.lang.model import Model
-from ...spec.lang.network import NetworkModel
-from ...spec.lang.proof import Proof
-from ...spec.lang.protocol import Protocol, methods_of
-from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
-from ..discovery.model_overrides import Overrides, parse_network, refuse_faults_without_effect
-from .options import Options
-from .settings import apply_instance_options
+from ....spec.lang.errors import UsageError
+from ....spec.lang.model import Model
+from ....spec.lang.network import NetworkModel
+from ....spec.lang.proof import Proof
+from ....spec.lang.protocol import Protocol, methods_of
+from ...answers.spelling_suggestions import did_you_mean_hint_unquoted
+from ...discovery.model_overrides import Overrides, parse_network, refuse_faults_without_effect
+from ..options import Options
+from ..settings import apply_instance_options
 
 __all__ = [
     "apply_options_to_proof",

@@ -16,9 +16,9 @@ from ...backends.fol import values as v
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.signature import NoFirstOrderEncodingError
 from ...backends.fol.terms import Term
-from ...induction.solving.queries import QueryEncoder
 from ...ir import nodes as n
 from ...ir import sorts as s
+from ..solving.queries import QueryEncoder
 from .counting import CountingSymbols
 from .finite_structure import Assignment, FiniteStructure, InconsistentEncoding
 

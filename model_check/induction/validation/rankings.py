@@ -1,6 +1,6 @@
 """Compare the formulas of a ranking argument with the same proof rule, evaluated in plain Python.
 
-The rule is stated in :mod:`...induction.obligations.ranking`. Here its parts are computed a second
+The rule is stated in :mod:`..obligations.ranking`. Here its parts are computed a second
 time, by calling the proof's methods and by running the fair actions. The parts must have the same
 values as their formulas, and a premise that is false here must be false as the solver gets it.
 """
@@ -20,18 +20,18 @@ from ...backends.codec import State
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
-from ...induction.obligations.proof_obligations import ANY_STATE, ProofObligation
-from ...induction.obligations.ranking import RankingFormulas
-from ...induction.obligations.ranking_ir import (
+from ...ir import nodes as n
+from ...ir.sorts import BOOL, INT, Sort, TupleSort
+from ...validation.reference import PythonReference
+from ..obligations.proof_obligations import ANY_STATE, ProofObligation
+from ..obligations.ranking import RankingFormulas
+from ..obligations.ranking_ir import (
     HelpfulAction,
     PremiseKind,
     RankingArgument,
     RankingRulePremise,
 )
-from ...induction.solving.queries import QueryEncoder
-from ...ir import nodes as n
-from ...ir.sorts import BOOL, INT, Sort, TupleSort
-from ..reference import PythonReference
+from ..solving.queries import QueryEncoder
 from .finite_structure import Assignment
 from .state_encoding import StateEncoding
 

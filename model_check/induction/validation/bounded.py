@@ -25,16 +25,16 @@ from ...backends.circuit.solver import SatAnswer
 from ...backends.circuit.unconstrained_states import MAX_BAG_COPIES, ValueEnumerator
 from ...backends.codec import State, Value
 from ...backends.symmetry import Permutation
-from ...induction.bounded.finite_instance import (
+from ...ir import nodes as n
+from ...ir import sorts as s
+from ...validation.bit_parallel_simulation import BitParallelSimulation
+from ...validation.reference import Arguments, Outcome, PythonReference
+from ..bounded.finite_instance import (
     EncodedAction,
     EncodedArgumentChoice,
     FiniteInstance,
 )
-from ...induction.obligations.proof_obligations import ObligationKind, ProofObligation
-from ...ir import nodes as n
-from ...ir import sorts as s
-from ..bit_parallel_simulation import BitParallelSimulation
-from ..reference import Arguments, Outcome, PythonReference
+from ..obligations.proof_obligations import ObligationKind, ProofObligation
 from .random_states import RandomStateGenerator, random_walks
 
 __all__ = ["validate_finite_instance"]

@@ -12,33 +12,33 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 
-from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import Unsupported, UsageError
-from ...spec.lang.proof import Proof
-from ...spec.lang.reflection_cache import caching_reflection
-from ...spec.lang.restriction import dropped_properties
-from ..answers.verdict import ExitCode
-from ..backends.fol.fragment import LogicFragment, classify_logic_fragment
-from ..backends.fol.signature import EncodingOptions
-from ..backends.fol.terms import Term
-from ..induction.bounded.cores import OnDemand
-from ..induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
-from ..induction.obligations.inherited_invariants import mark_inherited_invariants
-from ..induction.obligations.proof_obligations import (
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import Unsupported, UsageError
+from ....spec.lang.proof import Proof
+from ....spec.lang.reflection_cache import caching_reflection
+from ....spec.lang.restriction import dropped_properties
+from ...answers.verdict import ExitCode
+from ...backends.fol.fragment import LogicFragment, classify_logic_fragment
+from ...backends.fol.signature import EncodingOptions
+from ...backends.fol.terms import Term
+from ...induction.bounded.cores import OnDemand
+from ...induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
+from ...induction.obligations.inherited_invariants import mark_inherited_invariants
+from ...induction.obligations.proof_obligations import (
     ProofObligation,
     VerificationConditions,
     generate_obligations,
 )
-from ..induction.obligations.ranking import add_ranking_obligations
-from ..induction.obligations.refinement import add_refinement_obligations
-from ..induction.proof_scope import ProofScope, compute_proof_scope
-from ..induction.solving.cache import CachedProof, ProofCache
-from ..induction.solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings
-from ..induction.solving.queries import is_trivially_preserved
-from ..induction.solving.strategies import fallback_encodings, first_attempt_encoding
-from ..induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
-from ..validation.proofs.contracts import run_contract_tests
-from ..validation.proofs.instances import ValidationSummary, validate_proof
+from ...induction.obligations.ranking import add_ranking_obligations
+from ...induction.obligations.refinement import add_refinement_obligations
+from ...induction.proof_scope import ProofScope, compute_proof_scope
+from ...induction.solving.cache import CachedProof, ProofCache
+from ...induction.solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from ...induction.solving.queries import is_trivially_preserved
+from ...induction.solving.strategies import fallback_encodings, first_attempt_encoding
+from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
+from ...induction.validation.contracts import run_contract_tests
+from ...induction.validation.instances import ValidationSummary, validate_proof
 
 __all__ = ["ProofResult", "cpu_time_s", "cross_check_encodings_with_python", "prove"]
 

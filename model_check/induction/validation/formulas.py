@@ -18,16 +18,16 @@ from ...backends.codec import State
 from ...backends.fol import terms as t
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.terms import Term
-from ...induction.obligations.proof_obligations import (
+from ...ir import nodes as n
+from ...validation.disagreement import Disagreement
+from ...validation.reference import Arguments, Outcome, PythonReference
+from ..obligations.proof_obligations import (
     ANY_STATE,
     ObligationKind,
     ProofObligation,
     refinement_premise_names,
 )
-from ...induction.solving.queries import Query, QueryEncoder, is_trivially_preserved
-from ...ir import nodes as n
-from ..disagreement import Disagreement
-from ..reference import Arguments, Outcome, PythonReference
+from ..solving.queries import Query, QueryEncoder, is_trivially_preserved
 from .finite_structure import Assignment, FormulaNotEvaluableError, InconsistentEncoding
 from .rankings import RankingValidator
 from .state_encoding import StateEncoding

@@ -12,26 +12,26 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ...spec.lang.errors import SpecError, Unsupported, UsageError
-from ...spec.lang.model import Holds as ExpectHolds
-from ...spec.lang.model import Model
-from ...spec.lang.protocol import Protocol
-from ..answers.expectation import outcome_of
-from ..answers.phrases import pluralise
-from ..answers.text_report import ModelResult
-from ..answers.verdict import Holds, Verdict, Violated, violations_of
-from ..discovery.discover import SPEC, FoundModel, own_or_inherited_models
-from ..explore.property_checks import PropertyKind
-from ..explore.system import UnusedCodeWarning
-from ..support.shell import join_words
-from ..support.time_limit import Deadline
-from ..sweep.inherited_instances import inherited_instances
-from ..sweep.large_instances import EnlargedInstance, grow_gradually
-from ..sweep.strategy import SearchAttempt
-from ..sweep.variant_search import VariantSearch
-from .auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
-from .options import Options
-from .settings import apply_options_to_model
+from ....spec.lang.errors import SpecError, Unsupported, UsageError
+from ....spec.lang.model import Holds as ExpectHolds
+from ....spec.lang.model import Model
+from ....spec.lang.protocol import Protocol
+from ...answers.expectation import outcome_of
+from ...answers.phrases import pluralise
+from ...answers.text_report import ModelResult
+from ...answers.verdict import Holds, Verdict, Violated, violations_of
+from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
+from ...explore.property_checks import PropertyKind
+from ...explore.system import UnusedCodeWarning
+from ...support.shell import join_words
+from ...support.time_limit import Deadline
+from ...sweep.inherited_instances import inherited_instances
+from ...sweep.large_instances import EnlargedInstance, grow_gradually
+from ...sweep.strategy import SearchAttempt
+from ...sweep.variant_search import VariantSearch
+from ..auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
+from ..options import Options
+from ..settings import apply_options_to_model
 from .unaltered_variant_warning import (
     alters_a_step,
     changed_base_of,

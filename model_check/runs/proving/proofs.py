@@ -12,25 +12,25 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ...spec.lang.classes import dataclass
-from ...spec.lang.proof import Proof
-from ..answers.progress import Progress
-from ..answers.verdict import ExitCode
-from ..discovery.discover import FoundProof
-from ..explore.system import UnusedCodeWarning
-from ..induction.bounded.smallest_cti import find_smallest_cti
-from ..induction.inference.starting_proof import StartingProof
-from ..induction.obligations.proof_obligations import generate_obligations
-from ..induction.proof_reuse import put_lemma_base_class_first
-from ..induction.solving.prover import RESOURCES, ProverSettings
-from ..induction.vacuity_witnesses import NonVacuityEvidence
-from ..support.resources import count_processors
-from ..support.time_limit import Deadline, interrupt_after
+from ....spec.lang.classes import dataclass
+from ....spec.lang.proof import Proof
+from ...answers.progress import Progress
+from ...answers.verdict import ExitCode
+from ...discovery.discover import FoundProof
+from ...explore.system import UnusedCodeWarning
+from ...induction.bounded.smallest_cti import find_smallest_cti
+from ...induction.inference.starting_proof import StartingProof
+from ...induction.obligations.proof_obligations import generate_obligations
+from ...induction.proof_reuse import put_lemma_base_class_first
+from ...induction.solving.prover import RESOURCES, ProverSettings
+from ...induction.vacuity_witnesses import NonVacuityEvidence
+from ...support.resources import count_processors
+from ...support.time_limit import Deadline, interrupt_after
+from ..options import Options
+from ..vacuity import warn_of_unchecked_parts, warn_of_vacuous_proof
 from .certify import Certifier
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
-from .options import Options
 from .prove import ProofResult, prove
-from .vacuity import warn_of_unchecked_parts, warn_of_vacuous_proof
 
 __all__ = ["ProofAnswer", "ProofRun", "with_lemmas_first"]
 

@@ -17,13 +17,13 @@ from ...backends.codec import Codec, State
 from ...backends.fol.signature import EncodingOptions
 from ...backends.interpret import Interpreter
 from ...explore.system import State as Cells
-from ...induction.bounded.finite_instance import adapt_model_to_proof
-from ...induction.obligations.proof_obligations import VerificationConditions
-from ...induction.solving.queries import QueryEncoder
-from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...ir import nodes as n
-from ..boundary_states import compare_boundary_states
-from ..reference import Arguments, PythonReference
+from ...validation.boundary_states import compare_boundary_states
+from ...validation.reference import Arguments, PythonReference
+from ..bounded.finite_instance import adapt_model_to_proof
+from ..obligations.proof_obligations import VerificationConditions
+from ..solving.queries import QueryEncoder
+from ..vacuity_witnesses import NonVacuityEvidence
 from .formulas import FormulaValidator
 from .random_states import RandomStateGenerator, random_walks
 

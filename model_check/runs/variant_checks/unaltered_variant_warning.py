@@ -9,14 +9,14 @@ import inspect
 import time
 from collections.abc import Sequence
 
-from ...spec.lang.errors import SpecError, Unsupported, UsageError
-from ...spec.lang.model import Model
-from ...spec.lang.protocol import Protocol, fields_of, methods_of, restart_hook
-from ...spec.lang.source import span_of
-from ..answers.phrases import pluralise
-from ..checking.compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
-from ..discovery.discover import SPEC
-from ..explore.system import UnusedCodeWarning
+from ....spec.lang.errors import SpecError, Unsupported, UsageError
+from ....spec.lang.model import Model
+from ....spec.lang.protocol import Protocol, fields_of, methods_of, restart_hook
+from ....spec.lang.source import span_of
+from ...answers.phrases import pluralise
+from ...checking.compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
+from ...discovery.discover import SPEC
+from ...explore.system import UnusedCodeWarning
 
 __all__ = ["alters_a_step", "changed_base_of", "is_copy_of_base", "warn_if_variant_equals_base"]
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...spec.lang.network import BagNetwork, FifoNetwork
-from ..answers.ansi_colours import Colouriser
-from ..answers.phrases import pluralise
-from ..answers.progress import format_duration
-from ..answers.text_report import format_warning
-from ..answers.verdict import ExitCode
-from ..discovery.discover import FoundProof
+from ....spec.lang.network import BagNetwork, FifoNetwork
+from ...answers.ansi_colours import Colouriser
+from ...answers.phrases import pluralise
+from ...answers.progress import format_duration
+from ...answers.text_report import format_warning
+from ...answers.verdict import ExitCode
+from ...discovery.discover import FoundProof
 from .infer import InferenceResult
 from .proof_details import (
     format_obligation_details,

@@ -1,0 +1,1 @@
+"""The run of ``prove``: selection, lemma inference, certification and reports."""

@@ -1,0 +1,1 @@
+"""What ``check`` does for a variant beyond its models."""
