@@ -17,7 +17,6 @@ from ...spec.lang.restriction import contracts_of, restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
 from ..backends.fol import terms as t
 from ..backends.fol.evaluate import SymbolicEnvironment
-from ..backends.fol.intersections import Intersection
 from ..backends.fol.signature import EncodingOptions
 from ..frontend.read import find_cross_step_aliases, refinement_targets
 from ..ir import nodes as n
@@ -32,6 +31,7 @@ from .obligations.proof_obligations import (
     generate_obligations,
     model_without_sort_sizes,
 )
+from .solving.cache import JsonCache, hash_encoder_inputs
 from .solving.queries import Query, QueryEncoder, has_counts
 
 __all__ = ["ProofScope", "compute_proof_scope", "needs_stuttering_invariance"]
@@ -114,12 +114,28 @@ class ProofScope:
             yield "`ballotproof check --network bag:lossy` checks networks that lose messages"
 
 
-def _derived_intersections(conditions: VerificationConditions) -> list[Intersection]:
+Derived = list[tuple[str, bool]]
+"""Intersections in words, largest first, each with whether it is about electorates."""
+
+
+def _derived_intersections(conditions: VerificationConditions, *, cache: bool) -> Derived:
     """Return what a proof, or else the one that it inherits from, derives from its thresholds."""
     spec, parent = conditions.spec, conditions.proof.inherits
+    actions = list(filter(has_counts, (spec.init, *spec.actions)))
+    store = JsonCache("scopes", Derived, enabled=cache)
+    parts = (*actions, *conditions.invariants, *conditions.steps)
+    key = hash_encoder_inputs(conditions, parts) if cache else ""
+    if (found := store.get(key)) is None:
+        store.put(key, found := _derive_intersections(conditions, actions))
+    if found or parent is None:
+        return found
+    return _derived_intersections(generate_obligations(parent), cache=cache)
+
+
+def _derive_intersections(conditions: VerificationConditions, actions: list[n.Action]) -> Derived:
     lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
     lowering.evaluator.collecting = True  # so that no set is left for lazy evaluation
-    for action in filter(has_counts, (spec.init, *spec.actions)):
+    for action in actions:
         with suppress(Unsupported):
             lowering.action_cases(action)
     env = SymbolicEnvironment({}, lowering.before, lowering.before)
@@ -128,19 +144,18 @@ def _derived_intersections(conditions: VerificationConditions) -> list[Intersect
         with suppress(Unsupported):
             lowering.evaluator.evaluate(p.value, env)
     found = [x for x in lowering.thresholds.intersections() if len(x.sets) + len(x.regions) > 1]
-    return (
-        found if found or parent is None else _derived_intersections(generate_obligations(parent))
-    )
+    found.sort(key=lambda x: (-len(x.sets), str(x)))
+    return [(str(x), x.has_electorates) for x in found]
 
 
-def compute_proof_scope(conditions: VerificationConditions) -> ProofScope:
+def compute_proof_scope(conditions: VerificationConditions, *, cache: bool = False) -> ProofScope:
     """Determine the scope of a proof whose obligations are all proved."""
     proof, spec = conditions.proof, conditions.spec
     quorums = any(isinstance(s, SubsetSort) and s.intersecting for s in spec.sorts)
-    derived = sorted(_derived_intersections(conditions), key=lambda x: (-len(x.sets), str(x)))
+    derived = _derived_intersections(conditions, cache=cache)
     axioms = [
         *["quorums intersect"] * quorums,
-        *dict.fromkeys(str(x) for x in derived if x.has_electorates),
+        *dict.fromkeys(x for x, has_electorates in derived if has_electorates),
     ]
     declared = tuple(p.name for p in conditions.assumptions)
     # An extension may redeclare a field without its durable or volatile annotation.
@@ -166,7 +181,7 @@ def compute_proof_scope(conditions: VerificationConditions) -> ProofScope:
     for line in sorted({at.line for x in specs for at in x.float_operands}):
         restrictions += (f"the operands of `/` in line {line} stay within ±2**24",)
     return ProofScope(
-        derived=tuple(dict.fromkeys(str(x) for x in derived if not x.has_electorates)),
+        derived=tuple(dict.fromkeys(x for x, has_electorates in derived if not has_electorates)),
         contracts=contracts_of(proof.of, proof.protocol, *abstract),
         fixed=fixed,
         restrictions=restrictions,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import partial
 
@@ -106,7 +107,17 @@ def _inline_in_action(a: n.Action, helpers: _HelperTable) -> n.Action:
         walk.bound_names(a.body), walk.variable_names(a.body)
     )
     expander = helpers.make_inliner(a.body, used)
+    expander.bound_once = _locals_bound_once(a)
     return replace(a, body=tuple(map(expander.inline_statement, a.body)))
+
+
+def _locals_bound_once(a: n.Action) -> set[str]:
+    """Return the locals of an action that have one assignment, and no namesake."""
+    every = list(walk.statements_in(a.body))
+    counts = Counter(s.name for s in every if isinstance(s, n.Let | n.Choose | n.Loop))
+    counts.update(p.name for p in a.parameters)
+    counts.update(x for s in every for e in walk.direct_expressions(s) for x in walk.bound_names(e))
+    return {name for name, count in counts.items() if count == 1}
 
 
 def _inline_in_property(p: n.Property, helpers: _HelperTable) -> n.Property:
@@ -150,6 +161,7 @@ class _Inliner:
         self.names = FreshNames(used)
         self.sparing = sparing
         self.known = KnownValues()
+        self.bound_once: set[str] = set()
 
     def inline_calls_in_premise(self, e: n.Expr) -> n.Expr:
         """Inline the calls where :func:`~.premise.extract_vacuity_premise` looks."""
@@ -260,7 +272,10 @@ class _Inliner:
         inline_here = partial(self.inline_expression, meaning=NO_SUBSTITUTION)
         match s:
             case n.Let():
-                return replace(s, value=self.inline_keeping_sort(s.value, NO_SUBSTITUTION))
+                value = self.inline_keeping_sort(s.value, NO_SUBSTITUTION)
+                if s.name in self.bound_once:
+                    self.known.bind(s.name, value)
+                return replace(s, value=value)
             case n.Branch():
                 then, orelse = (tuple(map(self.inline_statement, x)) for x in (s.then, s.orelse))
                 return replace(s, test=inline_here(s.test), then=then, orelse=orelse)
@@ -298,14 +313,17 @@ class _Inliner:
         return n.LetIn(name, value, body, body.sort, span=s.span)
 
     def branch_to_expression(
-        self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort
+        self, s: n.Branch, rest: Block, meaning: Substitution, result: Sort, is_large: bool = False
     ) -> n.Expr:
+        """``is_large`` says that the branch is a later case of a large dispatch."""
         if not any(isinstance(x, n.Return) for x in walk.statements_in((s,))):
             return self.merge_branch_assignments(s, rest, meaning, result)
         test = self.inline_expression(s.test, meaning)
         if (outcome := self.known.decide(test)) is not None:
-            if self.helpers.inlined_size_of_block((s,))[0] > LARGE_BODY_NODES:
+            if is_large or self.helpers.inlined_size_of_block((s,))[0] > LARGE_BODY_NODES:
                 taken = s.then if outcome else s.orelse
+                if not outcome and len(taken) == 1 and isinstance(taken[0], n.Branch):
+                    return self.branch_to_expression(taken[0], rest, meaning, result, True)
                 return self.block_to_expression((*taken, *rest), meaning, result)
         then = self.block_to_expression(
             s.then if always_returns(s.then) else (*s.then, *rest), meaning, result

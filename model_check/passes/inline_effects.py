@@ -86,6 +86,8 @@ class _EffectInliner:
 
     def inline_statement(self, s: n.Stmt, renaming: Renaming) -> Block:
         match s:
+            case n.Require() | n.Assign() | n.Let() if not renaming:
+                return (s,)
             case n.Require() | n.Assign():
                 return (
                     walk.map_statement_expressions(lambda e: walk.rename_variables(e, renaming), s),

@@ -4,6 +4,9 @@ For each obligation, the last few proofs are stored: the lemmas, the encoding st
 all inputs of the query (the action, the property, those lemmas, the assumptions, the encoder's
 source and the solver's version). If the digest is unchanged, the query is identical and is not run
 again. Otherwise the stored lemmas are tried first.
+
+Digests are of the IR with its helpers inlined, in which an action has only the handler that its
+input selects. So an edit of one handler leaves the digests of the other actions as they were.
 """
 
 from __future__ import annotations
@@ -16,6 +19,8 @@ from typing import Generic, TypeVar, assert_never
 
 import msgspec
 
+from ....spec.lang import classes
+from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof
 from ...backends.fol.signature import EncodingOptions
@@ -29,6 +34,7 @@ __all__ = [
     "CachedProofs",
     "JsonCache",
     "ProofCache",
+    "hash_encoder_inputs",
     "hash_obligation_inputs",
     "instance_cache_key",
 ]
@@ -113,29 +119,30 @@ def hash_obligation_inputs(
     how: tuple[EncodingOptions, bool],
 ) -> str:
     """Hash all inputs of an obligation's queries. Source locations and comments are excluded."""
-    made = [encoder_source_hash(), z3_version(), repr(how), cell.part.value, cell.name]
-    made.append(repr(conditions.may_assume_invariants(cell)))  # if not, the queries omit the lemmas
-    made += [_serialise_node_memoised(conditions, f) for f in conditions.spec.fields]
-    made += [_serialise_node_memoised(conditions, p) for p in conditions.assumptions]
-    made += [repr(astuple(sort)) for _, sort in conditions.spec.constants]
-    if cell.action is not None:
-        made.append(_serialise_node_memoised(conditions, cell.action))
-    if cell.goal is not None:
-        made.append(_serialise_node_memoised(conditions, cell.goal))
-    for name in sorted(lemmas):
-        made += [
-            name,
-            _serialise_node_memoised(
-                conditions, conditions.invariants_by_name[name.removesuffix("'")]
-            ),
-        ]
-    return hash_key_parts(made)
+    names = sorted(lemmas)
+    parts = [x for x in (cell.action, cell.goal) if x is not None]
+    parts += [conditions.invariants_by_name[x.removesuffix("'")] for x in names]
+    has_lemmas = conditions.may_assume_invariants(cell)  # if not, the queries omit them
+    question = repr((how, cell.part.value, cell.name, has_lemmas, names))
+    return hash_key_parts([question, hash_encoder_inputs(conditions, parts)])
 
 
-def _serialise_node_memoised(
-    conditions: VerificationConditions, x: n.FieldDecl | n.Action | n.Property
+def hash_encoder_inputs(
+    conditions: VerificationConditions, parts: Iterable[n.Action | n.Property]
 ) -> str:
-    """Hash a field, an action or a property, only once for all queries."""
+    """Hash all that the formulas of these actions and properties depend on, except the style."""
+    spec, known = conditions.spec, conditions.ir_serialisation_cache
+    if id(spec) not in known:
+        shared = [encoder_source_hash(), z3_version()]
+        shared += map(_serialise_node, (*spec.fields, *conditions.assumptions))
+        shared += [repr((name, sort, astuple(sort))) for name, sort in spec.constants]
+        known[id(spec)] = spec, hash_key_parts(shared)
+    made = (_serialise_node_memoised(conditions, x) for x in parts)
+    return hash_key_parts([known[id(spec)][1], *made])
+
+
+def _serialise_node_memoised(conditions: VerificationConditions, x: n.Action | n.Property) -> str:
+    """Hash an action or a property, only once for all queries."""
     found = conditions.ir_serialisation_cache.get(id(x))
     if found is None:
         found = conditions.ir_serialisation_cache[id(x)] = (x, hash_key_parts([_serialise_node(x)]))
@@ -145,7 +152,8 @@ def _serialise_node_memoised(
 def _serialise_node(x: n.FieldDecl | n.Action | n.Property) -> str:
     match x:
         case n.FieldDecl():
-            return repr((x.name, x.sort, astuple(x.sort)))  # `repr` does not tell dicts from sets
+            # `repr` does not tell dicts from sets, and the encoder has rules for the cluster model.
+            return repr((x.name, x.sort, astuple(x.sort), is_in_cluster_model(x.span)))
         case n.Action():
             return _serialise_tree((x.parameters, x.body))
         case n.Property():
@@ -181,10 +189,15 @@ def _shown_fields(cls: type) -> tuple[str, ...] | None:
     return tuple(f.name for f in fields(cls) if f.repr) if is_dataclass(cls) else None
 
 
+def encoder_source_files() -> list[Path]:
+    """Return the modules that turn obligations into queries, and those that they use. The front end
+    is not among them, because its result is hashed."""
+    here = Path(__file__).resolve().parents[2]
+    folders = ("backends/fol", "induction/obligations", "induction/solving", "ir", "passes")
+    files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
+    return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
+
+
 @cache
 def encoder_source_hash() -> str:
-    """Hash the source of the modules that turn obligations into queries, and of those they use."""
-    here = Path(__file__).resolve().parents[2]
-    folders = [here / "backends" / "fol", here / "induction", here / "passes", here / "ir"]
-    files = sorted(f for folder in folders for f in folder.rglob("*.py"))
-    return hash_key_parts(f.read_text(encoding="utf-8") for f in files)
+    return hash_key_parts(f.read_text(encoding="utf-8") for f in encoder_source_files())

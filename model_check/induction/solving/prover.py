@@ -74,6 +74,9 @@ RESOURCES = 10_000_000
 
 SINGLE_PROCESS_S = 1.0
 
+SAME_FORMULA = "same formula"
+"""The strategy in the cache entry of an obligation that needs no solver."""
+
 
 class ProofStatus(Enum):
     """Whether and how a proof obligation was discharged."""
@@ -119,6 +122,8 @@ class ObligationResult:
     known: CachedProof | None = None
     model_sizes: tuple[tuple[str, int], ...] = ()
     """The size of each sort in a model that refutes the obligation, if the solver has found one."""
+    unchanged: CachedProof | None = None
+    """The cache entry of an invariant that was found to be the same formula after the action."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -324,6 +329,8 @@ class Prover:
                 continue
             how = (known.style, known.split)
             if hash_obligation_inputs(self.conditions, cell, known.lemmas, how) == known.digest:
+                if known.strategy == SAME_FORMULA:
+                    return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=known.lemmas)
                 return ObligationResult(
                     cell.name,
                     ProofStatus.KNOWN,
@@ -345,9 +352,7 @@ class Prover:
         sizes: tuple[tuple[str, int], ...] = ()
         try:
             if cell.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(cell):
-                return ObligationResult(
-                    cell.name, ProofStatus.UNCHANGED, lemmas=(cell.property_name,)
-                )
+                return self.build_unchanged_result(cell)
             for strategy in self.strategies(cell, among):
                 if time.monotonic() >= (self.settings.deadline_s or math.inf):
                     best = "the time limit was reached"
@@ -397,6 +402,20 @@ class Prover:
         return not self.encoder_for_options(first_attempt_encoding(self.conditions)).queries(
             cell, ()
         )
+
+    def build_unchanged_result(self, cell: ProofObligation) -> ObligationResult:
+        """Finding that a formula is unchanged needs no solver, but costs as much as encoding it."""
+        lemmas, style = (cell.property_name,), first_attempt_encoding(self.conditions)
+        entry = CachedProof(
+            digest=hash_obligation_inputs(self.conditions, cell, lemmas, (style, False)),
+            lemmas=lemmas,
+            style=style,
+            split=False,
+            strategy=SAME_FORMULA,
+            work=0,
+            seconds=0.0,
+        )
+        return ObligationResult(cell.name, ProofStatus.UNCHANGED, lemmas=lemmas, unchanged=entry)
 
     def strategies(
         self, cell: ProofObligation, among: Sequence[str] | None = None
@@ -587,6 +606,7 @@ class Prover:
                 split=known.split,
             )
             for known in self.memory.get(cell.name, ())
+            if known.strategy != SAME_FORMULA
         ]
 
     def lemma_hints_from_source(

@@ -72,6 +72,7 @@ class ProofResult:
     minimal: MinimalProof | None = None
     cpu_s: float = 0.0
     validated: ValidationSummary = NOT_VALIDATED
+    uses_cache: bool = False
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -115,7 +116,7 @@ class ProofResult:
             ExitCode.HOLDS,
             ExitCode.VACUOUS,
         )
-        return compute_proof_scope(self.conditions) if closed else None
+        return compute_proof_scope(self.conditions, cache=self.uses_cache) if closed else None
 
     @property
     def code(self) -> ExitCode:
@@ -205,8 +206,9 @@ def prove(
             wanted.discard(result.name)  # implications are reported too, but not counted
             if report is not None:
                 report(len(cells) - len(wanted), len(cells), result.name)
-            if result.known is not None and result.status is ProofStatus.PROVED:
-                unwritten[result.name] = result.known
+            is_new = result.status is ProofStatus.PROVED
+            if (entry := result.known if is_new else result.unchanged) is not None:
+                unwritten[result.name] = entry
                 if (
                     time.monotonic() > written_s + CACHE_WRITE_INTERVAL_S
                 ):  # so an interruption loses little
@@ -238,6 +240,7 @@ def prove(
         minimal=minimal,
         cpu_s=cpu_time_s() - before_s,
         validated=validated,
+        uses_cache=cache,
     )
 
 
