@@ -49,6 +49,11 @@ def dispatch(p: Pair, m: Up | Down) -> Pair:
         case Down():
             return on_down(p, m)
 
+def lower(p: Pair, by: int) -> Pair:
+    if by == 1:
+        return on_down(p, Down(1))
+    return Pair(p.level - by, p.other)
+
 class Gauge(Protocol):
     least = Const[int]()
     pair: Pair
@@ -163,10 +168,12 @@ def test_an_edit_repeats_the_obligations_that_depend_on_it(run, old, new, again,
 
 
 def test_no_handler_is_selected_for_a_local_that_changes(run):
-    either = """m = Up(-20) if self.pair.level > 9 else Down(STEP)
+    either = """by = 1
+        if self.pair.level > 9:
+            by = 20
         if self.pair.level < 5:
-            m = Down(1)
-        self.handle(m)"""
+            by = 1
+        self.pair = lower(self.pair, by)"""
     result, _ = run("self.handle(Down(STEP))", either)
     assert [r.name for r in result.unproved] == ["down/never_negative"]
 
