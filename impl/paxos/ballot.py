@@ -1,4 +1,8 @@
-"""Ballot numbers, which are unique to the server that leads them."""
+"""Ballot numbers, which are unique to the server that leads them.
+
+**Book** ``docs/book/13_paxos.md``. **Proof** ``proofs/impl/paxos/single_decree.py``, above all
+``own_ballots``.
+"""
 
 from __future__ import annotations
 

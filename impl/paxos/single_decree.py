@@ -2,13 +2,15 @@
 and learner.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), sections 2.2 to 2.4, whose rules are cited by
-their names there. The specification is ``spec/paxos/single_decree.py``. This file itself is
-proved safe by ``ballotproof prove impl.paxos.single_decree``.
+their names there. The specification is ``spec/paxos/single_decree.py``.
 
 A server that is asked to propose a value runs ballots until it learns which value is chosen, its
 own or another. A ballot is a pair of a round and a server, so no two servers share one. The round
 is persisted before it is used, so no server uses one twice. After a failed ballot a server backs
 off exponentially and tries a higher one.
+
+**Book** ``docs/book/13_paxos.md``. **Proof** ``proofs/impl/paxos/single_decree.py``, above all
+``lower_blocked``.
 """
 
 from __future__ import annotations
@@ -131,11 +133,14 @@ class Retry:
 # ------------------------------------------------------------------------------------- state
 @dataclass(frozen=True, slots=True)
 class Durable:
-    """The state that a server must persist: its last round, its promise and its vote."""
+    """The state that a server must persist."""
 
     round: int = 0
+    """The last round that it has used for a ballot of its own. It never decreases."""
     promised: Ballot | None = None
+    """It votes in no lower ballot."""
     vote: Vote | None = None
+    """Its latest vote, whose ballot is at most ``promised``."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -157,22 +162,23 @@ class ProposerInPhase2:
 
 @dataclass(frozen=True, slots=True)
 class Server:
-    """The state of one server.
-
-    ``wanted`` is the value that its client proposed. ``attempts`` counts its failed ballots, and
-    ``seen`` is the highest round that blocked them. ``votes`` holds the latest known vote of each
-    acceptor.
-    """
+    """The state of one server."""
 
     me: NodeId
     members: Members
     durable: Durable = Durable()
     wanted: Value | None = None
+    """The value that its client has proposed."""
     leading: ProposerInPhase1 | ProposerInPhase2 | None = None
+    """Its own ballot, whose round is ``durable.round``."""
     attempts: int = 0
+    """How many of its ballots have failed."""
     seen: int = 0
+    """The highest round that has blocked them."""
     votes: frozenset[tuple[NodeId, Vote]] = frozenset()
+    """The latest known vote of each acceptor."""
     chosen: Value | None = None
+    """The value that it has learned. Once set, it never changes."""
 
     @property
     def quorum_size(self) -> int:

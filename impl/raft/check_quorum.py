@@ -5,6 +5,9 @@ hear from a quorum steps down.
 
 Each rule is harmful without the other. Stickiness alone keeps a leader in office that cannot reach
 a quorum. Stepping down alone lets a partitioned server depose a leader that all others still hear.
+
+**Book** ``docs/book/07_stable_leaders.md``. **Proof** ``proofs/impl/raft.py``, above all
+``answerers_loyal``.
 """
 
 from __future__ import annotations

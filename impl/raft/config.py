@@ -1,4 +1,7 @@
-"""The parameters that Raft leaves open, and the extensions that a server uses."""
+"""The parameters that Raft leaves open, and the extensions that a server uses.
+
+**Book** ``docs/book/01_state.md``. **Proof** ``proofs/impl/raft.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,5 +1,9 @@
 """Cluster configurations: the members, and which sets of them are quorums (6; thesis, chapter
-4)."""
+4).
+
+**Book** ``docs/book/01_state.md`` and ``docs/book/10_membership.md``. **Proof**
+``proofs/impl/raft.py``, above all ``electors_meet`` and ``adjacent_overlap``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Leader election (5.2, 5.4.1)."""
+"""Leader election (5.2, 5.4.1).
+
+**Book** ``docs/book/03_elections.md``. **Proof** ``proofs/impl/raft.py``, above all ``one_vote``
+and ``counted_votes``.
+"""
 
 from __future__ import annotations
 

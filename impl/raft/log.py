@@ -1,4 +1,7 @@
-"""A server's log: entries counted from 1, of which a prefix may have been compacted."""
+"""A server's log: entries counted from 1, of which a prefix may have been compacted.
+
+**Book** ``docs/book/01_state.md``. **Proof** ``proofs/impl/raft.py``, above all ``log_backed``.
+"""
 
 from __future__ import annotations
 

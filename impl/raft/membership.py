@@ -4,6 +4,9 @@ A configuration takes effect as soon as it is in the log (4.1). Only one change 
 none may start before the leader has committed an entry of its own term. Without that rule, two
 leaders could each consider a different configuration the latest (D. Ongaro, "bug in single-server
 membership changes", raft-dev, 10 July 2015).
+
+**Book** ``docs/book/10_membership.md``. **Proof** ``proofs/impl/raft.py``, above all
+``changes_anchored`` and ``adjacent_overlap``.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Raft's messages: each RPC is a request message and a reply. The host supplies the sender."""
+"""Raft's messages: each RPC is a request message and a reply. The host supplies the sender.
+
+**Book** ``docs/book/01_state.md``. **Proof** ``proofs/impl/raft.py``.
+"""
 
 from __future__ import annotations
 

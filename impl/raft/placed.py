@@ -1,4 +1,8 @@
-"""An index of the configurations in a log, so that a server need not search its entries."""
+"""An index of the configurations in a log, so that a server need not search its entries.
+
+**Book** ``docs/book/10_membership.md``. **Proof** ``proofs/impl/raft.py``, above all
+``table_mirrors``.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 Otherwise a partitioned server would return with a higher term, and depose a leader that all others
 still hear. A reply promises nothing, and no term changes.
+
+**Book** ``docs/book/07_stable_leaders.md``. **Proof** ``proofs/impl/raft.py``, above all
+``counted_votes``.
 """
 
 from __future__ import annotations

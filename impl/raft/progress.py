@@ -1,4 +1,8 @@
-"""A leader's view of a follower's progress, which controls what it may send (as in etcd)."""
+"""A leader's view of a follower's progress, which controls what it may send (as in etcd).
+
+**Book** ``docs/book/06_flow_control.md``. **Proof** ``proofs/impl/raft.py``, above all
+``progress_true``.
+"""
 
 from __future__ import annotations
 
@@ -34,23 +38,25 @@ class Sending(Struct, frozen=True):
 
 
 class Progress(Struct, frozen=True):
-    """A follower's progress: ``next`` is the next index to send, ``match`` the last known to match.
-
-    ``paused`` is true while a probe is in flight. ``inflight`` holds the last index of each
-    unacknowledged message with entries, in order. ``active`` is true if the follower was heard
-    recently. ``round`` is the latest read round that it acknowledged. ``counts`` is true if its
-    replies count towards a quorum.
-    """
+    """What a leader knows of a follower's log, and what is in flight to it."""
 
     next: Index = 1
+    """The next index to send. It is a guess, and always above ``match``."""
     match: Index = 0
+    """The follower has acknowledged the leader's log up to here. Only this counts for commits."""
     flow: Flow = Flow.PROBE
     paused: bool = False
+    """Whether a probe is in flight."""
     inflight: tuple[Index, ...] = ()
+    """The last index of each unacknowledged message with entries, in order."""
     sending: Sending | None = None
+    """The transfer of a snapshot, while ``flow`` is SNAPSHOT."""
     active: bool = False
+    """Whether it has replied since the last quorum check."""
     round: int = 0
+    """The latest round of leadership confirmation that it has acknowledged."""
     counts: bool = True
+    """False if it has lost a disk, so that its replies count towards no quorum."""
 
 
 def probing(p: Progress, following: Index) -> Progress:

@@ -4,6 +4,9 @@ A leader knows the commit index once it has committed an entry of its own term. 
 was still the leader when a read arrived, it needs later replies from a quorum. Each such
 confirmation is a *round*, whose number its messages carry. With a lease it instead knows that
 nobody else can be elected for some time, because a quorum has heard from it and waits (6.4.1).
+
+**Book** ``docs/book/11_reads.md``. **Proof** ``proofs/impl/raft.py``, above all ``stale_blocked``
+and ``lease_exclusive``.
 """
 
 from __future__ import annotations

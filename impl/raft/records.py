@@ -1,4 +1,7 @@
-"""A server's durable state, and the records that update it."""
+"""A server's durable state, and the records that update it.
+
+**Book** ``docs/book/08_recovery.md``. **Proof** ``proofs/impl/raft.py``, above all ``stored``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Log replication and commit (5.3, 5.4.2)."""
+"""Log replication and commit (5.3, 5.4.2).
+
+**Book** ``docs/book/04_replication.md`` and ``docs/book/05_commit.md``. **Proof**
+``proofs/impl/raft.py``, above all ``log_backed`` and ``chosen_own``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The requests that the host and its clients make of a server, and the outputs they get."""
+"""The requests that the host and its clients make of a server, and the outputs they get.
+
+**Book** ``docs/book/02_step.md``. **Proof** ``proofs/impl/raft.py``.
+"""
 
 from __future__ import annotations
 

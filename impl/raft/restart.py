@@ -1,4 +1,8 @@
-"""How a server starts: for the first time, after a crash, or after its disk was lost."""
+"""How a server starts: for the first time, after a crash, or after its disk was lost.
+
+**Book** ``docs/book/08_recovery.md``. **Proof** ``proofs/impl/raft.py``, above all ``stored`` and
+``commit_true``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The state of a Raft server, with its inputs and effects."""
+"""The state of a Raft server, with its inputs and effects.
+
+**Book** ``docs/book/01_state.md``. **Proof** ``proofs/impl/raft.py``, above all
+``indices_ordered``.
+"""
 
 from __future__ import annotations
 
@@ -86,67 +90,79 @@ class Pending(Struct, frozen=True):
 
 
 class Reads(Struct, frozen=True):
-    """A leader's state for linearizable reads.
-
-    ``first`` is the index of the first entry of its term. ``round`` is the latest round of
-    leadership confirmation, and ``confirmed`` the latest that a quorum acknowledged. ``begun``
-    holds the start times of the rounds that may establish a lease, and ``lease`` that of the round
-    that did. ``handed_over`` is true after a leadership transfer has started, which ends the lease.
-    """
+    """A leader's state for linearizable reads."""
 
     first: Index = 0
+    """The index of the first entry of its term."""
     round: int = 0
+    """The latest round of leadership confirmation that it has begun."""
     confirmed: int = 0
+    """The latest round that a quorum has acknowledged, at most ``round``."""
     pending: tuple[Pending, ...] = ()
+    """The reads that are not answered yet, in the order of their arrival."""
     begun: tuple[tuple[int, int], ...] = ()
+    """The unconfirmed rounds that may establish a lease, each with its start time."""
     lease: int | None = None
+    """The start time of the confirmed round from which the lease runs."""
     handed_over: bool = False
+    """Whether a leadership transfer has started, after which the term has no lease."""
 
 
 class Incoming(Struct, frozen=True):
-    """A partly received snapshot. ``parts`` are its contiguous first ``received`` bytes, and
-    ``ahead`` holds later chunks with their offsets."""
+    """A partly received snapshot, which the term of its sender and its last index identify."""
 
     term: Term
     last_index: Index
     received: int = 0
+    """How many bytes have arrived without a gap: the total length of ``parts``."""
     parts: tuple[Data, ...] = ()
     ahead: tuple[tuple[int, Data], ...] = ()
+    """The chunks that have arrived early, sorted by their offsets, which exceed ``received``."""
 
 
 NO_READS = Reads()
 
 
 class Server(Struct, frozen=True):
-    """The state of one server, with the durable fields first, as in Figure 2.
-
-    ``configurations`` holds the configuration of the snapshot (or the initial one) and those in the
-    log after it; the last is in effect (thesis, 4.1). ``votes`` are those of the current election
-    or PreVote poll. ``progress`` is each server's progress from when this one last led, and empty
-    before. Both are read only in the role to which they apply. ``recent`` is true if a leader was
-    heard within the minimum election timeout, so that no other may be elected. ``counts`` is False
-    after a disk was lost.
-    """
+    """The state of one server, with the durable fields first, as in Figure 2."""
 
     me: NodeId
     config: Config
     configurations: Configurations
+    """The snapshot's configuration, or the initial one, and then those in the log. The last is in
+    effect (thesis, 4.1)."""
     # on disk
     term: Term = 0
+    """The highest term that it has seen. It never decreases."""
     voted_for: NodeId | None = None
+    """Its vote in ``term``. Once set, it stays until the term changes."""
     log: Log = Log()
+    """No entry has a term above ``term``, and terms never decrease along the log."""
     snapshot: Snapshot | None = None
+    """It ends in a committed entry, at or after ``log.base``."""
     counts: bool = True
+    """False for ever after a disk was lost."""
     # in memory
     role: Role = Role.FOLLOWER
     leader: NodeId | None = None
+    """The leader of ``term``, if it is known."""
     commit: Index = 0
+    """The last index known to be committed: ``snapshot_index <= commit <= log.last_index``. Only a
+    restart lowers it."""
     votes: frozenset[NodeId] = frozenset()
+    """The servers that have granted the current election or PreVote poll. Only candidates and
+    pre-candidates read it."""
     progress: tuple[tuple[NodeId, Progress], ...] = ()
+    """What a leader knows of each member's log. It is left as it is when the leader steps down."""
     recent: bool = False
+    """Whether a leader was heard within the minimum election timeout, so that no other may be
+    elected."""
     reads: Reads = NO_READS
+    """A leader's pending reads and its lease."""
     transfer: NodeId | None = None
+    """The server to which this leader is handing over. Meanwhile it accepts no command."""
     incoming: Incoming | None = None
+    """The snapshot that this follower is receiving."""
 
     @property
     def configuration(self) -> Configuration:

@@ -8,6 +8,8 @@ log, and are part of every snapshot.
 So they must depend on the log alone. A session is numbered by the index of the entry that opened
 it. When there are too many, the least recently used one is closed, at the same entry on all
 servers.
+
+**Book** ``docs/book/12_sessions.md``. **Proof** ``proofs/impl/raft.py``.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Log compaction, and snapshots sent in chunks (7; thesis, chapter 5)."""
+"""Log compaction, and snapshots sent in chunks (7; thesis, chapter 5).
+
+**Book** ``docs/book/09_snapshots.md``. **Proof** ``proofs/impl/raft.py``, above all
+``snapshots_true``.
+"""
 
 from __future__ import annotations
 

@@ -10,8 +10,11 @@ comparing the states before and after the step. The resulting record precedes al
 handler cannot forget it. The entries to apply and the reads to answer are derived in the same way,
 and come last.
 
-The proof reads this package (``proofs/impl/raft.py``). Where a contract or a sort stands for a
-definition, the prover reads that instead, and a comparison tests that the two agree.
+The proof reads this package. Where a contract or a sort stands for a definition, the prover reads
+that instead, and a comparison tests that the two agree.
+
+**Book** ``docs/book/02_step.md``. **Proof** ``proofs/impl/raft.py``, above all ``step_composed``
+and ``stored``.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The rule for all servers (5.1): adopt a higher term at once."""
+"""The rule for all servers (5.1): adopt a higher term at once.
+
+**Book** ``docs/book/03_elections.md``. **Proof** ``proofs/impl/raft.py``, above all
+``votes_remembered``.
+"""
 
 from __future__ import annotations
 

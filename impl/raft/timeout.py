@@ -1,4 +1,7 @@
-"""The election timeout: what a server does when it has heard no leader for too long (5.2)."""
+"""The election timeout: what a server does when it has heard no leader for too long (5.2).
+
+**Book** ``docs/book/03_elections.md``. **Proof** ``proofs/impl/raft.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Leadership transfer (thesis, 3.10)."""
+"""Leadership transfer (thesis, 3.10).
+
+**Book** ``docs/book/07_stable_leaders.md``. **Proof** ``proofs/impl/raft.py``, above all
+``transfers_revoke``.
+"""
 
 from __future__ import annotations
 

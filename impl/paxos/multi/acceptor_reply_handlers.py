@@ -1,4 +1,8 @@
-"""How a leader handles the replies of acceptors: promises and votes, counted per slot."""
+"""How a leader handles the replies of acceptors: promises and votes, counted per slot.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``leaders_informed``.
+"""
 
 from __future__ import annotations
 

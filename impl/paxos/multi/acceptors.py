@@ -1,4 +1,8 @@
-"""Acceptors: promises and votes (section 3, phase 1 for all slots, phase 2 for each)."""
+"""Acceptors: promises and votes (section 3, phase 1 for all slots, phase 2 for each).
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``promises_true``.
+"""
 
 from __future__ import annotations
 

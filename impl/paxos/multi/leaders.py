@@ -1,4 +1,8 @@
-"""Leaders: run phase 1 once for all slots, then propose in each slot."""
+"""Leaders: run phase 1 once for all slots, then propose in each slot.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``lower_blocked``.
+"""
 
 from __future__ import annotations
 

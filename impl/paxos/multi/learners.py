@@ -1,4 +1,8 @@
-"""Learners: find out which entries are chosen, and let lagging servers catch up."""
+"""Learners: find out which entries are chosen, and let lagging servers catch up.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``logs_agree``.
+"""
 
 from __future__ import annotations
 

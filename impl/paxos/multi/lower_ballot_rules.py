@@ -1,4 +1,8 @@
-"""The effect of a promise on lower ballots: refuse those of others, and give up one's own."""
+"""The effect of a promise on lower ballots: refuse those of others, and give up one's own.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``votes_covered``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The messages and log entries of Multi-Paxos."""
+"""The messages and log entries of Multi-Paxos.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""The state of a Multi-Paxos server, with its inputs and effects."""
+"""The state of a Multi-Paxos server, with its inputs and effects.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``groups_known``.
+"""
 
 from __future__ import annotations
 
@@ -82,17 +86,17 @@ class Timer(Enum):
 
 # --------------------------------------------------------------------------------- on disk
 class Durable(Struct, frozen=True):
-    """The state on a server's disk.
-
-    ``round`` is the last round that it used for its own ballot. ``chosen`` holds the executed
-    entries after the snapshot, and ``votes`` the latest vote in each higher slot, in order.
-    """
+    """The state on a server's disk."""
 
     snapshot: Snapshot
     round: int = 0
+    """The last round that it has used for a ballot of its own. It never decreases."""
     promised: Ballot | None = None
+    """It votes in no lower ballot. One promise covers all slots."""
     chosen: tuple[Entry, ...] = ()
+    """The executed entries after the snapshot, without gaps."""
     votes: Votes = by_slot({})
+    """Its latest vote in each slot after those. None has a ballot above ``promised``."""
 
 
 class DurableStateUpdate(Struct, frozen=True):
@@ -141,20 +145,21 @@ class ProposalWithVotes(Struct, frozen=True):
 
 
 class LeaderState(Struct, frozen=True):
-    """The state of a ballot that this server leads.
-
-    ``promised_by`` holds the servers that promised, and ``reported`` the highest vote that they
-    reported in each slot. ``proposals`` covers the slots after the last executed one, without gaps.
-    ``waiting`` holds client entries that have no slot yet. ``overtaken`` is true if an entry other
-    than this ballot's proposal was chosen.
-    """
+    """The state of a ballot that this server leads."""
 
     ballot: Ballot
     promised_by: frozenset[NodeId] = frozenset()
+    """The servers whose promises it has counted."""
     reported: Votes = by_slot({})
+    """The highest vote that they have reported in each slot."""
     proposals: tuple[ProposalWithVotes, ...] = ()
+    """Its proposals for the slots after the last executed one: without gaps, and at most ``window``
+    of them."""
     waiting: tuple[Entry, ...] = ()
+    """The entries of clients that have no slot yet."""
     overtaken: bool = False
+    """Whether another entry was chosen where it had proposed. It then steps down in the same
+    step."""
 
 
 def members_of(groups: Groups) -> tuple[NodeId, ...]:
@@ -166,20 +171,20 @@ def members_of(groups: Groups) -> tuple[NodeId, ...]:
 
 
 class Server(Struct, frozen=True):
-    """The state of one server.
-
-    ``groups`` lists the known groups in order, each with the first slot that it decides; the first
-    group decides the first unexecuted slot. ``leader`` is the presumed leader, and ``seen`` the
-    highest round that has blocked this server's own ballots.
-    """
+    """The state of one server."""
 
     me: NodeId
     options: Options
     durable: Durable
     groups: Groups
+    """The known groups in order, each with the first slot that it decides. The first group decides
+    the first unexecuted slot."""
     leader: NodeId | None = None
+    """The presumed leader, to which it refers clients."""
     leading: LeaderState | None = None
+    """Its own ballot, from the start of phase 1 until it steps down."""
     seen: int = 0
+    """The highest round that has blocked its own ballots."""
 
     @property
     def last_executed_slot(self) -> Slot:

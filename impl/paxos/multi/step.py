@@ -3,6 +3,9 @@
 A handler updates the state and returns the messages to send. What must be persisted, and what is
 delivered to the application, is derived by comparing the states before and after the step. The
 resulting record precedes all messages, so a handler cannot forget it.
+
+**Book** ``docs/book/14_multi_paxos.md``. **Proof** ``proofs/impl/paxos/multi.py``, above all
+``stored``.
 """
 
 from __future__ import annotations
