@@ -29,6 +29,7 @@ extensions = [
     "runs",
     "live_cluster",
     "playground",
+    "book",
     "navigation",
     "plain_markdown",
     "chinese",

@@ -32,8 +32,12 @@ UNNEEDED = (
 SPECIFICATIONS = (f"{PACKAGES}/ballotproof/spec/", f"{PACKAGES}/ballotproof/examples/")
 """These stay source: the checker reads them, and reports errors in them with their columns."""
 
-LANGUAGE = f"{PACKAGES}/ballotproof/spec/lang/"
-"""This is needed both as source and as bytecode."""
+READ_AND_RUN = tuple(
+    f"{PACKAGES}/{start}"
+    for start in ("ballotproof/spec/lang/", "ballotproof/impl/raft/", "ballotproof/impl/paxos/",
+                  "ballotproof/impl/core.py", "book_hosts.py")
+)  # fmt: skip
+"""These are needed both as source and as bytecode."""
 
 UNCHECKED_HASH = (1).to_bytes(4, "little") + bytes(8)
 """The header of bytecode that is never compared with its source (PEP 552)."""
@@ -70,13 +74,13 @@ def pack_library(output: str) -> None:
         }
     files |= {str(file): file.read_bytes() for file in Path(PACKAGES).rglob("*") if file.is_file()}
     for path in sorted(imported & files.keys()):
-        if path.startswith(SPECIFICATIONS) and not path.startswith(LANGUAGE):
+        if path.startswith(SPECIFICATIONS) and not path.startswith(READ_AND_RUN):
             continue
         # Docstrings and assertions are removed only from the standard library.
         optimize = 0 if path.startswith(PACKAGES) or "pyodide/" in path else 2
         code = compile(files[path], path, "exec", dont_inherit=True, optimize=optimize)
         bytecode = MAGIC_NUMBER + UNCHECKED_HASH + marshal.dumps(code)
-        if path.startswith(LANGUAGE):
+        if path.startswith(READ_AND_RUN):
             files[cache_from_source(path)] = bytecode
         else:
             files[f"{path}c"] = bytecode

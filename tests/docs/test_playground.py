@@ -25,7 +25,7 @@ pytestmark = with_playground
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md")
+    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_recovery.md")
     with static(folder) as address:
         yield address
 
@@ -44,6 +44,21 @@ def says(tab, text):
 
 def downloaded(tab):
     return tab.evaluate("performance.getEntriesByType('resource').map(r => r.name).join(' ')")
+
+
+def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
+    tab.goto(f"{site}/book/08_recovery.html")
+    press(tab, "Make the edit and check")
+    says(tab, "no_error is false after 8 steps")
+    expect(tab.locator("#experiment")).to_be_hidden()
+    own = tab.locator(".result ballotproof-run")
+    own.press("End")
+    expect(own).to_contain_text("replaces entry 1, which is committed")
+    expect(own.locator(".rule")).to_contain_text("def on_append_entries")
+
+    press(tab, "Reset", "Check")
+    says(tab, "no violation")
+    assert not too_wide(tab)
 
 
 def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, site):

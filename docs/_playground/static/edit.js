@@ -6,8 +6,10 @@ import { Python, Stopped } from "./python.js";
 import { WORDS } from "./words.js";
 
 /** `text` is editable. The file is `before`, then `text` indented by `indent` columns, then `after`.
+ * In an `experiment` of the book it is one function of a core, and `broken` is the suggested edit.
  * @typedef {{file: string, before: string, text: string, after: string, indent: number,
- *   model: string, models: string[], properties: string[], goal: string, known_bugs: object[]}} Source */
+ *   model: string, models: string[], properties: string[], goal: string, known_bugs: object[],
+ *   experiment?: {scenario: string, function: string}, broken?: string}} Source */
 
 /** The `Answer` of python/page_checker.py.
  * @typedef {{status: string, headline?: string, bounds?: string, report: string, warnings?: string,
@@ -75,6 +77,8 @@ export class Edit extends HTMLElement {
 
   /** @returns {HTMLElement[]} */
   createOtherControls() {
+    const { broken } = this.source;
+    if (broken !== undefined) return [button(WORDS.makeEdit, () => this.checkText(broken), "aside")];
     const open = async () => {
       const fragment = await encodeFragment({ source: this.fileText, model: this.source.model });
       window.open(new URL(`../../playground.html${fragment}`, import.meta.url), "_blank", "noopener");
@@ -164,19 +168,32 @@ export class Edit extends HTMLElement {
     this.say(WORDS.stopped, "unknown");
   }
 
+  /** @param {string} text */
+  async checkText(text) {
+    await this.openEditor();
+    if (!this.editor) return;
+    this.abandonCheck();
+    this.isReplacing = true;
+    this.editor.text = text;
+    this.isReplacing = false;
+    await this.check();
+  }
+
   async check() {
     if (running === this) return;
     running?.abandonCheck();
-    const { file, model, properties, goal, known_bugs, before, after } = this.source, source = this.fileText;
+    const { file, model, properties, goal, known_bugs, before, after, experiment } = this.source, source = this.fileText;
     const editable = [before, source.slice(0, -after.length)].map((text) => text.split("\n").length);
     this.setRunning(true);
     this.result.classList.add("outdated");
     this.say(WORDS.checking);
     isWarm = true;
     try {
-      const request = { source, file, model, properties, goal, known_bugs, editable };
+      const [name, request] = experiment
+        ? ["book_checker.check_edit", { source, ...experiment }]
+        : ["page_checker.check_source", { source, file, model, properties, goal, known_bugs, editable }];
       /** @type {Answer} */
-      const answer = await python.call("page_checker.check_source", request, (states) =>
+      const answer = await python.call(name, request, (states) =>
         this.say(states > 1 ? WORDS.searching(Number(states)) : WORDS.checking));
       if (answer.diagnostics?.length) await this.openEditor();
       if (running !== this) return;

@@ -1,0 +1,146 @@
+"""The book's lemmas and runs are those of today's cores, and it covers the Raft core.
+
+``UPDATE_GOLDEN=1 pytest tests/docs/test_book.py -m ""`` fills in the lemmas, and searches for the
+runs again. test_quotes.py has the quotations.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+
+import pytest
+
+from .command import UPDATE
+from .pages import DOCS, ROOT
+from .test_quotes import QUOTE
+
+sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
+
+from book import Experiment, find_lemma, state_lemma
+from book_checker import check_edit, find_function
+from book_scenarios import SCENARIOS
+
+CHAPTERS = sorted(DOCS.glob("book/[0-9]*.md"))
+LEMMA = re.compile(r"(?m)^(```\{lemma\} (\S+)\n)(?s:.*?)^```$")
+EXPERIMENT = re.compile(r"(?m)^```\{experiment\} (\S+)\n:function: (\S+)\n\n((?s:.*?))^```$")
+
+
+def read(page):
+    return page.read_text(encoding="utf-8")
+
+
+def experiments(page):
+    return [Experiment.parse(*found.groups()) for found in EXPERIMENT.finditer(read(page))]
+
+
+each_chapter = pytest.mark.parametrize("page", CHAPTERS, ids=lambda page: page.stem)
+each_experiment = pytest.mark.parametrize(
+    ("page", "experiment"),
+    [pytest.param(page, x, id=x.scenario) for page in CHAPTERS for x in experiments(page)],
+)
+
+
+def search(experiment, source):
+    return check_edit(experiment.padding + source, experiment.function, experiment.scenario)
+
+
+@each_chapter
+def test_a_chapter_has_code_a_lemma_and_an_experiment(page):
+    text = read(page)
+    assert "<!-- from impl/" in text
+    assert len(LEMMA.findall(text)) == text.count("{lemma}") > 0
+    assert len(experiments(page)) == text.count("{experiment}") > 0
+
+
+def test_each_scenario_is_used_once():
+    assert sorted(x.scenario for page in CHAPTERS for x in experiments(page)) == sorted(SCENARIOS)
+
+
+@each_chapter
+def test_lemmas_are_current(page):
+    text = read(page)
+    current = LEMMA.sub(lambda x: f"{x[1]}{state_lemma(find_lemma(x[2]))}\n```", text)
+    if UPDATE and current != text:
+        page.write_text(current, encoding="utf-8")
+    else:
+        assert text == current, "UPDATE_GOLDEN=1 rewrites it; see that the prose still fits"
+
+
+@each_experiment
+def test_the_run_violates_a_property_only_after_the_edit(page, experiment):
+    if UPDATE:
+        pytest.skip("the search brings the run up to date")
+    assert experiment.replay(experiment.broken) is not None
+    assert experiment.replay(experiment.original) is None
+
+
+@pytest.mark.slow
+@each_experiment
+def test_the_search_finds_the_run_and_nothing_before_the_edit(page, experiment):
+    assert search(experiment, experiment.original)["status"] == "holds"
+    calls = [x["call"] for x in search(experiment, experiment.broken)["trace"]["moments"][1:]]
+    if UPDATE and experiment.replay(experiment.broken) is None:
+        text = read(page)
+        (found,) = (x for x in EXPERIMENT.finditer(text) if x[1] == experiment.scenario)
+        notes = dict(re.findall(r"(?m)^(\d+)\. .*\n( +\S.*\n)", found[3]))
+        steps = enumerate(["initial state", *calls])
+        listed = "".join(f"{n}. {call}\n{notes.get(str(n), '')}" for n, call in steps)
+        diff = found[3].partition("\n\n")[0].rstrip()
+        page.write_text(text.replace(found[3], f"{diff}\n\n{listed}"), encoding="utf-8")
+    else:
+        assert len(calls) == len(experiment.calls)  # the order of a set chooses among the shortest
+
+
+@pytest.mark.parametrize(
+    ("source", "status", "said"),
+    [
+        ("def majority(of:\n", "error", "line 1: "),
+        ("def minority(of): return 1", "error", "must define the function majority"),
+        ("import no_such_module", "error", "ModuleNotFoundError"),
+        ("def majority(of): return len(off)", "violated", "NameError: name 'off' is not defined"),
+        ("def majority(of): return 9", "unknown", "cannot begin: s1 has sent no AppendEntries"),
+    ],
+)
+def test_a_bad_edit_is_explained_and_undone(source, status, said):
+    path = "raft.configuration.majority"
+    before = dict(find_function(path).__globals__)
+    answer = check_edit(source, path, "two-at-once")
+    assert (answer["status"], said in answer["report"]) == (status, True), answer["report"]
+    assert find_function(path).__globals__ == before
+
+
+def test_the_book_shows_or_explains_the_functions_of_the_raft_core():
+    """A function counts if it is quoted or edited, or if the prose names it."""
+    text = "\n".join(map(read, CHAPTERS))
+    shown = set(re.findall(r"\bdef (\w+)", "\n".join(x[0] for x in QUOTE.finditer(text))))
+    shown |= {x.function.rpartition(".")[2] for page in CHAPTERS for x in experiments(page)}
+    named = set(re.findall(r"`(?:\w+\.)?(\w+)`", re.sub(r"(?ms)^```.*?^```$", "", text)))
+    functions = [
+        x.name
+        for file in ROOT.glob("impl/raft/*.py")
+        for x in ast.walk(ast.parse(read(file)))
+        if isinstance(x, ast.FunctionDef) and not x.name.startswith("__")
+    ]
+    missing = [name for name in functions if name not in shown | named]
+    assert len(missing) <= 0.2 * len(functions), missing
+
+
+def test_each_module_of_a_core_names_its_chapter_and_its_proof():
+    files = [*ROOT.glob("impl/raft/[a-z]*.py"), *ROOT.glob("impl/paxos/**/[a-z]*.py")]
+    for file in files:
+        book, _, proof = read(file).partition("**Book**")[2].partition("**Proof**")
+        chapters = re.findall(r"``(.+?)``", book)
+        assert chapters, file
+        path, *lemmas = re.findall(r"``(.+?)``", re.split(r'"""|\n\n', proof)[0])
+        assert all((ROOT / x).exists() for x in [*chapters, path]), file
+        module = path.removeprefix("proofs/").removesuffix(".py").replace("/", ".")
+        assert all(find_lemma(f"{module}::{lemma}") for lemma in lemmas)
+
+
+def test_the_prose_names_only_what_exists():
+    files = [*ROOT.glob("impl/raft/*.py"), *ROOT.glob("impl/paxos/**/*.py")]
+    words = {word for file in files for word in re.findall(r"\w+", read(file))}
+    prose = re.sub(r"(?ms)^```.*?^```$", "", "\n".join(map(read, CHAPTERS)))
+    assert {*re.findall(r"`(?:\w+\.)?([A-Za-z]\w{2,})`", prose)} - words == set()
