@@ -6,15 +6,9 @@ from msgspec import Struct
 
 from ..core import NodeId
 from ..raft import records as raft
+from ..raft.turn import LogPosition
 
 __all__ = ["AtomicDiskUpdate", "DurableState", "LogPosition", "apply_disk_update"]
-
-
-class LogPosition(Struct, frozen=True, array_like=True):
-    """A term and a log index."""
-
-    term: int = 0
-    index: int = 0
 
 
 class DurableState(Struct, frozen=True, array_like=True):

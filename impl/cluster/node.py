@@ -8,8 +8,9 @@ requests to the gateway. Soon after either, while the node ``has_pending_work``,
 2. It stores ``output.records`` atomically, and syncs.
 3. It sends ``output.late``, and calls ``node.on_records_synced()``.
 
-So everything that arrives during one sync shares the next one (group commit). ``now`` is in
-milliseconds of a monotonic clock, read after all inputs of this turn have arrived.
+So everything that arrives during one sync shares the next one (group commit); :mod:`..raft.turn`
+has the rules. ``now`` is in milliseconds of a monotonic clock, read after all inputs of this turn
+have arrived.
 """
 
 from __future__ import annotations
@@ -26,7 +27,8 @@ from ..core import NodeId, SetTimer
 from ..detector import Detector
 from ..raft.records import Durable, Record
 from ..raft.requests import Transfer
-from ..raft.server import Role, Server, Timer
+from ..raft.server import Role, Timer
+from ..raft.turn import begin_sync, end_sync
 from .balance import RangeLoadMeter
 from .coroutine_tasks import Task, Waiter, suspend
 from .directory import Directory
@@ -103,7 +105,7 @@ class Node:
         self._early: dict[NodeId, list[Letter]] = {}
         self._late: dict[NodeId, list[Letter]] = {}
         self._sleeping: list[tuple[int, Task]] = []
-        self._storing: list[tuple[Replica, Server]] = []
+        self._storing: list[Replica] = []
         self._disks = dict(disk.groups)
         self._pulse_at, self._is_upkeep_due = now, False
         self._histories_at = now
@@ -217,9 +219,10 @@ class Node:
         if slow_work.jobs:
             self._start_slow_job()
         output = PendingWritesAndMessages(self._early, self.records, self._late)
-        self._early, self.records, self._late, self._storing = {}, [], {}, []
-        for replica in self.replicas.values():
-            self._storing.append((replica, replica.core))
+        self._early, self.records, self._late = {}, [], {}
+        self._storing = list(self.replicas.values())
+        for replica in self._storing:
+            replica.turn = begin_sync(replica.turn, replica.core)
         return output
 
     def _should_defer_apply(self, replica: Replica) -> bool:
@@ -231,9 +234,21 @@ class Node:
             return replica.announce_commit_before_slow_apply()
         return bool(self.records) and not (replica.flights or replica.behind or self.watches)
 
+    def assert_stored(self, disk: DurableState) -> None:
+        """Assert that the disk has each core as it was at the end of the turn."""
+        for replica in self._storing:
+            s, stored = replica.turn.syncing, disk.groups.get(replica.group) or Durable()
+            assert s is not None, "no turn waits for the disk"
+            assert (
+                stored.term == s.term
+                and stored.voted_for == s.voted_for
+                and stored.log.base == s.log.base
+                and stored.log.last_index == s.log.last_index
+            ), f"the disk lacks a record of group {replica.group}"
+
     def on_records_synced(self) -> None:
-        for replica, core in self._storing:
-            replica.stable = core
+        for replica in self._storing:
+            replica.turn = end_sync(replica.turn)
             if replica.committed:
                 replica.apply_committed()
         if self.slow_work.jobs:

@@ -4,6 +4,8 @@ Any server accepts any request. It forwards its writes to the leader as one prop
 responds when it applies that proposal itself. For reads it asks the leader for a read index once
 per turn, and responds when it has applied the log up to there. It retries when the leader changes
 or does not reply.
+
+What may be sent, applied and answered before a sync is decided by :mod:`..raft.turn`.
 """
 
 from __future__ import annotations
@@ -17,14 +19,14 @@ from msgspec import Raw, Struct, msgpack
 from msgspec.structs import replace
 
 from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
-from ..raft import sessions
+from ..raft import sessions, turn
 from ..raft.configuration import Configuration
 from ..raft.log import Entry
 from ..raft.messages import AppendEntries, AppendReply, InstallSnapshot, SnapshotReply
 from ..raft.records import Durable, Record
 from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady, Rejected, Restored
 from ..raft.restart import recovered
-from ..raft.server import Effects, Input, Role, Timer
+from ..raft.server import Effects, Input, Role, Server, Timer
 from ..raft.step import step
 from .commands import Command, Proposal
 from .coroutine_tasks import Waiter, suspend
@@ -66,6 +68,8 @@ NEVER = 1 << 62
 
 NOTICE_MS = 5
 """How long a pure commit notification waits for the next entry, which would carry it anyway."""
+
+URGENT = AppendEntries, TellIndex
 
 _encode = msgpack.Encoder().encode
 
@@ -117,7 +121,6 @@ class Replica:
         self.delivered = 0
         """The index of the last entry that the core has delivered as committed. After a restart the
         state machine may be ahead of it (:meth:`replay_log`)."""
-        self._replayed = LogPosition()
         self.term_starts: list[TermStart] = []
         self.led_at = home.now
         """When this replica last had a leader, or was started."""
@@ -134,7 +137,8 @@ class Replica:
         self.flights: dict[int, InFlightRequest] = {}
         self.held_until: int | None = None
         # reads
-        self.name = origin
+        self.read_name = origin
+        """The name of the last read that the core was given."""
         self.readers: list[Waiter] = []
         self.questions: dict[int, InFlightRequest] = {}
         self.askers: dict[int, tuple[NodeId, int]] = {}
@@ -142,11 +146,15 @@ class Replica:
         self.core, effects = recovered(
             home.me, Configuration(voters), disk, home.tuning.raft_config
         )
-        self.stable = self.core
-        """The core as it was at the last sync."""
+        self.turn = turn.started(self.core, origin)
         if home.tracer is not None:
             home.tracer.record_replica_start(group, home.now, voters, self.core)
         self._carry_out_effects(effects)
+
+    @property
+    def stable(self) -> Server:
+        """The core as it was at the last sync."""
+        return self.turn.stable
 
     @property
     def is_leader(self) -> bool:
@@ -199,11 +207,12 @@ class Replica:
             while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
                 self._batch_queued_commands(self.session)
         if self.readers:
-            self.name += 1
-            self.questions[self.name] = InFlightRequest(AskIndex(self.name), self.readers)
+            self.turn = turn.with_question(self.turn)
+            name = self.turn.question
+            self.questions[name] = InFlightRequest(AskIndex(name), self.readers)
             self.readers = []
             if self.home.tracer is not None:
-                self.home.tracer.record_read_index_request(self.group, self.name)
+                self.home.tracer.record_read_index_request(self.group, name)
         if not (self.flights or self.questions) or (leader := self.core.leader) is None:
             return
         home, term = self.home, self.core.term
@@ -257,8 +266,9 @@ class Replica:
             case AppendReply():  # first, because it and the next are most frequent
                 self.step_core(Receive(sender, note, self.home.now))
             case AppendEntries():
-                if note.prev_index < self.core.commit or note.prev_index < self._replayed.index:
+                if note.prev_index < self.core.commit or note.prev_index < self.turn.replayed.index:
                     self._check_leader_for_divergence(sender, note)
+                self.turn = turn.with_announcement(self.turn, note.commit)
                 self.step_core(Receive(sender, note, self.home.now))
             case InstallSnapshot():
                 self._check_leader_for_divergence(sender, note)
@@ -268,11 +278,11 @@ class Replica:
                 self.step_core(Propose(note.proposal))
             case AskIndex(name):
                 self._send_delayed_commit_notice(sender)
-                self.name += 1
-                self.askers[self.name] = sender, name
+                self.read_name += 1
+                self.askers[self.read_name] = sender, name
                 if not home.lease_guard.allows_lease(home.now):
                     self.core = replace(self.core, reads=replace(self.core.reads, lease=None))
-                self.step_core(Read(self.name, self.home.now))
+                self.step_core(Read(self.read_name, self.home.now))
             case TellIndex(name, index):
                 if name in self.questions:
                     self.behind.append((index, self.questions.pop(name).tasks))
@@ -288,7 +298,7 @@ class Replica:
     ) -> None:
         """**Errors** LogsDiverged if the message contradicts a committed entry."""
         core = self.core
-        commit = max(core.commit, self._replayed.index)
+        commit = max(core.commit, self.turn.replayed.index)
         if (
             m.term >= core.term
             and (first := find_conflict_with_leader_log(core.log, commit, m)) is not None
@@ -340,15 +350,11 @@ class Replica:
     def step_core(self, given: Input) -> None:
         before = self.core
         self.core, effects = step(before, given)
-        if self.home.tracer is not None:
-            self.home.tracer.record_step(
-                self.group,
-                self.home.now,
-                given,
-                self.core,
-                effects,
-                self._can_send_before_sync,
-                self.askers,
+        if effects and isinstance(first := effects[0], Persist):
+            self.turn = turn.with_record(self.turn, before, first.record)
+        if (tracer := self.home.tracer) is not None:
+            tracer.record_step(
+                self.group, self.home.now, given, self.core, effects, self._is_early, self.askers
             )
         if effects:
             commits = self.core.commit > before.commit and self.core.reads is before.reads
@@ -375,23 +381,12 @@ class Replica:
 
     def _queue_message_to_peer(self, to: NodeId, note: Note) -> None:
         self.notices.pop(to, None)
-        self.home.queue_message(to, self.group, note, early=self._can_send_before_sync(note))
+        self.home.queue_message(to, self.group, note, early=self._is_early(note))
 
-    def _can_send_before_sync(self, note: Note) -> bool:
-        """Whether a message may leave before the sync.
-
-        A leader may send entries while it stores them (thesis, 10.2.1). Replies are not read before
-        the sync, so it never counts an entry of its own that is not on disk. But a single voter
-        needs no reply, and must not report a commit to its learners too early.
-        """
-        if isinstance(note, TellIndex):
-            core, stable = self.core, self.stable
-            return core.term == stable.term and core.commit <= stable.log.last_index
-        return (
-            isinstance(note, AppendEntries)
-            and note.term == self.stable.term
-            and note.commit <= self.stable.log.last_index
-        )
+    def _is_early(self, note: Note) -> bool:
+        """Whether a message leaves before the sync. Only those that clients wait for do, because
+        each batch of messages costs a system call."""
+        return isinstance(note, URGENT) and turn.may_send(self.turn, self.core)
 
     def _handle_snapshot_or_read_output(self, value: object) -> None:
         match value:
@@ -409,7 +404,7 @@ class Replica:
         if to == self.home.me:
             self.receive(to, note)
         else:
-            early = not isinstance(note, TellIndex) or self._can_send_before_sync(note)
+            early = not isinstance(note, TellIndex) or self._is_early(note)
             self.home.queue_message(to, self.group, note, early=early)
 
     # ------------------------------------------------------------------------ state machine
@@ -451,7 +446,7 @@ class Replica:
                 break
             x = committed[0]
             index = x.index if isinstance(x, Applied) else x.snapshot.index
-            if index > self.stable.log.last_index:
+            if not turn.may_apply(self.turn, self.core, index):
                 break
             committed.popleft()
             if isinstance(x, Restored):
@@ -467,11 +462,11 @@ class Replica:
         if self.behind and not slow_work.is_running and self.delivered == self.machine.index:
             waiting, self.behind = self.behind, []
             for index, tasks in waiting:
-                if index > self.machine.index:
-                    self.behind.append((index, tasks))
-                else:
+                if turn.may_answer(index, self.machine.index):
                     for task in tasks:
                         task.resume()
+                else:
+                    self.behind.append((index, tasks))
 
     def _cumulative_apply_cost_bytes(self) -> int:
         """Return a number of bytes that grows with the time spent on applying entries."""
@@ -484,17 +479,13 @@ class Replica:
         Raft forgets the commit index when it restarts. Without this, a server that finds no leader
         would have only its last snapshot to serve.
         """
-        if self.core.log.holds(committed.index, committed.term):
-            self._replayed = committed
-            self._replay_log_until(committed.index)
+        self.turn = turn.with_hint(self.turn, self.core, committed)
+        self._replay_log_until(self.turn.replayed.index)
 
     @property
     def durable_commit_position(self) -> LogPosition:
         """The last entry that is on this server's disk and known to be committed."""
-        commit = self.stable.commit
-        if commit < self._replayed.index:
-            return self._replayed
-        return LogPosition(self.stable.log.term_at(commit), commit)
+        return turn.committed_position(self.turn)
 
     def refresh_committed_log_summary(self) -> CommittedLogSummary:
         """Record the terms that have started since the last call, and return the history."""

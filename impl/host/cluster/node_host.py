@@ -255,6 +255,9 @@ class NodeHost(ABC):
         if self.ended.done():
             return
         try:
+            if output.records:
+                assert self.disk.store.is_synced, "messages would leave before the sync"
+                self.node.assert_stored(self.disk.state)
             if output.late:
                 self.peers.send(output.late)
             self.node.on_records_synced()

@@ -105,6 +105,9 @@ class CoreHost(ABC, Generic[Core]):
     def follow_up(self) -> None:
         """A hook for further inputs, called when all effects so far are executed."""
 
+    def on_synced(self) -> None:
+        """A hook that is called when all records so far are synced."""
+
     def drop_superseded(self, held: list[Any]) -> list[Any]:
         """A hook that may leave out messages among the effects that have waited for one sync."""
         return held
@@ -182,6 +185,7 @@ class CoreHost(ABC, Generic[Core]):
     def commit(self, stamp: TimestampedTraceLines) -> None:
         """Sync the store, write these trace lines, and release the effects that have waited."""
         self.disk.sync()
+        self.on_synced()
         self.journal.write(stamp)
         held, self._held, self._unsynced_steps = self._held, [], 0
         for effect in self.drop_superseded(held):

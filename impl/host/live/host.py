@@ -1,4 +1,8 @@
-"""Replicated registers on the Raft core of Figure 2."""
+"""Replicated registers on the Raft core of Figure 2.
+
+This host holds every effect until the sync, and asserts that the rules of :mod:`...raft.turn` allow
+it then.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +13,8 @@ from typing import Any
 from msgspec.structs import replace
 
 from ...address import format_server_name
-from ...core import NodeId, Send
+from ...core import NodeId, Persist, Send
+from ...raft import turn
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.log import Term
@@ -62,6 +67,7 @@ class Host(CoreHost[Server]):
         *,
         new: bool,
     ) -> None:
+        self.turn: turn.Turn
         self.naming: Term = 0
         self.app = KeyValueStore()
         self.writes: dict[tuple[int, int], Reply] = {}
@@ -76,7 +82,16 @@ class Host(CoreHost[Server]):
 
     def recover(self, durable: Durable) -> tuple[Server, Effects]:
         config = PIPELINED if self.journal.lines is None else CONFIG
-        return recovered(self.me, Configuration(tuple(range(self.servers))), durable, config)
+        s, effects = recovered(self.me, Configuration(tuple(range(self.servers))), durable, config)
+        self.turn = turn.started(s, 0)
+        return s, effects
+
+    def on_synced(self) -> None:
+        self.turn = turn.end_sync(turn.begin_sync(self.turn, self.core))
+
+    def send_message(self, to: NodeId, message: Message) -> None:
+        assert turn.may_send(self.turn, self.core), "a message leaves before its record is synced"
+        super().send_message(to, message)
 
     def drop_superseded(self, held: list[Any]) -> list[Any]:
         """Leave out a heartbeat or an acknowledgement if a later message says at least as much."""
@@ -95,7 +110,10 @@ class Host(CoreHost[Server]):
         return TimestampedTraceLines() if new else super().stamp_start((), new=new)
 
     def step(self, core: Server, given: Input, /) -> tuple[Server, Effects]:
-        return step(core, given)
+        after, effects = step(core, given)
+        if effects and isinstance(first := effects[0], Persist):
+            self.turn = turn.with_record(self.turn, core, first.record)
+        return after, effects
 
     def pack(self, message: Message) -> Packet:
         return Packet(self.journal.clock, message)
@@ -149,6 +167,7 @@ class Host(CoreHost[Server]):
     def handle_core_output(self, value: object) -> None:
         match value:
             case Applied(index, entry):
+                assert turn.may_apply(self.turn, self.core, index), "an unsynced entry is applied"
                 payload = entry.payload
                 done = self.app.apply(index, payload if isinstance(payload, bytes) else None)
                 if done is not None:
@@ -161,7 +180,8 @@ class Host(CoreHost[Server]):
                     reply = self.writes.pop((client, number), None)
                     if reply is not None:
                         reply(Answer(number, result))
-            case ReadReady(name, _):
+            case ReadReady(name, index):
+                assert turn.may_answer(index, self.app.applied), "a read would be stale"
                 asked = self.reads.pop(name, None)
                 if asked is not None:
                     call, reply = asked

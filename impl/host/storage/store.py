@@ -229,6 +229,11 @@ class Store:
         """The number of the last record that is durable."""
         return self._segment.last
 
+    @property
+    def is_synced(self) -> bool:
+        """Whether all appended records are durable."""
+        return not self._waiting
+
     def append(self, record: bytes) -> int:
         """Queue a record for the next sync, and return its number."""
         self._raise_if_failed()

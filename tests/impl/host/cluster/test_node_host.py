@@ -52,7 +52,7 @@ def test_only_a_leaders_entries_leave_before_the_sync(is_hasty, tmp_path, monkey
 
     monkeypatch.setattr(NodeHost, "__init__", watched)
     if is_hasty:
-        monkeypatch.setattr(Replica, "_can_send_before_sync", lambda *_: True)
+        monkeypatch.setattr(Replica, "_is_early", lambda *_: True)
     with Threaded(tmp_path) as cluster:
         for n in range(3):
             eventually(lambda n=n: cluster.client(n).ask("kv/put", key=b"k", value=b"v"))
