@@ -47,6 +47,7 @@ from .raft_core.hints import lemma_hints
 from .raft_core.instance import Group, Id, Value, core
 from .raft_core.leases import LeaseLemmas
 from .raft_core.stages import OUTCOMES
+from .raft_turn.lemmas import TURN_PROOF
 
 
 class RaftCoreProof(LeaseLemmas):
@@ -90,5 +91,6 @@ PROOFS = [
         triggers="reads",
         lemmas=lemma_hints(RaftCoreProof),
         slow=True,
-    )
+    ),
+    TURN_PROOF,
 ]

@@ -24,6 +24,8 @@ ALLOWED = {
     "model_check": {"model_check", "spec"},
     "proofs": {"proofs", "model_check", "spec"},
     "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft"},
+    "proofs.impl.raft_turn.storms": CORES | {"proofs", "impl.cluster"},  # tests the real host
+    "proofs.impl.raft_turn.monitor": CORES | {"proofs", "impl.cluster"},
     "impl": CORES | {"impl.earlier_names"},
     "impl.cluster": CORES | {"impl.address", "impl.cluster"},
     "impl.embedded": CORES | {"impl.address", "impl.cluster", "impl.embedded"},

@@ -1,0 +1,1 @@
+"""The proof of ``impl/raft/turn.py``, which is the second proof of ``impl.raft``."""
