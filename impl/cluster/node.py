@@ -239,12 +239,9 @@ class Node:
         for replica in self._storing:
             s, stored = replica.turn.syncing, disk.groups.get(replica.group) or Durable()
             assert s is not None, "no turn waits for the disk"
-            assert (
-                stored.term == s.term
-                and stored.voted_for == s.voted_for
-                and stored.log.base == s.log.base
-                and stored.log.last_index == s.log.last_index
-            ), f"the disk lacks a record of group {replica.group}"
+            found = stored.term, stored.voted_for, stored.log.base, stored.log.last_index
+            expected = s.term, s.voted_for, s.log.base, s.log.last_index
+            assert found == expected, f"the disk lacks a record of group {replica.group}"
 
     def on_records_synced(self) -> None:
         for replica in self._storing:

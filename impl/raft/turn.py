@@ -9,10 +9,11 @@ A host keeps one :class:`Turn` beside each core. It calls :func:`with_record` fo
 :func:`begin_sync` when it gives all records so far to the disk, and :func:`end_sync` when they are
 synced. A message that :func:`may_send` holds back leaves after the sync of its step.
 
-The proof reads this module (``proofs/impl/raft_turn``).
-
 **Source** D. Ongaro's thesis, 10.2.1 (a leader sends entries while it stores them) and 6.4 (reads
 on followers).
+
+**Book** ``docs/book/08_recovery.md``. **Proof** ``proofs/impl/raft.py``, above all
+``crash_is_a_restart``.
 """
 
 from __future__ import annotations

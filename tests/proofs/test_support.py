@@ -22,14 +22,14 @@ RECORDED = {
     s.proof: s for s in decode_graphs_from_json((DOCS / "reference" / "support.json").read_bytes())
 }
 
-PROOFS = [pytest.param(f, id=f.module) for f in shipped_proofs()]
+PROOFS = [pytest.param(f, id=f.identity) for f in shipped_proofs()]
 
 
 def test_every_proof_is_there() -> None:
     assert list(RECORDED) == [f.identity for f in shipped_proofs()]
 
 
-@pytest.mark.parametrize("found", [x for x in PROOFS if x.id != "impl.raft"])
+@pytest.mark.parametrize("found", [x for x in PROOFS if x.id != "impl.raft/any-size"])
 def test_it_speaks_of_conditions_that_there_are(found: FoundProof) -> None:
     """The Raft core is slow to read, so the test that proves it makes this check."""
     conditions = add_ranking_obligations(

@@ -223,6 +223,7 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
     parts = {
         "": "side_by_side",
         "paxos.": "multi_contract_tests multi_stages single_decree_comparison",
+        "raft_turn.": "monitor storms",
         "raft_core.": "instance hints contract_tests stages storms comparison",
     }
     used |= {f"{package}.impl.{at}{name}" for at, names in parts.items() for name in names.split()}

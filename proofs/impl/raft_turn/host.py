@@ -1,4 +1,4 @@
-"""One host that follows ``impl/raft/turn.py``, with any core, and the properties to prove.
+"""A Raft host's turn: what ``impl/raft/turn.py`` allows before a sync is safe with any core.
 
 **Theorem** Whichever suffix of its unsynced records a crash loses, the other servers and the
 clients have seen a host that the proof of the core allows: one that stores each step before the

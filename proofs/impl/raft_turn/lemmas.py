@@ -1,4 +1,7 @@
-"""Why the rules of the turn are safe: each summary describes the disks that a crash can leave."""
+"""The lemmas of the turn: each summary describes the disks that a crash can leave.
+
+The model and the theorem are in :mod:`ballotproof.proofs.impl.raft_turn.host`.
+"""
 
 # mypy: disable-error-code="name-defined, no-any-return, valid-type"
 # pyright: reportInvalidTypeForm=false
@@ -20,7 +23,8 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def steps_ordered(self) -> bool:
-        """The marks are steps, and a running sync covers the finished ones."""
+        """The marks are steps, and a running sync covers the finished ones. Holds because each mark
+        is set to an existing step, and only one sync runs at a time."""
         count, syncing = len(self.states), self.syncing
         return (
             0 <= self.synced < count
@@ -32,12 +36,13 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def states_formed(self) -> bool:
-        """Each state's commit index is in its log."""
+        """Each state's commit index is in its log. Holds because each step requires it."""
         return all(is_formed(self.states[k]) for k in range(len(self.states)))
 
     @invariant
     def syncing_recorded(self) -> bool:
-        """The state of a running sync is that of its last step."""
+        """The state of a running sync is that of its last step. Holds because both are set at once,
+        and steps are only appended."""
         step, s = self.syncing, self.turn.syncing
         return step is None or s is None or s == self.states[step]
 
@@ -50,19 +55,21 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def waiting_summarised(self) -> bool:
-        """``waiting`` describes each disk that a crash can leave once the running sync has ended."""
+        """``waiting`` describes each disk that a crash can leave once the running sync has ended.
+        Holds because it starts empty with that sync, and each record is added to it."""
         step = self.syncing
         return step is None or self.summarises(self.turn.waiting, step)
 
     @invariant
     def unsynced_summarised(self) -> bool:
-        """``unsynced`` describes each disk that a crash can leave now. After a sync, that is
-        `waiting_summarised`."""
+        """``unsynced`` describes each disk that a crash can leave now. Holds because each record is
+        added to it, and by `waiting_summarised` when a sync ends."""
         return self.summarises(self.turn.unsynced, self.synced)
 
     @invariant
     def commits_certain(self) -> bool:
-        """What is announced, synced or known was committed by a lasting step."""
+        """What is announced, synced or known was committed by a lasting step. Holds because each
+        comes from a step that has been seen, or from the disk."""
         stable = self.states[self.synced]
         return (
             self.turn.announced <= self.certain
@@ -73,13 +80,13 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def replayed_known(self) -> bool:
-        """The log is replayed only up to a known entry."""
+        """The log is replayed only up to a known entry. Holds because every hint is one."""
         replayed = self.turn.replayed
         return replayed.index <= self.applied and (replayed.index <= 0 or replayed in self.known)
 
     @invariant
     def names_used(self) -> bool:
-        """The next name is new to the network and to the questions."""
+        """The next name is new to the network. Holds because names grow, also across restarts."""
         return (
             all(name <= self.turn.question for name in self.asked)
             and all(name in self.asked for name, _ in self.told)
@@ -88,7 +95,8 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def replies_fresh(self) -> bool:
-        """By `names_used`, a reply was sent after the reads of its question had arrived."""
+        """A reply covers what the reads of its question must see. Holds because it was sent after
+        they had arrived, by `names_used`."""
         return all(
             needed <= index
             for name, needed in self.questions
