@@ -31,6 +31,7 @@ extensions = [
     "playground",
     "book",
     "navigation",
+    "llms_txt",
     "plain_markdown",
     "chinese",
 ]

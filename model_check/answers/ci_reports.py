@@ -284,7 +284,7 @@ def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
     lines = [f"## ballotproof: {f'{len(wrong)} failed' if wrong else total}", ""]
     lines += ["| | model | result | time | states cross-checked |", "| --- " * 5 + "|"]
     for e in [*wrong, *(e for e in entries if not e.code)]:
-        took = "known" if e.known else f"{e.seconds:.1f} s"
+        took = "cached" if e.known else f"{e.seconds:.1f} s"
         mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
         name, headline = map(_escape_markdown_cell, (e.name, _truncated_headline(e)))
         lines.append(f"| {mark} | {name} | {headline} | {took} | {e.cross_checked:,} |")

@@ -169,7 +169,8 @@ def format_result_line(result: ModelResult, paint: Colouriser, *, bounds: bool =
         seen += f" ({evidence.remarks.qualifier})"
     head = headline_with_unverified_assumption(verdict)
     head = f"{head} for {evidence.bounds}" if bounds else head.rstrip(",")
-    said = f"{head}{expected}, {seen}" + "".join(
+    counted = "" if bounds and evidence.gates is not None else f", {seen}"  # the bounds say it
+    said = f"{head}{expected}{counted}" + "".join(
         f", {x}" for x in result.outcome.differences if bounds
     )
     if result.same_as is not None:

@@ -48,6 +48,7 @@ __all__ = [
     "raise_if_interrupted",
     "run_check_stages",
     "sample_random_behaviour",
+    "sample_random_behaviours",
     "simulate",
     "software_versions",
 ]
@@ -148,19 +149,35 @@ def sample_random_behaviour(
     model: AnyModel, walks: SimulationSettings, *, engine: Engine = Engine.AUTO
 ) -> Behaviour | None:
     """Return the first of the walks, unchecked; None if the model has no initial state."""
+    found: list[Behaviour] = []
+    first = replace(walks, number=1)
+    sample_random_behaviours(model, first, lambda _, x: found.append(x), engine=engine)
+    return found[0] if found else None
+
+
+def sample_random_behaviours(
+    model: AnyModel,
+    walks: SimulationSettings,
+    take: Callable[[int, Behaviour], None],
+    *,
+    engine: Engine = Engine.AUTO,
+) -> None:
+    """Pass each of the walks, unchecked, to ``take`` with its number."""
     from ..explore.random_walk import generate_walk  # noqa: PLC0415  # only on request
 
-    def take_walk() -> Behaviour | None:
+    def take_walks() -> None:
         system = build_transition_system(model, engine)
-        try:
-            path = generate_walk(system, seed=walks.seed, number=walks.first, steps=walks.steps)
-        except RuntimeErrorFound as found:
-            raise RuntimeErrorWithTrace(
-                found.error, None if found.path is None else behaviour_from_path(system, found.path)
-            ) from found
-        return None if path is None else behaviour_from_path(system, path)
+        for number in range(walks.first, walks.first + walks.number):
+            try:
+                path = generate_walk(system, seed=walks.seed, number=number, steps=walks.steps)
+            except RuntimeErrorFound as found:
+                shown = None if found.path is None else behaviour_from_path(system, found.path)
+                raise RuntimeErrorWithTrace(found.error, shown) from found
+            if path is None:
+                return
+            take(number, behaviour_from_path(system, path))
 
-    return run_with_large_stack_if_tla(model, take_walk)
+    run_with_large_stack_if_tla(model, take_walks)
 
 
 # ------------------------------------------------------------------------------------- stages

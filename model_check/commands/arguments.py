@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 import click
 from click.core import ParameterSource
+from click.shell_completion import CompletionItem
 
 from ..support.search_options import SearchOptions
 from .main_command import CommandGroup
@@ -375,9 +376,30 @@ DEBUG = click.option(
 )
 
 
+def complete_target(
+    ctx: click.Context, parameter: click.Parameter, start: str
+) -> list[CompletionItem]:
+    """Complete a shipped name. The shell completes files only if it is offered nothing else."""
+    from glob import escape, glob  # noqa: PLC0415  # only for a completion
+
+    from ..discovery.discover import example_modules, shipped_modules  # noqa: PLC0415  # likewise
+
+    cores = ("impl.raft", "impl.paxos.multi", "impl.paxos.single_decree")
+    names = [x for x in (*shipped_modules(), *example_modules(), *cores) if x.startswith(start)]
+    if not start or not names or glob(f"{escape(start)}*"):  # it may be absolute
+        return click.Path().shell_complete(ctx, parameter, start)
+    return [CompletionItem(name) for name in names]
+
+
+def complete_example(_: click.Context, __: click.Parameter, start: str) -> list[str]:
+    from ..discovery.discover import example_modules  # noqa: PLC0415  # only for a completion
+
+    return [x for name in example_modules() if (x := name.partition(".")[2]).startswith(start)]
+
+
 def target_argument(name: str, **settings: Any) -> Callable[[F], F]:
-    """Declare an argument that may name a file, so that the shell completes it as one."""
-    return click.argument(name, shell_complete=click.Path().shell_complete, **settings)
+    """Declare an argument that names a file or a shipped specification."""
+    return click.argument(name, shell_complete=complete_target, **settings)
 
 
 TARGETS = target_argument("targets", nargs=-1, metavar="[TARGET]...")

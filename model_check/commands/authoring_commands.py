@@ -22,6 +22,8 @@ from .arguments import (
     TARGETS,
     TLA_CONSTANTS,
     Duration,
+    complete_example,
+    complete_target,
     target_argument,
 )
 from .main_command import main
@@ -32,6 +34,7 @@ from .main_command import main
 @click.option(
     "--base",
     metavar="TARGET",
+    shell_complete=complete_target,
     help="Create a variant of this protocol. [default: a small new protocol]",
 )
 @click.option(
@@ -251,7 +254,7 @@ def import_(file: str, config: str | None, constants: tuple[str, ...]) -> int:
 
 
 @main.command(short_help="List, print or copy the manual's example files.")
-@click.argument("name", required=False)
+@click.argument("name", required=False, shell_complete=complete_example)
 @click.option("--save", is_flag=True, help="Write the file into this folder.")
 @DEBUG
 def example(name: str | None, save: bool) -> int:
@@ -267,6 +270,22 @@ def example(name: str | None, save: bool) -> int:
     from .example import run_example  # noqa: PLC0415  # keeps --help quick
 
     return run_example(name, save=save)
+
+
+@main.command(short_help="Print a short guide for coding assistants.")
+def guide() -> int:
+    """Print a guide to the language, its patterns, the verdicts and the repair of a protocol.
+
+    It is Markdown, and fits into the instructions of a coding assistant.
+
+    \b
+    Examples:
+      ballotproof guide >> AGENTS.md
+    """
+    from importlib.resources import files  # noqa: PLC0415  # keeps --help quick
+
+    click.echo(files("ballotproof").joinpath("guide.md").read_text(encoding="utf-8"), nl=False)
+    return 0
 
 
 @main.command(short_help="Write a specification as TLA+, SMT-LIB, DOT, LaTeX or ITF.")

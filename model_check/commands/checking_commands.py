@@ -303,6 +303,12 @@ def survey(**given: Any) -> int:
     help="Start at walk K of the seed; with --walks 1, this repeats one walk.",
 )
 @click.option("--sample", is_flag=True, help="Show the first walk and check nothing.")
+@click.option(
+    "--traces",
+    type=click.Path(file_okay=False),
+    metavar="DIR",
+    help="Write each walk into this folder as an ITF trace, and check nothing.",
+)
 @INSTANCE
 @CHECKING
 @LIMITS
@@ -313,7 +319,7 @@ def survey(**given: Any) -> int:
 @DETAILS
 @OUTPUT
 @DEBUG
-def simulate(**given: Any) -> int:
+def simulate(traces: str | None = None, **given: Any) -> int:
     """Simulate: take random walks through the models, and check their properties on the way.
 
     Use this for models that are too large to explore. Walks prove nothing, so the best exit code is
@@ -326,11 +332,16 @@ def simulate(**given: Any) -> int:
       ballotproof simulate ongaro --seed 7 --first 42 --walks 1
       ballotproof simulate raft.replication --time 1h --steps 500
       ballotproof simulate single_decree --sample
+      ballotproof simulate examples.lease --traces traces --walks 500
       ballotproof simulate Foo.tla --walks 1000
     """
     has_module = any(target.lower().endswith(".tla") for target in given["targets"])
     if given["config"] is not None and not has_module:
         raise click.UsageError("--config is for TLA+ modules; name Foo.tla, or leave it out")
+    if traces is not None:
+        from .traces import write_traces  # noqa: PLC0415  # keeps --help quick
+
+        return write_traces(Options(**given), traces)
     from .run_models import run_simulate  # noqa: PLC0415  # keeps --help quick
 
     return run_simulate(Options(**given))

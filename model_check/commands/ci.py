@@ -51,6 +51,7 @@ from ..support.resources import count_processors
 from ..support.text_files import write_text
 from ..support.time_limit import Deadline
 from .common import echo_json, echo_utf8
+from .envelope import INVOCATION, status_of
 from .repository_paths import find_repository_root, make_entry_paths_relative
 
 __all__ = ["run_ci"]
@@ -99,28 +100,45 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
 
     for entry in entries:
         print_status(entry)
-    for question, entry in run_jobs(new, options, deadline) if new else ():
-        if entry.code == ExitCode.INTERRUPTED:
-            raise KeyboardInterrupt
-        print_status(entry)
-        if (
-            question.key is not None
-            and entry.code in FINAL
-            and OUT_OF_TIME.message not in entry.warnings
-        ):
-            kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
-        entries.append(entry)
+    is_interrupted, waiting = False, list(new)
+    try:
+        for question, entry in run_jobs(new, options, deadline) if new else ():
+            if entry.code == ExitCode.INTERRUPTED:
+                raise KeyboardInterrupt
+            print_status(entry)
+            if (
+                question.key is not None
+                and entry.code in FINAL
+                and OUT_OF_TIME.message not in entry.warnings
+            ):
+                kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
+            entries.append(entry)
+            waiting.remove(question)
+    except KeyboardInterrupt:
+        is_interrupted = True
+        entries += map(build_interrupted_entry, waiting)
     for entry in known:
         print_status(entry)
     entries += known
     entries = list(make_entry_names_unique(entries))
     code = worst_exit_code(ExitCode(e.code) for e in entries)
-    if not options.json:
+    if is_interrupted:
+        click.echo("interrupted", err=True)
+        code = ExitCode.INTERRUPTED
+    elif not options.json:
         print_failures_and_summary(entries, details=options.details)
     write_reports(entries, reports, json=options.json)
     if options.json:
+        INVOCATION.errors += [e.text for e in entries if status_of(e.code) == "error"]
         echo_json({"command": "ci", "exit_code": code, "results": [*map(entry_to_json, entries)]})
     return code
+
+
+def build_interrupted_entry(job: CheckOrProofJob) -> ReportEntry:
+    """A job without a result fails in the reports, so that a partial one cannot look green."""
+    name = str(job.found) if isinstance(job.found, Path) else job.found.identity
+    said = "not checked: the run was interrupted"
+    return ReportEntry(name=name, code=ExitCode.INTERRUPTED, headline=said, text=said, at=job.at)
 
 
 def print_failures_and_summary(entries: Sequence[ReportEntry], *, details: bool) -> None:

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Sequence
 
 import click
 
-from ... import __version__
 from ...spec.lang.errors import (
     BallotproofError,
 )
@@ -20,6 +19,7 @@ from ..answers.verdict import (
 )
 from ..explore.system import UnusedCodeWarning
 from ..runs.options import Options
+from .envelope import INVOCATION, wrap_in_envelope
 
 __all__ = [
     "default_to_project",
@@ -53,16 +53,15 @@ def print_count_of_skipped_slow(number: int, what: str) -> None:
 
 
 def echo_json(answer: object) -> None:
-    """Print an answer as a JSON object, whose ``versions`` include that of ballotproof."""
-    from msgspec import Raw, json  # noqa: PLC0415  # slow to load
+    """Print an answer as a JSON object, in the envelope. Bytes are JSON already."""
+    from msgspec import json  # noqa: PLC0415  # slow to load
 
-    fields = json.decode(json.encode(answer), type=dict[str, Raw])
-    versions = {"ballotproof": __version__, **json.decode(fields.get("versions", b"{}"))}
-    echo_utf8(json.format(json.encode({**fields, "versions": versions})))
+    echo_utf8(wrap_in_envelope(answer if isinstance(answer, bytes) else json.encode(answer)))
 
 
 def echo_utf8(document: bytes) -> None:
     """Print what a program reads. It expects UTF-8, whatever the encoding of the console is."""
+    INVOCATION.has_printed = True
     sys.stdout.flush()
     click.echo(document if hasattr(sys.stdout, "buffer") else document.decode())
 
@@ -90,4 +89,5 @@ def print_error(error: BallotproofError) -> ExitCode:
     """Print an error on stderr, and return its exit code."""
     text, code = error_message_and_exit_code(error)
     click.echo(text, err=True)
+    INVOCATION.errors.append(error)
     return code

@@ -31,6 +31,7 @@ from .common import (
     print_count_of_skipped_slow,
     print_warnings,
 )
+from .envelope import INVOCATION
 from .targets import import_file_of_target, models_of_target
 from .tla import print_module_warnings, reject_options_invalid_for_tla
 
@@ -60,6 +61,7 @@ def run_compare(options: Options, proof_s: float | None) -> int:
     progress.clear()
     if isinstance(answer, Failure):
         click.echo(answer.message, err=True)
+        INVOCATION.errors.append(answer.message)
     elif options.json:
         echo_json(answer.to_json())
     else:

@@ -19,7 +19,7 @@ from ..discovery.system_loading import Engine
 from ..discovery.tla_model import is_tla_target
 from ..runs.options import Options
 from ..runs.settings import apply_options_to_model
-from .common import default_to_project, echo_lines, echo_utf8
+from .common import default_to_project, echo_json, echo_lines
 
 __all__ = ["run_list", "run_show"]
 
@@ -38,7 +38,7 @@ def run_list(options: Options) -> int:
     if options.json:
         from ..answers.json_output import encode_model_list  # noqa: PLC0415  # slow to load
 
-        echo_utf8(encode_model_list(found))
+        echo_json(encode_model_list(found))
         return int(ExitCode.HOLDS)
     paint = colouriser_for(sys.stdout)
     module = ""

@@ -13,6 +13,7 @@ import click
 
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
+from .envelope import INVOCATION
 
 __all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
 
@@ -28,7 +29,7 @@ SECTIONS = {
     "Read and convert specifications": ("list", "show", "import", "export"),
     "More model checking": ("simulate", "bound", "compare", "resume", "explore", "replay"),
     "More on proofs": ("suggest", "mutate"),
-    "Whole projects and editors": ("survey", "lsp"),
+    "Whole projects and editors": ("survey", "lsp", "guide"),
     "Test an implementation": ("conform", "linearize", "impl"),
     "Run node code": ("run", "request"),
     "Run Raft": ("serve", "cluster", "live"),
@@ -86,6 +87,7 @@ class CommandGroup(click.Group):
 
     def main(self, *args: Any, **settings: Any) -> Any:
         self.debug = False
+        INVOCATION.begin()
         settings["standalone_mode"] = False
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
@@ -97,6 +99,7 @@ class CommandGroup(click.Group):
             code = with_deep_stack(run, *args, **settings)
         except click.ClickException as error:
             error.show()
+            INVOCATION.errors.append(error.format_message())
             code = USAGE
         except (KeyboardInterrupt, click.Abort):
             click.echo("interrupted", err=True)
@@ -114,7 +117,22 @@ class CommandGroup(click.Group):
             if not args and settings.get("args") is None:  # run as a program, which now exits
                 gc.freeze()  # or Python frees every module and state before it exits
             gc.set_threshold(*thresholds)
-        sys.exit(code if isinstance(code, int) else 0)
+        code = code if isinstance(code, int) else 0
+        if INVOCATION.wants_json and not INVOCATION.has_printed and code not in (0, BROKEN_PIPE):
+            from .common import echo_json  # noqa: PLC0415  # only after an error
+
+            echo_json({"exit_code": code})
+        sys.exit(code)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Also note what the envelope needs, before a wrong option can end the command."""
+        INVOCATION.wants_json = "--json" in args
+        name, command, rest = super().resolve_command(ctx, args)
+        inner = rest[:1] if isinstance(command, click.Group) else []
+        INVOCATION.command = " ".join([name or "", *(x for x in inner if x[:1] != "-")])
+        return name, command, rest
 
     def invoke(self, ctx: click.Context) -> Any:
         tlc_option = next((word for word in ctx.args if word in TLC_OPTIONS), None)
@@ -173,6 +191,7 @@ class CommandGroup(click.Group):
             traceback.print_exception(error)
         if isinstance(error, BallotproofError):
             return print_error(error)
+        INVOCATION.errors.append(error)
         with tempfile.NamedTemporaryFile(
             "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"
         ) as report:

@@ -37,6 +37,7 @@ from {module} import MODELS
 from ballotproof import verify
 
 
+@pytest.mark.repeats_models  # left out if pytest also collects {module}.py
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: model.name)
 def test_it_is_safe(model):
     verify(model)

@@ -38,6 +38,7 @@ from .common import (
     print_count_of_skipped_slow,
     print_warnings,
 )
+from .envelope import INVOCATION
 from .proof_runs import (
     ProofAttempt,
     make_target_to_proofs_resolver,
@@ -123,6 +124,7 @@ def run_prove(options: Options) -> int:
         errors = [
             proof_error_to_json(a.found, a.error, a.code) for a in attempts if a.error is not None
         ]
+        INVOCATION.errors += [a.error for a in attempts if a.error is not None]
         made = ProveRunJson(exit_code=int(code), proofs=answers, errors=errors, versions=versions)
         echo_json(made)
     elif len(attempts) > 1:

@@ -26,7 +26,7 @@ from ..discovery.tla_model import (
 )
 from ..explore.property_checks import PropertyKind
 from ..runs.options import Options
-from .common import echo_lines, echo_utf8
+from .common import echo_json, echo_lines
 from .run_models import print_sequence_chart
 from .tla import print_module_warnings
 
@@ -98,7 +98,7 @@ def run_replay(file: str, protocol: str | None, options: Options) -> int:
             long_run=[b.name for b in taken.long_run],
             unfair=list(taken.unfair),
         )
-        echo_utf8(answer.encode())
+        echo_json(answer.encode())
         return int(code)
     paint = colouriser_for(sys.stdout)
     if model is not None and is_foreign_trace(document):

@@ -59,11 +59,13 @@ from ..runs.settings import (
 )
 from .common import (
     default_to_project,
+    echo_json,
     echo_lines,
     echo_utf8,
     print_count_of_skipped_slow,
     print_warnings,
 )
+from .envelope import INVOCATION
 from .tla import (
     behaviour_to_itf_text,
     given_python_only_flags,
@@ -430,7 +432,9 @@ class ModelCommandRunner:
                 _, own = error_message_and_exit_code(r.error)
                 answers.append(json_output.unchecked_model_error_to_json(r.found, r.error, own))
         versions = software_versions()
-        echo_utf8(
+        errors = (error, *(r.error for r in self.models.results))
+        INVOCATION.errors += [x for x in errors if x is not None]
+        echo_json(
             json_output.encode_run_result(self.command, code, seconds, versions, answers, error)
         )
 
@@ -485,7 +489,10 @@ def print_sample_behaviour(options: Options, walks: SimulationSettings) -> int:
         behaviour = sample_random_behaviour(made.model, walks, engine=Engine(options.engine))
         heading = paint("action", f"{made.module}: {made.model.name}")
         if behaviour is None:
-            echo_lines("null" if options.json else [heading, "  there is no initial state"])
+            if options.json:
+                echo_utf8(b"null")
+            else:
+                echo_lines([heading, "  there is no initial state"])
             continue
         if not options.json:
             echo_lines([heading, *behaviour.text(paint)])
@@ -501,20 +508,25 @@ def write_sample_as_itf(
     found: FoundModel | DiscoveredTlaModel, behaviour: Behaviour, options: Options, seed: int
 ) -> None:
     """Write a sampled behaviour as ITF: to the file of ``--itf``, and with ``--json`` to stdout."""
-    from ..answers.itf import behaviour_to_document  # noqa: PLC0415  # slow to load
-    from ..support.text_files import write_text  # noqa: PLC0415  # likewise
+    from ..support.text_files import write_text  # noqa: PLC0415  # slow to load
 
-    if isinstance(found, DiscoveredTlaModel):
-        text = behaviour_to_itf_text(behaviour, found)
-    else:
-        trace = behaviour_to_document(
-            found.model, behaviour, found.source, engine=options.engine, seed=seed
-        )
-        text = trace.text()
+    text = format_sample_as_itf(found, behaviour, options, seed)
     if options.itf is not None:
         write_text(Path(options.itf), text)
     if options.json:
         echo_utf8(text.rstrip().encode())
+
+
+def format_sample_as_itf(
+    found: FoundModel | DiscoveredTlaModel, behaviour: Behaviour, options: Options, seed: int
+) -> str:
+    from ..answers.itf import behaviour_to_document  # noqa: PLC0415  # slow to load
+
+    if isinstance(found, DiscoveredTlaModel):
+        return behaviour_to_itf_text(behaviour, found)
+    return behaviour_to_document(
+        found.model, behaviour, found.source, engine=options.engine, seed=seed
+    ).text()
 
 
 def print_sequence_chart(behaviour: Behaviour, options: Options) -> None:

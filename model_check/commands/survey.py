@@ -44,6 +44,7 @@ from .common import (
     echo_json,
     echo_lines,
 )
+from .envelope import INVOCATION
 from .parallel_models import ModelSummary, check_models
 from .proof_runs import ProofAttempt, deduplicate_proofs, run_on_each_proof_catching_errors
 from .run_models import ModelCommandRunner, select_python_models
@@ -133,6 +134,7 @@ def run_survey(options: Options) -> int:
     code = worst_exit_code(c for row in table.values() for c in exit_codes_of_row(row))
     if options.json:
         rows = [row_to_json(name, row) for name, row in table.items()]
+        INVOCATION.errors += [text for row in table.values() for text in list_errors(row)]
         echo_json({"command": "survey", "exit_code": code, "specifications": rows})
         return int(code)
     echo_lines([format_conclusion(table, options.steps, code, paint), ""])
@@ -209,6 +211,13 @@ def format_proof_result(answer: ProofAnswer, options: Options, paint: Colouriser
     return f"{paint('good', 'ok   ')}  {headline}\n" * options.details
 
 
+def list_errors(row: SurveyRow) -> list[str]:
+    return [
+        *(r.mistakes for r in row.explored if r.word == "error" and r.mistakes),
+        *(str(a.error) for a in row.proofs if a.error is not None),
+    ]
+
+
 def row_to_json(name: str, row: SurveyRow) -> dict[str, object]:
     def convert(results: Sequence[ModelSummary]) -> list[dict[str, object]]:
         return [
@@ -229,10 +238,7 @@ def row_to_json(name: str, row: SurveyRow) -> dict[str, object]:
         "explored": convert(row.explored),
         "bounded": convert(row.bounded),
         "proofs": [answer_to_json(a.made) for a in row.proofs if a.made is not None],
-        "errors": [
-            *(r.mistakes for r in row.explored if r.word == "error" and r.mistakes),
-            *(str(a.error) for a in row.proofs if a.error is not None),
-        ],
+        "errors": list_errors(row),
     }
 
 

@@ -13,6 +13,7 @@ from ..runs.options import Options
 from ..runs.sweep import SweepSettings, sweep
 from ..runs.sweep_report import format_sweep_report, sweep_result_to_json
 from .common import echo_json, echo_lines
+from .envelope import INVOCATION
 from .run_models import diagram_characters
 
 __all__ = ["run_sweep"]
@@ -33,6 +34,7 @@ def run_sweep(
     except BallotproofError as error:
         if options.json:
             message, code = error_message_and_exit_code(error)
+            INVOCATION.errors.append(error)
             echo_json({"exit_code": code, "verdict": "error", "error": message})
         raise
     finally:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from .model_check.commands.envelope import INVOCATION
 from .model_check.support.shell import quote_word
 
 if TYPE_CHECKING:
@@ -57,6 +58,7 @@ def wrap_to_report_errors_in_one_line(command: Command) -> Command:
             if isinstance(error, OSError) and error.filename:
                 text = f"{error.filename}: {error.strerror}"
             click.echo(f"Error: {text}", err=True)
+            INVOCATION.errors.append(text)
             return 1
 
     return run

@@ -77,6 +77,35 @@ def pytest_testnodedown(node: Any) -> None:
         node.config.stash[WARNINGS] = warnings
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    said = "the test only verifies its parameter `model`; left out if that model is collected too"
+    config.addinivalue_line("markers", f"repeats_models: {said}")
+
+
+@pytest.hookimpl(trylast=True)  # after -k and -m
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Check a model once, if both its file and the test that `new` wrote for it are collected."""
+    marked = [x for x in items if x.get_closest_marker("repeats_models")]
+    checked = {_identify(x, getattr(x, "found", None)) for x in items if marked and not _is_slow(x)}
+    for item in marked:
+        key = _identify(item, getattr(item, "callspec", None))
+        if key is not None and key in checked:
+            items.remove(item)
+
+
+def _is_slow(item: pytest.Item) -> bool:
+    return bool(getattr(getattr(getattr(item, "found", None), "model", None), "slow", False))
+
+
+def _identify(item: pytest.Item, holder: Any) -> tuple[Path, str, str] | None:
+    """Name the model of an item. The plugin and a test may each have imported its file."""
+    model = getattr(holder, "model", None) or getattr(holder, "params", {}).get("model")
+    if not hasattr(model, "protocol"):
+        return None
+    file = item.path.with_name(item.path.name.removeprefix("test_"))
+    return file, model.protocol.__name__, model.name
+
+
 def pytest_collection_finish(session: pytest.Session) -> None:
     warnings = session.config.stash.setdefault(WARNINGS, [])
     seen = session.config.stash.get(TLA_FILES, [])

@@ -52,6 +52,12 @@ COMMANDS["version_3"] = (
     "prove lease.py::BareProof --auto --no-cache --jobs 1",
     "prove lease.py::LeaseProof --certify certified --no-cache --jobs 1",
 )
+COMMANDS["version_4"] = (
+    *COMMANDS["version_3"],
+    "ci lock.py lease.py --no-cache --jobs 1",
+    "survey lease.py --no-cache",
+    "linearize histories/stale.ndjson",
+)
 
 AS_THEY_ARE = {"constants", "fired", "lemmas", "quorums", "sizes", "tool", "trace", "versions"}
 """Objects whose keys are names, or that have a format of their own."""

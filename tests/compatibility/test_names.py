@@ -97,7 +97,9 @@ def accepts(now: list[Parameter] | None, before: list[Parameter]) -> bool:
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_every_public_name_is_there(version: str) -> None:
-    assert list(lost((DATA / version / "names.txt").read_text(encoding="utf-8"))) == []
+    """The models and lemmas of `proofs.impl` change with the cores, and are not public."""
+    text = (DATA / version / "names.txt").read_text(encoding="utf-8")
+    assert list(lost(re.sub(r"(?m)^ballotproof\.proofs\.impl\..*\n(?: .*\n)*", "", text))) == []
 
 
 @pytest.mark.parametrize("commit", ["f78d9ae", "29efbe8"])

@@ -1,4 +1,4 @@
-"""The proofs and certificates that version 3 wrote are still accepted."""
+"""The proofs and certificates that versions 3 and 4 wrote are still accepted."""
 
 import shutil
 import subprocess
@@ -11,9 +11,9 @@ from ballotproof.model_check.induction.certificates import checker
 from .samples import copied, run
 
 
-@pytest.fixture(autouse=True)
-def _in_a_copy_of_the_samples(tmp_path):
-    with copied(tmp_path, "version_3"):
+@pytest.fixture(autouse=True, params=["version_3", "version_4"])
+def _in_a_copy_of_the_samples(tmp_path, request):
+    with copied(tmp_path, request.param):
         yield
 
 
@@ -28,3 +28,9 @@ def test_the_current_checker_accepts_the_certificate():
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "12 " in done.stdout
+
+
+def test_a_trace_is_replayed():
+    result = run("replay traces/crash.itf.json")
+    assert "given_back is false here" in result.output
+    assert "NO " not in result.output

@@ -61,6 +61,15 @@ def test_an_error_is_located_in_the_edited_rule():
     assert "trem" in error["message"]
 
 
+@pytest.mark.parametrize("more", ["", "\nsyntax error"])
+def test_proofs_are_never_passed_over_in_silence(more):
+    text = (ROOT / "src/ballotproof/examples/seat_proof.py").read_text(encoding="utf-8")
+    answer = check_source(text + more, "seat_proof.py")
+    assert answer["status"] == ("error" if more else "unknown")
+    assert "they were not checked" in answer["warnings"]
+    assert "ballotproof prove seat_proof.py" in answer["warnings"]
+
+
 def test_a_rule_that_does_not_exist_is_refused():
     with pytest.raises(ValueError, match="Election has no method grant"):
         build_source(*find_models("raft.election/3-servers-1-term"), ["grant"])

@@ -168,3 +168,17 @@ def test_a_proof_warns_of_a_stray_invariant(specs: Path) -> None:
     stray = "class Forgotten:\n    @invariant\n    def never(self) -> bool:\n        return False\n"
     (specs / "lock.py").write_text(LEASE.format(guard="not self.held") + stray, encoding="utf-8")
     assert "never() is in Forgotten" in run(specs, "-k", "prove")
+
+
+def test_the_test_that_new_writes_does_not_repeat_the_models(tmp_path):
+    def files_of_tests(*words):
+        command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "--strict-markers"]
+        done = subprocess.run(
+            [*command, *words], capture_output=True, text=True, check=True, cwd=tmp_path
+        )
+        return [line.partition("::")[0] for line in done.stdout.splitlines() if "::" in line]
+
+    command = [sys.executable, "-m", "ballotproof.model_check.cli", "new", "my_lock"]
+    subprocess.run(command, capture_output=True, check=True, cwd=tmp_path)
+    assert set(files_of_tests(".")) == {"my_lock.py"}
+    assert set(files_of_tests("test_my_lock.py")) == {"test_my_lock.py"}

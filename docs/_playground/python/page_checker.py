@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import io
+import re
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
@@ -135,9 +136,24 @@ def check_source(
                     break
         except BallotproofError as error:
             answer |= _describe_error(error, path)
+        _note_unchecked_proofs(answer, source, file)
     _shorten_paths(answer)
     answer["printed"] = printed.getvalue()[:MAX_PRINTED]
     return answer
+
+
+def _note_unchecked_proofs(answer: Answer, source: str, file: str) -> None:
+    """The browser has no solver. A result must not look as if it covered the file's proofs."""
+    if not re.search(r"(?m)^[^#\n]*\bPROOFS\b", source):
+        return
+    advice = (
+        "This file has proofs, and they were not checked: the prover does not run in a browser.\n"
+        f"Save the file, and run: ballotproof prove {file}"
+    )
+    answer["warnings"] = f"{advice}\n{answer.get('warnings', '')}".rstrip()
+    if answer["status"] == "holds" and "unmet_goal" not in answer:
+        answer["status"] = "unknown"
+        answer["bounds"] += "; the proofs were not checked"
 
 
 def warm_up() -> None:

@@ -114,7 +114,13 @@ def test_wrong_usage_says_what_to_type(words: str, advice: str) -> None:
 
 @pytest.mark.parametrize(
     ("words", "offered"),
-    [("resu", "plain,resume"), *((f"{x} Fl", "file,Fl") for x in ("check", "prove", "explore"))],
+    [
+        ("resu", "plain,resume"),
+        ("check raft.elec", "plain,raft.election"),
+        ("new x --base paxos.single_d", "plain,paxos.single_decree"),
+        ("example seat_proo", "plain,seat_proof"),
+        *((f"{x} Fl", "file,Fl") for x in ("check", "prove", "explore")),
+    ],
 )
 def test_the_shell_completes_commands_and_files(words: str, offered: str) -> None:
     result = run(

@@ -108,7 +108,7 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
     ours = {name.removeprefix("ballotproof.model_check") for name in modules}
     declared = (
         "arguments", "authoring_commands", "checking_commands", "group", "main_command",
-        "proof_commands", "validation_commands",
+        "proof_commands", "validation_commands", "envelope",
     )  # fmt: skip
     assert {name for name in ours if name.startswith(("ballotproof.", "."))} == {
         "ballotproof.spec",
