@@ -14,7 +14,9 @@ __all__ = [
     "format_cluster_element",
     "format_node_step",
     "is_cluster_state",
+    "is_map_of_nodes",
     "list_messages",
+    "list_nodes",
     "render_named",
 ]
 
@@ -29,13 +31,22 @@ HANDLERS = {
 
 def is_cluster_state(state: Mapping[str, Any]) -> bool:
     """Whether a state is one of a cluster of node code."""
-    nodes = state.get("nodes")
-    return isinstance(nodes, Map) and "sent" in state and hasattr(next(nodes.values()), "__node__")
+    return "sent" in state and any(map(is_map_of_nodes, state.values()))
+
+
+def is_map_of_nodes(value: Any) -> bool:
+    """Whether this is the field ``nodes`` of a cluster, or that of one of its roles."""
+    return isinstance(value, Map) and hasattr(next(value.values(), None), "__node__")
+
+
+def list_nodes(state: Mapping[str, Any]) -> dict[Any, Any]:
+    """Return the nodes of all roles of a cluster."""
+    return {k: x for nodes in filter(is_map_of_nodes, state.values()) for k, x in nodes.items()}
 
 
 def find_handler(protocol: type[Any], action: str) -> Any:
-    """Return the user's handler that an action of a cluster calls; None if there is none."""
-    if not hasattr(protocol, "node_class") or action not in HANDLERS:
+    """Return the user's handler that an action of a cluster calls; None unless there is one."""
+    if len(getattr(protocol, "node_classes", ())) != 1 or action not in HANDLERS:
         return None
     classes = (x for x in protocol.node_class.__mro__ if "__node__" not in vars(x))
     return next((vars(x)[HANDLERS[action]] for x in classes if HANDLERS[action] in vars(x)), None)
@@ -62,6 +73,8 @@ def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:
             return f"{node}: timer {timer} expires{drawn}"
         case "start" | "restart", [node]:
             return f"{node}: {action}s{drawn}"
+        case "tick", [ms, fast] if "fast" in arguments:
+            return f"{ms} ms pass" + f"; fast clocks: {fast}" * bool(arguments["fast"])
         case "lose" | "duplicate", [_]:
             return f"{action} {format_cluster_element('network', *arguments.values())}"
         case _:
@@ -84,5 +97,7 @@ def format_cluster_element(field: str, element: Any) -> str:
             return format_cluster_element("sent", (element.source, element.dest, element.message))
         case "timers" | "outputs", (node, value):
             return f"{render(node)}: {render_named(value)}"
+        case "waits" | "deadlines", (node, timer, ms):
+            return f"{render(node)}: {render_named(timer)} in {ms} ms"
         case _:
             return render(element)

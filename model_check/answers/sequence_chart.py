@@ -18,7 +18,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 from .counterexample import Behaviour, Step
-from .node_steps import is_cluster_state, list_messages
+from .node_steps import is_cluster_state, list_messages, list_nodes
 from .value_formatting import (
     element_multiplicities,
     is_record,
@@ -91,7 +91,7 @@ class SequenceChart:
     @classmethod
     def from_behaviour(cls, behaviour: Behaviour) -> SequenceChart | None:
         if is_cluster_state(behaviour.initial):
-            ids = tuple(behaviour.initial["nodes"].keys())
+            ids = tuple(list_nodes(behaviour.initial))
             return cls(ids, tuple(_extract_events_of_cluster(behaviour)), behaviour.for_ever())
         sort = detect_node_sort(behaviour)
         if sort is None:
@@ -111,7 +111,7 @@ class SequenceChart:
 def _extract_events_of_cluster(behaviour: Behaviour) -> Iterator[Event]:
     """Node code needs no guessing: its actions name the node, and its messages both ends."""
     for before, step in zip(behaviour.states(), behaviour.steps, strict=False):
-        given, ids = list(step.arguments.values()), list(before["nodes"].keys())
+        given, ids = list(step.arguments.values()), list_nodes(before)
         node = next((x for x in given if isinstance(x, Sort) and x in ids), None)
         taken = [(given[1], node, given[2])] if step.action == "receive" and given[2:] else []
         old, new = list_messages(before), list_messages(step.state)

@@ -12,7 +12,7 @@ from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
-from .node_steps import format_cluster_element, is_cluster_state, render_named
+from .node_steps import format_cluster_element, is_cluster_state, is_map_of_nodes, render_named
 from .value_formatting import (
     element_multiplicities,
     is_record,
@@ -125,9 +125,9 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
 def format_whole_state(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
     lines = [f"{name} = {_render_collapsing_constant_map(value)}" for name, value in state.items()]
-    if is_cluster_state(state):
-        at = list(state).index("nodes")
-        lines[at : at + 1] = [f"nodes[{k}] = {render_named(x)}" for k, x in state["nodes"].items()]
+    for at, (name, value) in reversed([*enumerate(state.items())]):
+        if is_map_of_nodes(value) and is_cluster_state(state):
+            lines[at : at + 1] = [f"{name}[{k}] = {render_named(x)}" for k, x in value.items()]
     return lines
 
 

@@ -55,6 +55,7 @@ from ..ir.sorts import (
     enum_member_name_for_string,
     sort_name_of_class,
     string_for_enum_member,
+    untag,
 )
 
 __all__ = ["Codec", "State", "Value", "all_record_sorts", "referenced_record_and_enum_classes"]
@@ -164,6 +165,8 @@ class Codec:
                 return sort.members.index(
                     enum_member_name_for_string(x) if sort.name == STRINGS else x.name
                 )
+            case RecordSort() if untag(sort) is not sort:
+                return (self.tags[sort], x.index)
             case RecordSort():
                 parts = (self.encode(s, getattr(x, name)) for name, s in sort.fields)
                 return (self.tags[sort], *parts)
@@ -204,6 +207,8 @@ class Codec:
                 return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
                 record = self.records[v[0]]
+                if (element := untag(record)) is not record:
+                    return self.decode(element, v[1])
                 parts = zip(record.fields, v[1:], strict=True)
                 return self.record_class(record)(
                     **{name: self.decode(s, x) for (name, s), x in parts}
@@ -236,7 +241,7 @@ class Codec:
         return self._classes_by_name[sort.name]
 
     def _union_alternative_for_object(self, sort: UnionSort, x: Any) -> RecordSort:
-        return next(r for r in sort.records if r.name == type(x).__name__)
+        return next(r for r in sort.records if str(untag(r)) == type(x).__name__)
 
     def _entries_in_key_order(self, sort: MapSort, x: Map[Any, Any]) -> Iterator[tuple[Any, Any]]:
         entries = dict(x.items())

@@ -151,7 +151,7 @@ class {name}Node({node}):
 {source}
 
 
-class {name}({cluster}, Cluster[{name}Node]):
+class {name}({cluster}, Cluster[{roles}]):
     """The properties of {cluster}, for these nodes."""
 
 
@@ -325,7 +325,10 @@ def generate_node_variant(
 ) -> tuple[str, str, list[str]]:
     """Generate a subclass of a cluster's node class with a copy of one method, and its cluster.
     Return the text, the name of that method, and the names of all. **Errors** UsageError."""
-    node = cluster.node_class
+    wanted, _, change = (change or "").rpartition(".")
+    roles = cluster.node_classes
+    fitting = (x for x in roles if wanted in ("", x.__name__) and _is_own_method(x, change))
+    node = next(fitting, next((x for x in roles if x.__name__ == wanted), roles[0]))
     classes = (c for c in reversed(node.__mro__) if Node in c.__mro__[1:])
     members = {k: x for c in classes for k, x in vars(c).items() if not k.startswith("_")}
     methods = [k for k, x in members.items() if inspect.isfunction(x)]
@@ -334,13 +337,14 @@ def generate_node_variant(
         advice = did_you_mean_hint_unquoted(changed, methods)
         raise UsageError(f"{node.__name__} has no method {changed!r}; {advice}")
     source, used = copy_method(members[changed])
-    used += [(node.__name__, node, node.__module__), ("Cluster", Cluster, "ballotproof")]
+    used += [*((x.__name__, x, x.__module__) for x in roles), ("Cluster", Cluster, "ballotproof")]
     if taken := {name, f"{name}Node"} & {cluster.__name__, *(x for x, _, _ in used)}:
         raise UsageError(f"the base has a {min(taken)} already; choose another name")
     is_all_slow = all(model.slow for model in own_models_of(cluster))
     text = NODE_VARIANT.format(
         name=name,
         node=node.__name__,
+        roles=", ".join(f"{name}Node" if x is node else x.__name__ for x in roles),
         cluster=cluster.__name__,
         method=changed,
         imports="\n".join(import_lines(used, cluster)),
@@ -348,6 +352,10 @@ def generate_node_variant(
         quick="" if is_all_slow else " and not model.slow",
     )
     return text, changed, methods
+
+
+def _is_own_method(node: type[Any], name: str) -> bool:
+    return inspect.isfunction(x := getattr(node, name, None)) and x is not getattr(Node, name, None)
 
 
 def generate_variant_source(name: str, protocol: type[Protocol], action: str) -> str:

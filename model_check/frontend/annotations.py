@@ -65,6 +65,7 @@ class AnnotationTranslator:
 
     elements: dict[type[Any], ir.ElementSort | ir.SubsetSort] = field(default_factory=dict)
     records: dict[type[Any], ir.RecordSort] = field(default_factory=dict)
+    tagged: dict[ir.RecordSort, None] = field(default_factory=dict)  # the sorts in unions
     enums: dict[type[Enum], ir.EnumSort] = field(default_factory=dict)
     strings: tuple[str, ...] = ()  # the members that stand for strings, as far as they are known
     new_strings: set[str] = field(default_factory=set)  # those that were found besides
@@ -161,7 +162,7 @@ class AnnotationTranslator:
     def _translate_union_type(self, parts: list[Any], annotation: Any, fail: Fail) -> ir.Sort:
         if len(parts) == 1:
             return self.translate_value_type(parts[0], fail)
-        records = [self.translate_value_type(p, fail) for p in parts]
+        records = [self.tag_if_element(self.translate_value_type(p, fail)) for p in parts]
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
             raise error.advised(advise_on_unsupported_type(annotation))
@@ -171,6 +172,12 @@ class AnnotationTranslator:
                 "named tuples of different classes can be equal: write `@dataclass(frozen=True)`"
             )
         return ir.UnionSort(tuple(typing.cast("list[ir.RecordSort]", records)))
+
+    def tag_if_element(self, sort: ir.Sort) -> ir.Sort:
+        """Return what a sort is as a member of a union."""
+        if isinstance(sort, ir.ElementSort):
+            self.tagged[sort := ir.tag_element_sort(sort)] = None
+        return sort
 
     def translate_state_field_type(self, annotation: Any, fail: Fail) -> ir.Sort:
         """Translate the type of a state field. For a Network, return the sort of its messages."""

@@ -75,6 +75,8 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
             return None
         sorts = [join_sorts(x, y) for x, y in zip(a.items, b.items, strict=True)]
         return None if None in sorts else ir.TupleSort(tuple(s for s in sorts if s is not None))
+    if _is_tagged_in(a, b) or _is_tagged_in(b, a):
+        return b if _is_tagged_in(a, b) else a
     records = [r for s in (a, b) for r in ir.record_alternatives(s)]
     lengths = [len(r.fields) for r in set(records) if isinstance(r, NamedTupleSort)]
     if len(set(lengths)) < len(lengths):  # they could be equal in Python
@@ -82,6 +84,12 @@ def join_sorts(a: ir.Sort, b: ir.Sort) -> ir.Sort | None:
     if len(records) > 1 and all(ir.record_alternatives(s) for s in (a, b)):
         return ir.UnionSort(tuple(dict.fromkeys(records)))
     return None
+
+
+def _is_tagged_in(element: ir.Sort, union: ir.Sort) -> bool:
+    """Return whether the first is an element sort, and the second a union that lists it."""
+    is_element = isinstance(element, ir.ElementSort)
+    return is_element and element in map(ir.untag, ir.record_alternatives(union))
 
 
 def merge_narrowings(ways: list[Facts]) -> Facts:
@@ -103,7 +111,7 @@ def strip_optional(sort: ir.Sort) -> ir.Sort:
 
 def union_of_records(records: tuple[ir.RecordSort, ...]) -> ir.Sort:
     """Return the union sort of one or more record classes."""
-    return records[0] if len(records) == 1 else ir.UnionSort(records)
+    return ir.untag(records[0]) if len(records) == 1 else ir.UnionSort(records)
 
 
 def has_unknown_element_sort(sort: ir.Sort) -> bool:
@@ -191,6 +199,8 @@ def try_coerce(e: n.Expr, sort: ir.Sort) -> n.Expr | None:
             return None if of is None else n.Slice(of, e.low, e.high, sort, span=e.span)
     if is_subsort(e.sort, sort):
         return e
+    if isinstance(e.sort, ir.ElementSort) and _is_tagged_in(e.sort, sort):
+        return n.Record(ir.tag_element_sort(e.sort), (e,), span=e.span)
     if isinstance(e.sort, ir.TupleSort) and isinstance(sort, ir.SeqSort | ir.TupleSort):
         apart = n.Tuple(_tuple_components(e), e.sort, span=e.span)
         return None if isinstance(e, n.Tuple) else try_coerce(apart, sort)
@@ -259,10 +269,13 @@ def cast_with_type_test(e: n.Expr, sort: ir.Sort) -> tuple[n.Expr | None, n.Expr
             return None
         return n.Eq(n.Size(e, span=span), n.Size(kept, span=span), span=span), kept
     elif common := tuple(
-        r for r in ir.record_alternatives(e.sort) if r in ir.record_alternatives(sort)
+        r
+        for r in ir.record_alternatives(e.sort)
+        if r in ir.record_alternatives(sort) or ir.untag(r) == sort
     ):
         tests = [n.Or(tuple(n.IsRecord(e, r, span=span) for r in common), span=span)]
         result = narrow_to_sort(e, union_of_records(common))
+        result = try_coerce(result, sort) or result
     else:
         return None
     asked = tuple(test for test in tests if test is not None)
@@ -318,6 +331,10 @@ def narrow_to_sort(e: n.Expr, sort: ir.Sort) -> n.Expr:
         e = unwrap_optional(e)
     if isinstance(e.sort, ir.UnionSort) and sort != e.sort and is_subsort(sort, e.sort):
         e = n.Cast(e, sort, span=e.span)
+    elif isinstance(sort, ir.ElementSort) and _is_tagged_in(sort, e.sort):
+        tagged = ir.tag_element_sort(sort)
+        e = e if e.sort == tagged else n.Cast(e, tagged, span=e.span)
+        e = n.Attr(e, ir.TAGGED_FIELD, sort, span=e.span)
     return e
 
 

@@ -261,7 +261,7 @@ def sort_supports_len(sort: ir.Sort) -> bool:
 def _is_always_truthy(m: MethodContext, sort: ir.Sort) -> bool:
     if isinstance(sort, NamedTupleSort | ir.TupleSort):
         return True
-    cls = m.declared.annotations.python_class_of_sort(sort)
+    cls = m.declared.annotations.python_class_of_sort(ir.untag(sort))
     names = ("__bool__", "__len__")
     return cls is not None and not any(x in vars(base) for base in cls.__mro__ for x in names)
 

@@ -7,6 +7,7 @@ import inspect
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from functools import reduce
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -499,12 +500,34 @@ def _translate_hoisted_choices(
     m: MethodContext, given: list[n.Parameter], scope: Scope
 ) -> tuple[n.Stmt, ...]:
     """Draw each parameter that is used before the statement that gives its domain."""
+    whole = [
+        n.Choose(p.name, p.sort, domain, span=p.span)
+        for p in given
+        if p.drawn and (domain := _list_elements_of_union(p.sort, p.span))
+    ]
+    for choice in whole:
+        scope.rebind(choice.name, LocalBinding(scope.locals[choice.name].expr))
+    given = [p for p in given if all(x.name != p.name for x in whole)]
     draws: list[ast.stmt] = [
         ast.copy_location(HoistedParameterChoice(p.name, source.domain), source.domain)
         for p in given
         if p.drawn and (source := find_early_domain(m.declared.protocol, m.method, p.name))
     ]
-    return translate_block(m, draws, scope)
+    return (*whole, *translate_block(m, draws, scope))
+
+
+def _list_elements_of_union(sort: ir.Sort, at: Span) -> n.Expr | None:
+    """Build the set of all values of a union of sorts. Return None for any other sort."""
+    sets, parts = ir.SetSort(sort), list[n.Expr]()
+    for record in ir.record_alternatives(sort):
+        if not isinstance(of := ir.untag(record), ir.ElementSort):
+            return None
+        each = n.Generator(
+            f"each {of}", of, n.WholeSort(of, ir.SetSort(of), span=at), None, span=at
+        )
+        tagged = n.Record(record, (n.Var(each.name, of, span=at),), span=at)
+        parts.append(n.Fold(n.FoldOp.SET, tagged, (each,), sets, span=at))
+    return reduce(lambda a, b: n.UnionOf(a, b, sets, span=at), parts) if parts else None
 
 
 def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list[n.Parameter]:

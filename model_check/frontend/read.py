@@ -81,7 +81,7 @@ def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
     """The cluster model has only the types that a node class gives it."""
     for error in (errors, *errors.each):
         if error.code == Diagnostic.FIELD_TYPE.code and is_in_cluster_model(error.span):
-            error.span, error.again = class_span(cluster.node_class), ()
+            error.span, error.again = class_span(cluster.node_classes[-1]), ()
 
 
 def translate_single_helper(
@@ -209,7 +209,7 @@ def _translate_protocol(d: ProtocolContext) -> n.Spec:
         tuple(d.declarations),
         tuple(d.constants.items()),
         tuple(d.annotations.elements.values()),
-        tuple(d.annotations.records.values()),
+        (*d.annotations.records.values(), *d.annotations.tagged),
         init,
         tuple(actions),
         tuple(d.functions.values()),

@@ -142,7 +142,7 @@ def find_unmet_premises(conditions: VerificationConditions) -> tuple[list[str], 
 def _three_node_instances(conditions: VerificationConditions, model: Model) -> Iterator[Model]:
     """Yield an instance of a cluster with three nodes, if it meets the assumptions. Nodes have too
     many states to encode a counterexample to induction, so only a run can explain a failure."""
-    if (node_class := getattr(model.protocol, "node_class", None)) is not None:
+    for node_class in getattr(model.protocol, "node_classes", ()):
         three = replace(model, name="3 nodes", sizes={**model.sizes, node_types(node_class).id: 3})
         with suppress(SpecError):  # a constant may need the original size
             if all(conditions.proof.evaluate_assumptions(three).values()):

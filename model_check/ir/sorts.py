@@ -18,6 +18,7 @@ __all__ = [
     "INT",
     "NEVER",
     "STRINGS",
+    "TAGGED_FIELD",
     "sort_name_of_class",
     "BagSort",
     "BoolSort",
@@ -41,6 +42,8 @@ __all__ = [
     "is_subsort",
     "record_alternatives",
     "string_for_enum_member",
+    "tag_element_sort",
+    "untag",
 ]
 
 
@@ -133,7 +136,7 @@ class UnionSort:
     records: tuple[RecordSort, ...]
 
     def __str__(self) -> str:
-        return " | ".join(map(str, self.records))
+        return " | ".join(str(untag(x)) for x in self.records)
 
 
 @dataclass(frozen=True, slots=True)
@@ -258,6 +261,23 @@ def record_alternatives(sort: Sort) -> tuple[RecordSort, ...]:
             return sort.records
         case _:
             return ()
+
+
+TAGGED_FIELD = "element_"
+
+
+def tag_element_sort(sort: ElementSort) -> RecordSort:
+    """Return the record that stands for an element in a union, as in ``Client | Server``."""
+    return RecordSort(f"{sort.name}_", ((TAGGED_FIELD, sort),))
+
+
+def untag(sort: Sort) -> Sort:
+    """Return the element sort for which a record stands, or else the sort itself."""
+    match sort:
+        case RecordSort(name, ((field_name, ElementSort() as of),)) if field_name == TAGGED_FIELD:
+            return of if name == f"{of.name}_" else sort
+        case _:
+            return sort
 
 
 def common_sort(a: Sort, b: Sort) -> Sort | None:

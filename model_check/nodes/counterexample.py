@@ -173,9 +173,13 @@ class _Planner:
         """Return the enabled moves up to the goal; None if they do not meet it."""
         system, taken = self.system, list[Move]()
         (state,) = system.initial()
+
+        def is_met(state: ClusterState) -> bool:
+            return not self.graph.is_in_tick(state.locals) and goal.is_met(state)
+
         with suppress(SpecError):  # of a predicate that is not the goal
             for move in moves:
-                if goal.is_met(state) or self.graph.error_of(
+                if is_met(state) or self.graph.error_of(
                     state.locals[taken[-1].node if taken else 0]
                 ):
                     break
@@ -185,7 +189,7 @@ class _Planner:
                         return None
                     state = after
                     taken.append(move)
-            return taken if goal.is_met(state) else None
+            return taken if is_met(state) else None
         return None
 
     def drop_moves(self, moves: list[Move], goal: Goal) -> list[Move] | None:

@@ -41,7 +41,7 @@ OUTSIDE = {
 """What the functions and classes of these modules read."""
 CLOCKS = frozenset({"now", "utcnow", "today"})
 ADVICE = {
-    "the clock": "set a timer, or let a request carry the time",
+    "the clock": "write `max_drift_percent = 10` and `now: int = 0`, and read `self.now`",
     "a random source": "draw only the delay in a call of set_timer(), or let a request carry it",
 }
 REPEAT_FIRST, REPEAT_EVERY = 64, 61
@@ -87,7 +87,7 @@ class DeterminismChecks:
     are_properties_pure = True
 
     def __init__(self, node_class: type[Any], values: Values) -> None:
-        self.node_class, self.values = node_class, values
+        self.node_class, self.values = node_class, values  # the role of the latest call
         self._errors: dict[str, SpecError] = {}
 
     def applying(self) -> AbstractContextManager[object]:
@@ -145,7 +145,7 @@ class PythonChecks(DeterminismChecks):
 
     def __init__(self, cluster: type[Any], values: Values) -> None:
         super().__init__(cluster.node_class, values)
-        self._functions = find_functions(cluster.node_class, cluster)
+        self._functions = find_functions(*cluster.node_classes, cluster)
         self._orders = Orders(permutes_dicts=not values.ordered_dicts)
         self._unordered = Values()
         self._calls = 0
@@ -154,7 +154,7 @@ class PythonChecks(DeterminismChecks):
         self._global_parts: dict[int, object] = {}
         self._unordered.visit = lambda part: self._global_parts.update({id(part): part})
         self._globals: dict[int, tuple[Any, Any, FunctionType]] = {}
-        classes = [x for x in _find_code(cluster.node_class, cluster) if isinstance(x, type)]
+        classes = [x for x in _find_code(*cluster.node_classes, cluster) if isinstance(x, type)]
         variables = {(c, x) for c in classes for x in _list_class_variables(c)}
         self._attributes: dict[tuple[type, str], tuple[Any, FunctionType]] = {}
         for function in self._functions:
@@ -256,6 +256,7 @@ class PythonChecks(DeterminismChecks):
                 frozenset((i, unordered(v)) for i, v in x.writes)
                 - {(i, unordered(fields[i])) for i, _ in x.writes if self.values.ordered_dicts},
                 x.timers,
+                x.delays,
                 x.reply < 0 or (unordered(x.reply),),
                 frozenset(map(unordered, x.outputs)),
                 frozenset((source, to, unordered(v)) for source, to, v in x.sends),

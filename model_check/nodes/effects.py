@@ -22,7 +22,8 @@ class Input(NamedTuple):
 
 
 class Effects(NamedTuple):
-    """What one call does, with all values as numbers. ``timers`` says of each whether it is set."""
+    """What one call does, with all values as numbers. ``timers`` says of each whether it is set,
+    and in a cluster with time, ``delays`` has the delay of each that is."""
 
     writes: tuple[tuple[int, int], ...] = ()
     timers: frozenset[tuple[int, bool]] = frozenset()
@@ -30,6 +31,7 @@ class Effects(NamedTuple):
     sends: frozenset[tuple[int, int, int]] = frozenset()
     error: SpecError | None = None
     reply: int = -1
+    delays: frozenset[tuple[int, int]] = frozenset()
 
 
 Call = Callable[[], list[Effects]]

@@ -8,14 +8,16 @@ called once for all local states that agree on what it reads.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
 from ...spec.lang.errors import BallotproofError, SpecError
 from ...spec.lang.mistakes import explained, innermost_span
 from ...spec.lang.mutable_values import current_host
+from ...spec.lang.node import node_types
 from ...spec.lang.protocol import Disabled
+from ...spec.lang.roles import takes
 from ...spec.lang.values import Sort
 from .determinism import DeterminismChecks
 from .effects import Effects, Fields, Input
@@ -54,22 +56,37 @@ class LazyNodes:
     With ``eager``, all fields count as read, for code that may look at ``vars(node)``.
     """
 
-    def __init__(self, node_class: type[Any], values: Values, *, eager: bool) -> None:
-        self.names = tuple(x.name for x in dataclasses.fields(node_class))
+    def __init__(self, classes: Sequence[type[Any]], values: Values, *, eager: bool) -> None:
+        own = {cls: [x.name for x in dataclasses.fields(cls)] for cls in classes}
+        self.names = tuple(dict.fromkeys(x for names in own.values() for x in names))
+        """The fields of all roles. A node has None in those of the others."""
+        self.slots = {cls: {x: self.names.index(x) for x in names} for cls, names in own.items()}
+        self.classes = {values.number(me): x for x in classes for me in node_types(x).id}
+        """The class of each node, by the number of its ``me``."""
         self.reads: list[int] = []
         self._eager = eager
-        members = {"__slots__": ("_numbers_of_fields",), "__module__": node_class.__module__}
-        self._class: Any = type(node_class.__name__, (node_class,), members)
-        for generated in {"__init__", "__repr__", "__eq__", "__hash__"} & vars(self._class).keys():
-            delattr(self._class, generated)
-        for slot, name in enumerate(self.names):
-            setattr(self._class, name, _LazyField(name, slot, values, self.reads))
+        self._lazy = {cls: self._make_lazy_class(cls, values) for cls in classes}
+
+    def _make_lazy_class(self, cls: type[Any], values: Values) -> Any:
+        members = {"__slots__": ("_numbers_of_fields",), "__module__": cls.__module__}
+        lazy = type(cls.__name__, (cls,), members)
+        for generated in {"__init__", "__repr__", "__eq__", "__hash__"} & vars(lazy).keys():
+            delattr(lazy, generated)
+        for name, slot in self.slots[cls].items():
+            setattr(lazy, name, _LazyField(name, slot, values, self.reads))
+        return lazy
 
     def make(self, fields: Fields) -> Any:
-        node = object.__new__(self._class)
+        node = object.__new__(self._lazy[cls := self.classes[fields[0]]])
         node._numbers_of_fields = fields
-        for name in self.names if self._eager else ():
+        for name in self.slots[cls] if self._eager else ():
             getattr(node, name)
+        return node
+
+    def build(self, fields: Fields, decode: Callable[[int], Any]) -> Any:
+        """Return a node of the user's own class."""
+        node = object.__new__(cls := self.classes[fields[0]])
+        vars(node).update({name: decode(fields[slot]) for name, slot in self.slots[cls].items()})
         return node
 
 
@@ -78,10 +95,11 @@ class _RecordingHost:
 
     is_model = True  # loggers are silent
 
-    def __init__(self, values: Values, ids: Sequence[Sort], *, has_outputs: bool) -> None:
+    def __init__(self, values: Values, ids: Mapping[Sort, int], *, has_outputs: bool) -> None:
         self.values, self.ids, self.has_outputs = values, ids, has_outputs
         self.sends: list[tuple[int, int, int]] = []
         self.timers: dict[int, bool] = {}
+        self.delays: dict[int, int] = {}
         self.outputs: list[int] = []
         self.mutable: list[tuple[Any, int]] = []
         self.replied = -1
@@ -102,19 +120,21 @@ class _RecordingHost:
         return number
 
     def send(self, node: Any, to: Any, message: Any) -> None:
-        if type(to) is not type(node):
+        if not isinstance(to, Sort) or to not in self.ids:
             raise TypeError(f"the recipient {to!r} is not a node")
-        self.sends.append((node.index, to.index, self._number(message)))
+        self.sends.append((self.ids[node], self.ids[to], self._number(message)))
 
     def broadcast(self, node: Any, message: Any) -> None:
         number = self._number(message)
-        self.sends += [(node.index, to, number) for to in range(len(self.ids))]
+        self.sends += [(self.ids[node], to, number) for to in range(len(self.ids))]
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
-        self.timers[self._number(timer)] = True
+        self.timers[number := self._number(timer)] = True
+        self.delays[number] = delay_ms
 
     def cancel_timer(self, node: Any, timer: Any) -> None:
-        self.timers[self._number(timer)] = False
+        self.timers[number := self._number(timer)] = False
+        self.delays.pop(number, None)
 
     def reply(self, node: Any, result: Any) -> None:
         if self.replied < 0:  # a later one answers nothing
@@ -143,22 +163,25 @@ class Handlers:
         ids: Sequence[Sort],
         checks: DeterminismChecks,
         *,
-        has_outputs: bool,
+        is_timed: bool,
     ) -> None:
         self._nodes, self._values, self._ids, self._checks = nodes, values, ids, checks
-        self._has_outputs = has_outputs
-        self._slots = {name: slot for slot, name in enumerate(nodes.names)}
+        self._classes = tuple(nodes.slots)
+        self._is_timed, self._places = is_timed, {me: i for i, me in enumerate(ids)}
+        self._with_outputs = {x for x in nodes.slots if node_types(x).output is not None}
+        self._roots = {me: [*nodes.slots].index(cls) for me, cls in nodes.classes.items()}
+        """Each role has its own tree for an input."""
         self._trees: dict[Input, dict[int, Tree]] = {}
         self.calls = 0
         self.errors: dict[tuple[object, ...], SpecError] = {}
-        self.validate: Callable[[Effects], SpecError | None] | None = None
+        self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
         """Finds the errors of a call that plain Python does not raise, such as a misplaced None."""
 
     def effects(self, fields: Fields, given: Input) -> list[Effects]:
         """Return what a handler can do: nothing if a ``require`` fails, and several things if it
         makes a choice. **Errors** SpecError if it is not a function of its node and its input."""
         try:
-            tree = self._trees[given][0]
+            tree = self._trees[given][self._roots[fields[0]]]
             while type(tree) is tuple:
                 tree = tree[1][fields[tree[0]]]
         except KeyError:
@@ -168,11 +191,13 @@ class Handlers:
     def _learn(self, fields: Fields, given: Input) -> list[Effects]:
         self.calls += 1
         self._nodes.reads.clear()
+        self._checks.node_class = self._nodes.classes[fields[0]]
         found = self._checks.run_handler(partial(self.call, fields, given), given.handler, fields)
         if self.validate is not None:
-            found = [Effects(error=e) if (e := self.validate(x)) else x for x in found]
+            cls = self._nodes.classes[fields[0]]
+            found = [Effects(error=e) if (e := self.validate(cls, x)) else x for x in found]
         found = NO_EFFECT if found == NO_EFFECT else found
-        branches, key = self._trees.setdefault(given, {}), 0
+        branches, key = self._trees.setdefault(given, {}), self._roots[fields[0]]
         for slot in dict.fromkeys(self._nodes.reads):
             tree = branches.setdefault(key, (slot, {}))
             if isinstance(tree, list) or tree[0] != slot:
@@ -186,8 +211,9 @@ class Handlers:
         """Call a handler, once for each outcome of its random choices."""
         found: list[Effects] = []
         drawn: list[int] = []
+        has_outputs = self._nodes.classes[fields[0]] in self._with_outputs
         while True:
-            host = _RecordingHost(self._values, self._ids, has_outputs=self._has_outputs)
+            host = _RecordingHost(self._values, self._places, has_outputs=has_outputs)
             host.drawn = drawn
             if (effects := self._call_once(fields, given, host)) and effects not in found:
                 found.append(effects)
@@ -214,8 +240,11 @@ class Handlers:
         values, node = self._values, self._nodes.make(fields)
         handler, sender, value = given
         arguments = [] if value < 0 else [values.copy(value)]
+        cls = self._nodes.classes[fields[0]]
         if sender >= 0:
             arguments.insert(0, self._ids[sender])
+        if not takes(cls, self._classes, handler, *arguments):
+            return None
         token = current_host.set(host)
         try:
             getattr(node, handler)(*arguments)
@@ -231,7 +260,7 @@ class Handlers:
         except SpecError as error:
             return Effects(error=error)
         for name, number in numbers.items():
-            if (slot := self._slots.get(name)) is None:
+            if (slot := self._nodes.slots[cls].get(name)) is None:
                 return Effects(error=self._checks.undeclared_field_error(handler, name))
             if number != fields[slot] or slot not in reads:
                 writes.append((slot, number))
@@ -243,4 +272,5 @@ class Handlers:
             frozenset(host.outputs),
             frozenset(host.sends),
             reply=host.replied,
+            delays=frozenset(host.delays.items() if self._is_timed else ()),
         )

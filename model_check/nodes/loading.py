@@ -9,9 +9,8 @@ from functools import cache
 from inspect import getattr_static
 from typing import TYPE_CHECKING, Any
 
-from ...spec.lang import cluster_model
 from ...spec.lang.callees import names_in
-from ...spec.lang.cluster import cluster_of
+from ...spec.lang.cluster import MODEL_FILES, cluster_of
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import parameter_names
@@ -21,6 +20,7 @@ from ...spec.lang.mutable_values import freeze_value
 from ...spec.lang.node import node_types
 from ...spec.lang.none_check import make_none_check
 from ...spec.lang.protocol import field_names, methods_of, persistence
+from ...spec.lang.roles import cluster_types, node_fields
 from ...spec.lang.source import class_span, written_hints_of
 from ...spec.lang.stored_types import stored_type
 from ...spec.lang.values import Sort, Universe
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 __all__ = ["list_permutations", "tabulate", "why_not_tabulated"]
 
 FIELDS = {"nodes", "sent", *LOCAL_FIELDS, "crashes", "undrawn", "outcomes_left"}
-ACTIONS = {"start", "restart", "receive", "timeout", "request"}
+ACTIONS = {"start", "restart", "receive", "timeout", "request", "tick"}
 MOST_PERMUTATIONS = 48
 """Each state is compared with all its images, so a larger group is replaced by a subgroup."""
 
@@ -45,11 +45,12 @@ MOST_PERMUTATIONS = 48
 def why_not_tabulated(model: Model) -> str | None:
     """Say what a cluster has that is not a step of one node; None if it has nothing."""
     cluster: Any = model.protocol
-    if own := [x for x in field_names(cluster) if x not in FIELDS]:
+    known = {*FIELDS, *node_fields(cluster.node_classes).values()}
+    if own := [x for x in field_names(cluster) if x not in known]:
         return f"the cluster has the field `{own[0]}`"
-    if own := [x for x in methods_of(cluster, "action") if x not in ACTIONS]:
+    plain = cluster_of(*cluster.node_classes)
+    if own := [x for x in methods_of(cluster, "action") if x not in methods_of(plain, "action")]:
         return f"the cluster has the action `{own[0]}`"
-    plain = cluster_of(cluster.node_class)
     if own := [x for x in field_names(cluster) if x not in field_names(plain)]:
         if own != ["crashes"] or not hasattr(cluster, "max_crashes"):
             return f"the cluster has the field `{own[0]}`"
@@ -69,7 +70,7 @@ def why_not_tabulated(model: Model) -> str | None:
 
 def _is_in_model(method: Any) -> bool:
     code = getattr(method, "__code__", None)
-    return code is not None and code.co_filename == cluster_model.__file__
+    return code is not None and code.co_filename in MODEL_FILES
 
 
 def list_permutations(group: SymmetryGroup, universe: Universe) -> list[Permutation]:
@@ -122,7 +123,7 @@ def tabulate(
     else:
         checks = PythonChecks(cluster, values)
         names = {
-            x for f in find_functions(cluster.node_class, cluster) for x in names_in(f.__code__)
+            x for f in find_functions(*cluster.node_classes, cluster) for x in names_in(f.__code__)
         }
         eager = not names.isdisjoint({"vars", "__dict__", "__getstate__", "pickle", "delattr"})
     with universe:
@@ -130,18 +131,19 @@ def tabulate(
     if getattr(cluster, "request", None) is not None:
         graph.requests = Requests(graph)
     if is_translated:
-        graph.handlers.validate = _make_type_check(graph)
+        tests = {cls: _make_type_check(graph, cls) for cls in cluster.node_classes}
+        graph.handlers.validate = lambda cls, effects: tests[cls](effects)
     return TabulatedSystem(graph, universe)
 
 
-def _make_type_check(graph: LocalGraph) -> Callable[[Effects], SpecError | None]:
+def _make_type_check(graph: LocalGraph, cls: type[Any]) -> Callable[[Effects], SpecError | None]:
     """Return what finds a None where the type has none, which the other engines report."""
-    types, hints = node_types(graph.node_class), written_hints_of(graph.node_class)
-    kinds = [persistence(hints[name])[0] for name in graph.nodes.names[1:]]
-    kinds = [types.id, *kinds, types.timer, types.output, types.message]
+    types, hints = cluster_types(graph.cluster.node_classes), written_hints_of(cls)
+    kinds = [persistence(hints.get(name))[0] for name in graph.nodes.names[1:]]
+    kinds = [node_types(cls).id, *kinds, types.timer, types.output, types.message]
     tests = [make_none_check(stored_type(x)) for x in kinds]
     error = Diagnostic.NONE_USED.error(
-        class_span(graph.node_class), expression="a value", advice="add `| None` to its type"
+        class_span(cls), expression="a value", advice="add `| None` to its type"
     )
 
     @cache

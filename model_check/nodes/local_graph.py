@@ -12,23 +12,36 @@ from operator import itemgetter
 from typing import Any, NamedTuple
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ...spec.lang.node import durable_fields, hosted_by, node_types, operation_types, overrides
+from ...spec.lang.node import durable_fields, hosted_by, node_types, overrides
 from ...spec.lang.protocol import field_names
+from ...spec.lang.roles import Timing, cluster_types, node_fields, split_nodes, timing_of
 from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
 from .effects import Effects, Input
 from .handlers import NO_EFFECT, Handlers, LazyNodes, as_spec_error
 from .history import HISTORY_FIELDS, History, is_in_order
+from .ticks import RUNNING, Countdowns, Stage, may_enter
 from .values import Values
 
-__all__ = ["LOCAL_FIELDS", "Edge", "Label", "LocalGraph", "Message", "NotLocal", "Permutation"]
+__all__ = [
+    "BARRIER",
+    "LOCAL_FIELDS",
+    "Edge",
+    "Label",
+    "LocalGraph",
+    "Message",
+    "NotLocal",
+    "Permutation",
+]
 
 Edge = tuple[int, int]
 """The local state after a step, and the number of the batch of messages that the step sends."""
 Permutation = Mapping[Sort, Sort]
+BARRIER = "barrier"
+"""The label of the further steps of a node in a tick (:mod:`.ticks`)."""
 START = Input("on_start")
-LOCAL_FIELDS = ("timers", "outputs", "started", *HISTORY_FIELDS)
+LOCAL_FIELDS = ("timers", "outputs", "started", "waits", "deadlines", "time_ms", *HISTORY_FIELDS)
 """The fields of a cluster of which each local state has its part."""
 
 
@@ -45,7 +58,8 @@ class Message(NamedTuple):
 
 
 class Label(NamedTuple):
-    """An action of the cluster model, and the number of its message, timer or request, or -1."""
+    """An action of the cluster model, and the number of its message, timer or request, the
+    length of its tick, or -1."""
 
     action: str
     argument: int = -1
@@ -55,8 +69,9 @@ class LocalGraph:
     """The local states that are known so far. Use it inside the model's universe.
 
     ``states[i]`` has the number of a value for each field of the node, and for the slots
-    ``timers``, ``outputs``, ``sent``, ``started``, ``crashes``, ``error`` and ``history``. A step
-    whose handler raises an exception leads to a state with an error.
+    ``timers``, ``outputs``, ``sent``, ``started``, ``crashes``, ``error``, ``history``, ``waits``,
+    ``deadlines``, ``time_ms`` and ``stage``. A step whose handler raises an exception leads to a
+    state with an error.
 
     **Errors** NotLocal, SpecError.
     """
@@ -72,20 +87,23 @@ class LocalGraph:
     ) -> None:
         self.cluster, self.values, self.checks = cluster, values, checks
         self.permutations = permutations
-        node_class = self.node_class = cluster.node_class
-        types = node_types(node_class)
-        self.ids: list[Sort] = list(types.id)
-        self.nodes = LazyNodes(node_class, values, eager=eager)
-        has_outputs = types.output is not None
-        self.handlers = Handlers(self.nodes, values, self.ids, checks, has_outputs=has_outputs)
+        self.classes: tuple[type[Any], ...] = cluster.node_classes
+        self.ids: list[Sort] = [me for sort in node_fields(self.classes) for me in sort]
+        self.nodes = LazyNodes(self.classes, values, eager=eager)
+        self.timing = timing_of(self.classes)
+        self.handlers = Handlers(self.nodes, values, self.ids, checks, is_timed=bool(self.timing))
         count = len(self.nodes.names)
         self.timers, self.outputs, self.sent = range(count, count + 3)
         self.started, self.crashes, self.error, self.history = range(count + 3, count + 7)
+        self.waits, self.deadlines, self.time_ms, self.stage = range(count + 7, count + 11)
         self.observed: tuple[type, ...] = ()
         """The classes of the messages that the slot ``sent`` remembers, each with its recipient."""
         self._observed_sends: dict[frozenset[tuple[int, int, int]], frozenset[Any]] = {}
         self.max_crashes: int | None = getattr(cluster, "max_crashes", None)
-        self.max_calls: int | None = self.cluster.max_calls if operation_types(node_class) else None
+        self.max_calls: int | None = None
+        if (caller := cluster_types(self.classes).caller) is not None:
+            self.max_calls = self.cluster.max_calls
+        self._callers = () if caller is None else tuple(node_types(caller).id)
 
         self.states: list[tuple[int, ...]] = []
         self.node_of: list[int] = []
@@ -109,18 +127,26 @@ class LocalGraph:
         self._none, self._true = values.number(None), values.number(True)
         self._empty = values.number(frozenset())
         self._receives = getattr(cluster, "receive", None) is not None
-        self._has_start = overrides(node_class, "on_start")
-        kept = ("me", *durable_fields(node_class))
-        self._defaults = [
-            [(slot, x) for slot, x in enumerate(fields) if self.nodes.names[slot] not in kept]
-            for fields in (self._number_fields(node_class(me)) for me in self.ids)
-        ]
+        self._has_start = "started" in field_names(cluster)
+        self.stays_down = "deadlines" in field_names(cluster)
+        self._running = values.number_of_packed(RUNNING)
+        self.ticks_ms: list[int] = []
+        if self.timing and cluster.tick is not None:
+            self.ticks_ms = sorted(x for x in cluster.ticks_ms if x > 0)
+        self._defaults = [self._list_defaults(me) for me in self.ids]
         self.initial = self._find_initial_states()
 
     # ---------------------------------------------------------------------------- local states
     def _number_fields(self, node: Any) -> list[int]:
-        fields = {name: getattr(node, name) for name in self.nodes.names}
-        return list(self.checks.number_fields(fields, "init").values())
+        fields = {name: getattr(node, name) for name in self.nodes.slots[type(node)]}
+        numbers = self.checks.number_fields(fields, "init")
+        return [numbers.get(name, self._none) for name in self.nodes.names]
+
+    def _list_defaults(self, me: Sort) -> list[tuple[int, int]]:
+        """Return what a restart writes to the fields of a node."""
+        cls = self.nodes.classes[self.values.number(me)]
+        kept, fields = ("me", *durable_fields(cls)), self._number_fields(cls(me))
+        return [(slot, x) for slot, x in enumerate(fields) if self.nodes.names[slot] not in kept]
 
     def _find_initial_states(self) -> list[int]:
         whole = object.__new__(self.cluster)
@@ -132,21 +158,24 @@ class LocalGraph:
         if any(getattr(whole, name, ()) for name in ("sent", "timers", "outputs")):
             raise NotLocal("init() sends a message, sets a timer or gives an output")
         number = self.values.number
-        started = getattr(whole, "started", None) or Map(dict.fromkeys(self.ids, True))
         rest = self._empty, self._empty, self._empty
         return [
             self._number(
                 (
                     *self._number_fields(whole.nodes[me]),
                     *rest,
-                    number(started[me]),
+                    number(not self._has_start or whole._has_started(me)),
                     number(0),
                     self._none,
                     self.values.number_of_packed(History()),
+                    self._empty,
+                    self._empty,
+                    number(0),
+                    self._running,
                 ),
-                me.index,
+                node,
             )
-            for me in self.ids
+            for node, me in enumerate(self.ids)
         ]
 
     def _number(self, state: tuple[int, ...], node: int) -> int:
@@ -178,10 +207,15 @@ class LocalGraph:
             return self._history_field(name, locals_)
         slot, copy = self.slot_of(name), self.values.copy
         parts = [(self.ids[self.node_of[x]], self.states[x][slot]) for x in locals_]
+        if name == "time_ms":
+            return copy(parts[0][1])
+        if name == "started" and self.classes[1:]:
+            return Set(me for me, number in parts if copy(number))
         if name == "started":
             return Map({me: copy(number) for me, number in parts})
         pairs = [(me, copy(x)) for me, number in parts for x in self.members(number)]
-        return _ListedSet([(me, *x) for me, x in pairs] if name == "sent" else pairs)
+        is_pair = name in ("timers", "outputs")
+        return _ListedSet(pairs if is_pair else [(me, *x) for me, x in pairs])
 
     def slot_of(self, name: str) -> int:
         slot: int = getattr(self, "history" if name in HISTORY_FIELDS else name)
@@ -194,7 +228,7 @@ class LocalGraph:
     def _history_field(self, name: str, locals_: Sequence[int]) -> Any:
         parts = {self.ids[self.node_of[x]]: self._history_of(x) for x in locals_}
         if name == "pending":
-            return Map({me: x.pending for me, x in parts.items()})
+            return Map({me: x.pending for me, x in parts.items() if me in self._callers})
         if name == "call_count":
             return sum(len(x.calls) for x in parts.values())
         events = sorted((y for x in parts.values() for y in getattr(x, name)), key=itemgetter(0))
@@ -203,15 +237,11 @@ class LocalGraph:
     def build_cluster(self, locals_: Sequence[int], sent: Iterable[int] | None) -> Any:
         """Return an instance of the cluster with copies of some local states, and of some messages
         or else the observed ones."""
-        copy, ids, nodes = self.values.copy, self.ids, dict[Sort, Any]()
-        for me, local in zip(ids, locals_, strict=True):
-            nodes[me] = object.__new__(self.node_class)
-            vars(nodes[me]).update(
-                zip(self.nodes.names, map(copy, self.states[local]), strict=False)
-            )
+        copy, ids = self.values.copy, self.ids
+        nodes = {ids[self.node_of[x]]: self.nodes.build(self.states[x], copy) for x in locals_}
         messages = (self.messages[x] for x in sorted(sent or ()))
         fields = {name: self.whole_field(name, locals_) for name in LOCAL_FIELDS} | {
-            "nodes": Map(nodes),
+            **split_nodes(self.classes, nodes),
             "sent": _ListedSet([(ids[a], ids[b], copy(x)) for a, b, x in messages]),
             "crashes": self.count_crashes(locals_),
         }
@@ -227,7 +257,11 @@ class LocalGraph:
 
     def admits(self, before: int, node: int, locals_: Sequence[int]) -> bool:
         """Whether a node's step from a local state to one of these is a step of the cluster, which
-        counts all restarts and all calls."""
+        counts all restarts and all calls, and whose nodes tick together."""
+        if self.ticks_ms:
+            stages = [*map(self.stage_of, locals_)]
+            if not may_enter(self.stage_of(before), stages[node], stages):
+                return False
         if self.max_crashes is not None and self.count_crashes(locals_) > self.max_crashes:
             return False
         if self.max_calls is None:
@@ -239,15 +273,19 @@ class LocalGraph:
     def receive(self, local: int, message: int) -> list[Edge]:
         """Return the steps of a node on a message. There is none if a ``require`` fails."""
         state = self.states[local]
-        if state[self.started] != self._true or not self._receives:
+        if not self._can_receive(state):
             return []
         self.enabled.add("receive")
         return self._run(local, state, self._inputs[message])
 
+    def _can_receive(self, state: tuple[int, ...]) -> bool:
+        is_running = state[self.started] == self._true and state[self.stage] == self._running
+        return is_running and self._receives
+
     def receive_each(self, local: int, messages: Sequence[int]) -> list[tuple[Edge, ...]]:
         """The same for several messages, where no step counts as a step without an effect."""
         state, stay = self.states[local], ((local, 0),)
-        if state[self.started] != self._true or not self._receives or not messages:
+        if not self._can_receive(state) or not messages:
             return [stay] * len(messages)
         self.enabled.add("receive")
         self.entries += len(messages)
@@ -258,17 +296,25 @@ class LocalGraph:
     def spontaneous(self, local: int) -> Iterator[tuple[Label, Edge]]:
         """Yield the steps of a node that need no message."""
         state, cluster = self.states[local], self.cluster
+        if state[self.stage] != self._running:
+            yield Label(BARRIER), (self.pass_barrier(local), 0)
+            return
+        for ms in self.ticks_ms:
+            edges = [(x, 0) for x in self.advance(local, ms).values()]
+            yield from self._labelled(Label("tick", ms), edges)
         if state[self.started] != self._true:
             if getattr(cluster, "start", None) is not None:
                 started = self._replaced(state, [(self.started, self._true)])
                 yield from self._labelled(Label("start"), self._run(local, started, START))
             return
         for timer in self.members(state[self.timers]) if getattr(cluster, "timeout", None) else ():
-            left = self._change_set(state[self.timers], frozenset({(timer, False)}))
-            expired = self._replaced(state, [(self.timers, left)])
+            if self.timing and self.values.packed[timer] in dict(self._countdowns(state).waits):
+                continue
+            expired = self._apply(state, Effects(timers=frozenset({(timer, False)})))
             edges = self._run(local, expired, Input("on_timeout", value=timer))
             yield from self._labelled(Label("timeout", timer), edges)
-        for request in self.requests(local):
+        is_asked = overrides(self.nodes.classes[state[0]], "on_request")
+        for request in self.requests(local) if is_asked else ():
             for called in self._with_event(state, History.after_call, request):
                 edges = self._run(local, called, Input("on_request", value=request))
                 yield from self._labelled(Label("request", request), edges)
@@ -278,22 +324,25 @@ class LocalGraph:
     def _restart(self, local: int) -> list[Edge]:
         state, node = self.states[local], self.node_of[local]
         lost = [*self._defaults[node], (self.timers, self._empty)]
+        lost += (self.waits, self._empty), (self.deadlines, self._empty)
         displaced = self._history_of(local)._replace(pending=None)
         lost.append((self.history, self.values.number_of_packed(displaced)))
         if self.max_crashes is not None:
             if (crashes := self.values.packed[state[self.crashes]]) >= self.max_crashes:
                 return []
             lost.append((self.crashes, self.values.number(crashes + 1)))
+        if self.stays_down:
+            lost.append((self.started, self.values.number(False)))
         state = self._replaced(state, lost)
-        return (
-            self._run(local, state, START) if self._has_start else [(self._number(state, node), 0)]
-        )
+        if self._has_start and not self.stays_down:
+            return self._run(local, state, START)
+        return [(self._number(state, node), 0)]
 
     def _with_event(
         self, state: tuple[int, ...], event: Callable[..., Iterator[History]], value: int
     ) -> list[tuple[int, ...]]:
         """Return a state with a call or a reply added, once for each guess of its number."""
-        if self.max_calls is None:
+        if self.values.packed[state[0]] not in self._callers:
             return [state]
         packed = self.values.packed
         histories = event(packed[state[self.history]], packed[value], self.max_calls)
@@ -319,7 +368,7 @@ class LocalGraph:
     def _edges(self, local: int, state: tuple[int, ...], outcomes: list[Effects]) -> list[Edge]:
         edges = []
         for effects in outcomes:
-            writes, timers, outputs, sends, error, reply = effects
+            writes, timers, outputs, sends, error, reply, _ = effects
             after = state
             if writes or timers or outputs or error:
                 after = self._apply(state, effects)
@@ -341,6 +390,8 @@ class LocalGraph:
             changed[slot] = number
         if effects.timers:
             changed[self.timers] = self._change_set(state[self.timers], effects.timers)
+            if self.timing:
+                self._restart_countdowns(changed, effects, self.timing)
         if effects.outputs:
             added = frozenset((x, True) for x in effects.outputs)
             changed[self.outputs] = self._change_set(state[self.outputs], added)
@@ -383,10 +434,68 @@ class LocalGraph:
             self._inputs.append(Input("on_message", message.source, message.value))
         return number
 
+    # ------------------------------------------------------------------------------------ time
+    def stage_of(self, local: int) -> Stage:
+        stage: Stage = self.values.packed[self.states[local][self.stage]]
+        return stage
+
+    def is_in_tick(self, locals_: Sequence[int]) -> bool:
+        """Whether some node is at the barrier of a tick, so that this is no state of the model."""
+        return any(self.states[x][self.stage] != self._running for x in locals_)
+
+    @property
+    def slots_of_time(self) -> set[int]:
+        """The slots that a tick changes."""
+        clock = (i for i, name in enumerate(self.nodes.names) if name == "now")
+        return {self.waits, self.deadlines, self.time_ms, *clock} if self.ticks_ms else set()
+
+    def _countdowns(self, state: Sequence[int]) -> Countdowns:
+        return Countdowns(*(self.values.packed[state[x]] for x in (self.waits, self.deadlines)))
+
+    def _store_countdowns(self, state: list[int], countdowns: Countdowns) -> None:
+        state[self.waits], state[self.deadlines] = map(self.values.number_of_packed, countdowns)
+
+    def _restart_countdowns(self, state: list[int], effects: Effects, timing: Timing) -> None:
+        packed = self.values.packed
+        started = [(packed[timer], ms) for timer, ms in effects.delays]
+        if timing.pause_ms is not None and self.ticks_ms:
+            if any(0 < ms < self.ticks_ms[0] - timing.pause_ms for _, ms in started):
+                raise NotLocal("a timer's delay is shorter than every tick")
+        stopped = (packed[timer] for timer, _ in effects.timers)
+        self._store_countdowns(
+            state, self._countdowns(state).after_changes(timing, stopped, started)
+        )
+
+    def advance(self, local: int, ms: int) -> dict[bool, int]:
+        """Return a node at the barrier of a tick, by whether its clock was fast."""
+        assert self.timing is not None
+        state, values, found = self.states[local], self.values, dict[bool, int]()
+        cls = self.nodes.classes[state[0]]
+        clock = self.nodes.slots[cls].get("now")
+        if "now" in self.nodes.names:
+            if (time_ms := values.packed[state[self.time_ms]] + ms) > self.cluster.max_time_ms:
+                return {}
+            state = self._replaced(state, [(self.time_ms, values.number(time_ms))])
+        for own in dict.fromkeys((ms, ms + ms * self.timing.drift_percent // 100)):
+            if (countdowns := self._countdowns(state).after_time(own)) is None:
+                continue
+            self._store_countdowns(changed := list(state), countdowns)
+            if clock is not None:
+                now = values.packed[state[clock]] + own * (state[self.started] == self._true)
+                changed[clock] = values.number(now)
+            changed[self.stage] = values.number_of_packed(Stage(1, ms))
+            found[own > ms] = self._number(tuple(changed), self.node_of[local])
+        return found
+
+    def pass_barrier(self, local: int) -> int:
+        stage = self.values.number_of_packed(self.stage_of(local).following())
+        moved = self._replaced(self.states[local], [(self.stage, stage)])
+        return self._number(moved, self.node_of[local])
+
     # -------------------------------------------------------------------------------- symmetry
     def node_image(self, node: int, turn: int) -> int:
         """Return the index of a node's image under a permutation."""
-        return self.permutations[turn].get(self.ids[node], self.ids[node]).index
+        return self.ids.index(self.permutations[turn].get(self.ids[node], self.ids[node]))
 
     def _images_of_value(self, number: int) -> tuple[int, ...]:
         if number not in self._value_images:

@@ -17,6 +17,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.protocol import Disabled, field_names, methods_of
+from ...spec.lang.roles import split_nodes
 from ...spec.lang.values import Map
 from .handlers import as_spec_error
 from .local_graph import LOCAL_FIELDS, LocalGraph, NotLocal
@@ -59,7 +60,7 @@ class _Reader:
             if name not in seen:
                 seen.add(name)
                 yield name
-                for cls in (self.graph.cluster, self.graph.node_class):
+                for cls in (self.graph.cluster, *self.graph.classes):
                     member = next((vars(x)[name] for x in cls.__mro__ if name in vars(x)), None)
                     if hasattr(member := getattr(member, "fget", member), "__code__"):
                         yield from self._names_used_by(member, seen)
@@ -92,7 +93,11 @@ class _Reader:
         graph = self.graph
         whole = object.__new__(graph.cluster)
         nodes = {graph.ids[graph.node_of[x]]: self._node(x) for x in locals_}
-        vars(whole)["nodes"] = Map(nodes) if len(nodes) == len(graph.ids) else _OneNode(nodes)
+        kind = Map if len(nodes) == len(graph.ids) else _OneNode
+        if graph.classes[1:]:
+            parts = split_nodes(graph.classes, nodes).items()
+            vars(whole).update({name: kind(dict(x.items())) for name, x in parts})
+        vars(whole)["nodes"] = kind(nodes)
         for name in self._fields:
             vars(whole)[name] = graph.whole_field(name, locals_)
         try:

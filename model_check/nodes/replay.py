@@ -10,6 +10,7 @@ from ...spec.lang.errors import InternalError
 from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mutable_values import freeze_field
 from ...spec.lang.node import hosted_by, overrides, recovered
+from ...spec.lang.roles import has_clock
 from ...spec.lang.values import Set
 from ..explore.search import Path
 from ..explore.system import Transition
@@ -81,25 +82,31 @@ def replay_on_live_nodes(
     **Errors** SpecError if a handler raises an exception, or the nodes depart from the tables.
     """
     graph, number = system.graph, system.graph.values.number
-    nodes, host = system.whole(path.initial).nodes, _CopyingHost(graph.ids)
+    nodes, host = dict(system.whole(path.initial).nodes.items()), _CopyingHost(graph.ids)
     for step in (*path.steps, *filter(None, [last])):
         action, (me, *given), target = step
+        if action == "tick":
+            for me, node in system.whole(target).nodes.items():
+                if has_clock(type(node)):
+                    nodes[me].now = node.now
+            continue
         arguments = [graph.values.copy(x) if type(x) is int else x for x in given]
         sent = ((a, b, number(x)) for a, b, x in host.sent)
         is_possible = action != "receive" or (given[0], me, given[1]) in sent
         if action == "restart":
             nodes[me] = recovered(nodes[me])
+        is_down = action == "restart" and graph.stays_down
         handler = HANDLERS.get(action, "on_start")
         try:
             with hosted_by(host):
-                if overrides(graph.node_class, handler):
+                if overrides(type(nodes[me]), handler) and not is_down:
                     getattr(nodes[me], handler)(*arguments)
         except (Exception, SystemExit) as error:
             raise as_spec_error(error) from error
         if step is last:
             return
-        expected = graph.states[target.locals[me.index]]  # type: ignore[attr-defined]  # a ClusterState
-        found = tuple(number(getattr(nodes[me], name)) for name in graph.nodes.names)
-        if not is_possible or found != expected[: len(found)]:
+        expected = graph.states[target.locals[graph.ids.index(me)]]  # type: ignore[attr-defined]  # a ClusterState
+        slots = graph.nodes.slots[type(nodes[me])].items()
+        if not is_possible or any(number(getattr(nodes[me], x)) != expected[i] for x, i in slots):
             if not graph.values.ordered_dicts or not is_possible:  # a set may have filled a dict
                 raise graph.checks.changing_result_error(handler)

@@ -288,10 +288,8 @@ class ReducedSearch(Search):
     def _follow(self, moves: list[Move]) -> Path:
         (state,) = self.system.initial()
         path = Path(state)
-        for move in moves:
-            after = self.system.take(state, move)
-            assert after is not None
-            path, state = path.extended_by(self.system.transition(move, after)), after
+        for step in self.system.follow(moves):
+            path = path.extended_by(step)
         self.moves[path] = moves
         return path
 

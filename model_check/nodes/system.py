@@ -8,11 +8,12 @@ from typing import Any, NamedTuple, cast
 
 from ...spec.lang.execute import enumerate_type, parameter_names
 from ...spec.lang.protocol import field_names, methods_of
+from ...spec.lang.roles import split_nodes
 from ...spec.lang.source import hints_of
-from ...spec.lang.values import Map, Set, Universe
+from ...spec.lang.values import Set, Universe
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
 from .history import HISTORY_FIELDS
-from .local_graph import Edge, Label, LocalGraph, NotLocal
+from .local_graph import BARRIER, Edge, Label, LocalGraph, NotLocal
 from .predicates import Constraint, Predicate
 
 __all__ = ["ClusterState", "Move", "TabulatedSystem"]
@@ -21,6 +22,7 @@ PARAMETERS = {
     "receive": ("node", "sender", "message"),
     "timeout": ("node", "timer"),
     "request": ("node", "request"),
+    "tick": ("ms", "fast"),
 }
 
 
@@ -121,12 +123,48 @@ class TabulatedSystem:
         for node, local in enumerate(now.locals):
             inbox = [x for x in sent if graph.messages[x].to == node]
             for label, edges in self.steps_of(local, inbox):
-                for edge in edges:
+                for edge in edges if label.action != "tick" else ():
                     if (target := self.after(now, node, edge)) is not None:
                         if graph.errors and (error := graph.error_of(edge[0])) is not None:
                             raise error
                         found.append(self.transition(Move(node, label), target))
+        for ms in graph.ticks_ms:
+            outcomes = (graph.advance(x, ms).values() for x in now.locals)
+            found += (self._tick(now, ms, x) for x in itertools.product(*outcomes))
         return found
+
+    def _tick(self, state: ClusterState, ms: int, advanced: Sequence[int]) -> Transition:
+        """Return the step of the cluster in which each node has advanced to a local state."""
+        graph, number = self.graph, self.graph.values.number
+        pairs = zip(graph.ids, state.locals, advanced, strict=True)
+        fast = frozenset(me for me, a, b in pairs if graph.advance(a, ms).get(False) != b)
+        resumed = tuple(graph.pass_barrier(graph.pass_barrier(x)) for x in advanced)
+        return Transition("tick", (number(ms), number(fast)), ClusterState(resumed, state.sent))
+
+    def follow(self, moves: Sequence[Move]) -> list[Transition]:
+        """Return the steps of the cluster for some moves from the initial state. The moves of a
+        tick become one step, before which no node has advanced and after which all have."""
+        epochs, rounds = [0] * len(self.graph.ids), list[tuple[list[Move], dict[int, Move]]]()
+        for move in (x for x in moves if x.label.action != BARRIER):
+            rounds += [([], {})] * (epochs[move.node] == len(rounds))
+            others, ticks = rounds[epochs[move.node]]
+            if move.label.action == "tick":
+                ticks[move.node] = move
+                epochs[move.node] += 1
+            else:
+                others.append(move)
+        (state,), steps = self.initial(), list[Transition]()
+        for others, ticks in rounds:
+            for move in others:
+                after = self.take(state, move)
+                assert after is not None
+                steps.append(self.transition(move, state := after))
+            if len(ticks) == len(epochs):
+                own = ((x, ticks[node]) for node, x in enumerate(state.locals))
+                advanced = [self.edges(x, move.label)[move.outcome][0] for x, move in own]
+                steps.append(self._tick(state, ticks[0].label.argument, advanced))
+                state = cast("ClusterState", steps[-1].target)
+        return steps
 
     # -------------------------------------------------------------------------- properties
     def _holds(self, predicate: Predicate, state: State) -> bool:
@@ -210,19 +248,20 @@ class TabulatedSystem:
     def show(self, state: State) -> Mapping[str, Any]:
         graph, (locals_, sent) = self.graph, cast("ClusterState", state)
         ids, states = graph.ids, [graph.states[x] for x in locals_]
-        nodes = [object.__new__(graph.node_class) for _ in ids]
-        for node, numbers in zip(nodes, states, strict=True):
-            vars(node).update(zip(graph.nodes.names, map(self._shown, numbers), strict=False))
+        nodes = {me: graph.nodes.build(x, self._shown) for me, x in zip(ids, states, strict=True)}
 
         def pairs(slot: int) -> Set[Any]:
-            return Set((me, x) for me in ids for x in self._shown(states[me.index][slot]))
+            return Set((me, x) for i, me in enumerate(ids) for x in self._shown(states[i][slot]))
 
         messages = (graph.messages[x] for x in sent)
         shown: dict[str, Any] = {
-            "nodes": Map(dict(zip(ids, nodes, strict=True))),
+            **split_nodes(graph.classes, nodes),
             "sent": Set((ids[a], ids[b], self._shown(x)) for a, b, x in messages),
             "timers": pairs(graph.timers),
             "outputs": pairs(graph.outputs),
+            "waits": Set((me, *x) for me, x in pairs(graph.waits)),
+            "deadlines": Set((me, *x) for me, x in pairs(graph.deadlines)),
+            "time_ms": graph.whole_field("time_ms", locals_),
             "started": graph.whole_field("started", locals_),
             "crashes": graph.count_crashes(locals_),
         }

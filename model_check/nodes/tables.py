@@ -9,9 +9,11 @@ from itertools import combinations
 from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError
+from ..native.kernels.decoupled_layout import IN_TICK
 from .arity import find_arity
-from .local_graph import Edge, LocalGraph
+from .local_graph import Edge, LocalGraph, NotLocal
 from .predicates import Constraint, Predicate
+from .ticks import is_next
 
 __all__ = ["Bounds", "Description", "Locality", "MessageClasses", "Tables", "ViewsChanged"]
 
@@ -44,7 +46,7 @@ class Description(NamedTuple):
 
 
 class Bounds:
-    """The constraints, the limit on restarts, and the order of calls.
+    """The constraints, the limit on restarts, the order of calls, and the barrier of a tick.
 
     A *zone* is a set of local states between which they do not distinguish. Its number is odd if
     they are outside the bounds whatever the other nodes do, as after an error.
@@ -61,7 +63,8 @@ class Bounds:
     def is_zoned(self) -> bool:
         """Whether it takes the zones of all nodes to tell if a state is within the bounds."""
         counts = self.graph.max_crashes, self.graph.max_calls
-        return self.locality is not Locality.EACH_NODE or counts != (None, None)
+        is_local = self.locality is Locality.EACH_NODE and not self.graph.ticks_ms
+        return not is_local or counts != (None, None)
 
     def is_excluded(self, local: int) -> bool:
         return self.locality is not Locality.NONE and self.constraint.excludes(local)
@@ -75,10 +78,12 @@ class Bounds:
             state[graph.crashes],
             state[graph.error],
             state[graph.history],
+            state[graph.stage],
             constraint.version,
             view,
         )
-        zone = 2 * self._zones.setdefault(key, len(self._zones)) + is_out
+        zone = 4 * self._zones.setdefault(key, len(self._zones)) + is_out
+        zone += IN_TICK * graph.is_in_tick([local])
         self.examples.setdefault(zone, local)
         return zone
 
@@ -87,6 +92,9 @@ class Bounds:
         outside, and 2 if there is no such step."""
         locals_ = [self.examples[x] for x in zones]
         if not self.graph.admits(self.examples[left], node, locals_):
+            return 2
+        stage_of = self.graph.stage_of
+        if not is_next(stage_of(self.examples[left]), node, [*map(stage_of, locals_)]):
             return 2
         if any(x & 1 for x in zones) or self.locality is Locality.EACH_NODE:
             return int(any(x & 1 for x in zones))
@@ -101,6 +109,8 @@ class Bounds:
         **Errors** ViewsChanged if that contradicts the assumed locality; SpecError.
         """
         is_inside = self.constraint.holds(locals_)
+        if self.constraint.slots & self.graph.slots_of_time:
+            raise NotLocal("a constraint reads the time; bound that with `max_time_ms`")
         is_excluded = any(map(self.is_excluded, locals_))
         if is_inside and is_excluded:
             self.locality = Locality.NONE

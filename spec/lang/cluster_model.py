@@ -8,6 +8,8 @@ crash before that write is a step that was never taken, and a crash between two 
 whole step, the loss of the remaining messages and outputs, and a restart.
 """
 
+# pyright: reportUnnecessaryIsInstance=false
+
 from __future__ import annotations
 
 from copy import deepcopy
@@ -28,6 +30,11 @@ Request: TypeAlias = Any
 Output: TypeAlias = Any
 Sequential: TypeAlias = Any
 Result: TypeAlias = Any
+Requester: TypeAlias = Sort  # with several roles, these three are parts of the union Id
+Outputter: TypeAlias = Sort
+Caller: TypeAlias = Sort
+Call: TypeAlias = Any  # the requests to a Caller
+call_classes: Any = None
 new_object: Any = None
 new_node: Any = None
 request_type: Any = None
@@ -41,14 +48,20 @@ class Nodes(Protocol):
     sent: Set[tuple[Id, Id, Message]]  # sender, recipient, message; it only grows
 
     def init(self) -> None:
-        self.nodes = Map({node: new_node(node) for node in Id})
+        self._create_nodes()
         self.sent = Set()
+
+    def _create_nodes(self) -> None:
+        self.nodes = Map({node: new_node(node) for node in Id})
 
     @action
     def receive(self, node: Id, sender: Id, message: Message) -> None:
         """A message arrives: late, out of order or once more. A lost one never does."""
         require(message in self.inbox(node, sender))
         self._enter(node)
+        self._on_message(node, sender, message)
+
+    def _on_message(self, node: Id, sender: Id, message: Message) -> None:
         self.nodes[node].on_message(sender, message)
 
     @action
@@ -87,10 +100,18 @@ class Timers(Nodes):
 
     @action
     def timeout(self, node: Id, timer: Timer) -> None:
-        """A timer expires, whatever its delay."""
+        """A timer expires."""
         require(timer in {t for owner, t in self.timers if owner == node})
+        require(self._may_expire(node, timer))
         self._enter(node)
         self.cancel_timer(node, timer)
+        self._on_timeout(node, timer)
+
+    def _may_expire(self, node: Id, timer: Timer) -> bool:
+        """Without the layers of :mod:`.cluster_time`, delays are ignored."""
+        return True
+
+    def _on_timeout(self, node: Id, timer: Timer) -> None:
         self.nodes[node].on_timeout(timer)
 
     def _crash(self, node: Id) -> None:
@@ -108,13 +129,16 @@ class Requests(Nodes):
     """The layer for a node class with ``on_request``."""
 
     @action
-    def request(self, node: Id, request: Request) -> None:
+    def request(self, node: Requester, request: Request) -> None:
         """A client sends a request to a node."""
         require(request in self.requests(node))
         self._enter(node)
+        self._on_request(node, request)
+
+    def _on_request(self, node: Id, request: Request) -> None:
         self.nodes[node].on_request(request)
 
-    def requests(self, node: Id) -> frozenset[Request]:
+    def requests(self, node: Requester) -> frozenset[Request]:
         """The requests that clients may send to a node."""
         return all_values(request_type)
 
@@ -122,28 +146,29 @@ class Requests(Nodes):
 class ElementRequests(Requests):
     """The same, if the requests are the elements of a sort or enumeration."""
 
-    def requests(self, node: Id) -> frozenset[Request]:
+    def requests(self, node: Requester) -> frozenset[Request]:
         return frozenset(request_type)
 
 
 class BoolRequests(Requests):
     """The same, if a request is a bool."""
 
-    def requests(self, node: Id) -> frozenset[Request]:
+    def requests(self, node: Requester) -> frozenset[Request]:
         return frozenset({False, True})
 
 
 class Outputs(Nodes):
     """The layer for a node class that declares the type of its outputs."""
 
-    outputs: Set[tuple[Id, Output]]  # all that were ever given
+    outputs: Set[tuple[Outputter, Output]]  # all that were ever given
 
     def init(self) -> None:
         super().init()
         self.outputs = Set()
 
-    def output(self, node: Id, value: Output) -> None:
-        self.outputs.add((node, value))
+    def output(self, node: Outputter, value: Output) -> None:
+        if isinstance(node, Outputter):
+            self.outputs.add((node, value))
 
 
 class Startup(Nodes):
@@ -153,23 +178,38 @@ class Startup(Nodes):
 
     def init(self) -> None:
         super().init()
-        self.started = fill(Id, False)
+        self._stop_all()
 
     @action
     def start(self, node: Id) -> None:
         """A node starts for the first time."""
-        require(not self.started[node])
-        self.started[node] = True
+        require(not self._has_started(node))
+        self._set_started(node, True)
         self._enter(node)
+        self._on_start(node)
+
+    def _stop_all(self) -> None:
+        self.started = fill(Id, False)
+
+    def _has_started(self, node: Id) -> bool:
+        return self.started[node]
+
+    def _set_started(self, node: Id, value: bool) -> None:
+        self.started[node] = value
+
+    def _on_start(self, node: Id) -> None:
         self.nodes[node].on_start()
 
     def _enter(self, node: Id) -> None:
-        require(self.started[node])
+        require(self._has_started(node))
         super()._enter(node)
 
     def _crash(self, node: Id) -> None:
         super()._crash(node)
-        self.nodes[node].on_start()
+        self._start_again(node)
+
+    def _start_again(self, node: Id) -> None:
+        self._on_start(node)
 
 
 class Operations(Requests):
@@ -182,29 +222,31 @@ class Operations(Requests):
     max_calls = Const[int]()  # bounds the search; a proof covers any number
 
     call_count: int
-    calls: Set[tuple[int, Request]]
+    calls: Set[tuple[int, Call]]
     returns: Set[tuple[int, int, Result]]  # the call, the first call to begin after it, the result
-    pending: Map[Id, int | None]  # the call that the node's next reply answers
+    pending: Map[Caller, int | None]  # the call that the node's next reply answers
 
     def init(self) -> None:
         super().init()
         self.call_count = 0
         self.calls = Set()
         self.returns = Set()
-        self.pending = fill(Id, None)
+        self.pending = fill(Caller, None)
 
     @action
-    def request(self, node: Id, request: Request) -> None:
+    def request(self, node: Requester, request: Request) -> None:
         """A client calls an operation at a node."""
         require(request in self.requests(node))
-        require(self.call_count < self.max_calls)
-        self.calls.add((self.call_count, request))
-        self.pending[node] = self.call_count
-        self.call_count += 1
+        if isinstance(node, Caller):
+            require(isinstance(request, call_classes))
+            require(self.call_count < self.max_calls)
+            self.calls.add((self.call_count, request))
+            self.pending[node] = self.call_count
+            self.call_count += 1
         self._enter(node)
-        self.nodes[node].on_request(request)
+        self._on_request(node, request)
 
-    def reply(self, node: Id, result: Result) -> None:
+    def reply(self, node: Caller, result: Result) -> None:
         call = self.pending[node]
         if call is not None:
             self.returns.add((call, self.call_count, result))
@@ -212,7 +254,8 @@ class Operations(Requests):
 
     def _crash(self, node: Id) -> None:
         super()._crash(node)
-        self.pending[node] = None
+        if isinstance(node, Caller):
+            self.pending[node] = None
 
     @invariant
     def linearizable(self) -> bool:
@@ -237,7 +280,7 @@ class Operations(Requests):
     def _new_object(self) -> Sequential:
         return new_object()
 
-    def _applied(self, state: Sequential, request: Request) -> tuple[Sequential, Result]:
+    def _applied(self, state: Sequential, request: Call) -> tuple[Sequential, Result]:
         after = deepcopy(state)
         result = after.apply(request)
         return after, result
@@ -296,7 +339,7 @@ class DrawsOnTimeout(Choices, Timers):
 
 class DrawsOnRequest(Choices, Requests):
     @action
-    def request(self, node: Id, request: Request, draw: int) -> None:  # type: ignore[override]  # one more
+    def request(self, node: Requester, request: Request, draw: int) -> None:  # type: ignore[override]  # one more
         require(draw in range(self.max_outcomes))
         self._begin_draws(draw)
         super().request(node, request)

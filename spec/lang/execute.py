@@ -598,6 +598,8 @@ def enumerate_type(annotation: Any) -> list[Any] | None:
         parts = [enumerate_type(a) for a in get_args(annotation) if a is not type(None)]
         if type(None) in get_args(annotation) and len(parts) == 1 and parts[0] is not None:
             return [None, *parts[0]]
+        if all(isinstance(a, type) and issubclass(a, Sort) for a in get_args(annotation)):
+            return [x for part in parts for x in part or ()]
     return None
 
 

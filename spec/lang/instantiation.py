@@ -22,7 +22,7 @@ from typing import Any, NamedTuple
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
-from .source import called_from
+from .source import RENAMING, called_from, rename_attributes
 
 __all__ = ["Instantiation", "Substitution", "instantiate", "instantiation_of", "instantiations_of"]
 
@@ -60,6 +60,7 @@ def instantiate(
     *modules: ModuleType,
     without: tuple[str, ...] = (),
     replacing: Mapping[ModuleType, Mapping[str, Any]] | None = None,
+    renaming: Mapping[str, str] | None = None,
     **bindings: Any,
 ) -> list[Any]:
     """Return an instance of each module, in which some definitions are replaced.
@@ -71,6 +72,8 @@ def instantiate(
     ``without`` names fields and methods that classes lose, such as ``"Receive.now"``. The front end
     refuses to read such a field, which shows that its value does not matter. Without a
     ``__post_init__`` that only validates, the instance accepts more values than the module.
+
+    ``renaming`` gives attributes other names, so that several instances can be bases of one class.
 
     **Errors** SpecError if a replaced name has a second definition, or if a substitution or an
     item of ``without`` matches nothing.
@@ -91,6 +94,9 @@ def instantiate(
         instance = ModuleType(f"{_PACKAGE}_{next(_numbers)}")
         instance.__file__, instance.__package__ = module.__file__, module.__package__
         sys.modules[instance.__name__] = instance  # annotations are resolved through it
+        if renaming:
+            setattr(instance, RENAMING, renaming)
+            rename_attributes(tree, renaming)
         code = compile(tree, inspect.getfile(module), "exec", dont_inherit=True)
         exec(code, vars(instance), _TopLevel(instance, _new_values(module, values, instances)))
         instances[module.__name__] = instance

@@ -30,7 +30,7 @@ from .mistakes import NegativeBound
 from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
-from .source import module_text
+from .source import RENAMING, module_text
 from .ties import best_elements, chosen_first, is_keyed_call, only_best, source_of_values
 
 __all__ = [
@@ -274,7 +274,7 @@ def _interval(low: int, low_offset: int, high: int, high_offset: int) -> range:
 def instrument_class(cls: type[Any]) -> None:
     """Instrument all methods of a protocol, and the functions that they call, in place."""
     for method in reachable_functions(cls):
-        if method not in _prepared:
+        if method not in _prepared and RENAMING not in method.__globals__:  # it is not as its file
             _prepared.add(method)
             _instrument_method(method)
 

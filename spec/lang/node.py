@@ -94,6 +94,9 @@ class Node(_Fields, Generic[Id, Message, Output]):
     ``linearizable_as = Register`` makes each request a call, which :meth:`reply` answers, and gives
     the cluster the invariant ``linearizable``. ``Register`` is a dataclass with a default for each
     field, whose method ``apply(request)`` changes it and returns the result.
+
+    With ``max_drift_percent = 10``, timers respect their delays, and a field ``now: int = 0`` has
+    the milliseconds since the node's latest start. ``max_pause_ms`` bounds how late a timer is.
     """
 
     me: Id
@@ -112,7 +115,7 @@ class Node(_Fields, Generic[Id, Message, Output]):
     def on_start(self) -> None:
         """Handle the first start, and each restart."""
 
-    def on_message(self, sender: Id, message: Message, /) -> None:
+    def on_message(self, sender: Any, message: Any, /) -> None:
         """Handle a message, which may be late or a duplicate."""
 
     def on_timeout(self, timer: Any, /) -> None:
@@ -121,7 +124,7 @@ class Node(_Fields, Generic[Id, Message, Output]):
     def on_request(self, request: Any, /) -> None:
         """Handle a client's request. The annotation of ``request`` is the type of requests."""
 
-    def send(self, to: Id, message: Message) -> None:
+    def send(self, to: Id | Sort, message: Message) -> None:
         """Send a message to one node, which may be this one."""
         current_host.get().send(self.me, to, message)
 
@@ -131,7 +134,7 @@ class Node(_Fields, Generic[Id, Message, Output]):
 
     def set_timer(self, timer: Any, delay_ms: int = 200) -> None:
         """Start or restart a timer. It expires once, after a random time between the delay and
-        twice the delay; in the model, at any time."""
+        twice the delay; in a model without time, at any time."""
         current_host.get().set_timer(self.me, timer, delay_ms)
 
     def cancel_timer(self, timer: Any) -> None:

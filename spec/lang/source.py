@@ -7,6 +7,7 @@ from __future__ import annotations
 import __future__
 
 import ast
+import copy
 import inspect
 import linecache
 import sys
@@ -25,6 +26,7 @@ from .stored_types import adopt_record_class, make_record_hashable, nested_types
 from .type_arguments import awaits_arguments, resolve_hints
 
 __all__ = [
+    "RENAMING",
     "annotated_names",
     "called_from",
     "class_ast",
@@ -39,6 +41,7 @@ __all__ = [
     "node_at",
     "part_of_annotation",
     "part_of_call",
+    "rename_attributes",
     "repeated_keys",
     "show_type",
     "span_in",
@@ -54,6 +57,8 @@ __all__ = [
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 _FUTURE_ANNOTATIONS = __future__.annotations.compiler_flag
+RENAMING = "__renaming__"
+"""The global of an instance of a module (:mod:`.instantiation`) that has its renamed attributes."""
 
 
 # ------------------------------------------------------------------------------------- files
@@ -182,8 +187,19 @@ def method_ast(method: Callable[..., Any]) -> Function:
         if not _is_compiled_from(method, source.tree):
             span = name_span(_source_file_of(method), found)
             raise Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
+        if renaming := method.__globals__.get(RENAMING):
+            rename_attributes(found := copy.deepcopy(found), renaming)
         _methods[method] = found, source.text
     return _methods[method][0]
+
+
+def rename_attributes(tree: ast.AST, names: Mapping[str, str]) -> None:
+    """Rename the uses of some attributes, and their declarations in a class, in place."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Attribute):
+            node.attr = names.get(node.attr, node.attr)
+        elif isinstance(node, ast.AnnAssign) and isinstance(node.target, ast.Name):
+            node.target.id = names.get(node.target.id, node.target.id)
 
 
 def module_text(method: Callable[..., Any]) -> str:

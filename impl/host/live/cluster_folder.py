@@ -38,6 +38,7 @@ class ClusterFile(Struct, frozen=True, omit_defaults=True):
     trace: bool
     constants: tuple[str, ...] = ()
     quorums: tuple[str, ...] = ()
+    sizes: tuple[str, ...] = ()
 
     @property
     def addresses(self) -> tuple[Address, ...]:
@@ -47,9 +48,15 @@ class ClusterFile(Struct, frozen=True, omit_defaults=True):
     def names(self) -> list[str]:
         return [format_server_name(n) for n in range(len(self.ports))]
 
-    def refuse_other_options(self, constants: Sequence[str], quorums: Sequence[str]) -> None:
-        """Refuse --const and --quorum unless they repeat the cluster's. **Errors** InvalidUsage."""
-        if other := {*constants, *quorums} - {*self.constants, *self.quorums}:
+    def refuse_other_options(
+        self, constants: Sequence[str], quorums: Sequence[str], sizes: Sequence[str] = ()
+    ) -> None:
+        """Refuse options that do not repeat the cluster's. **Errors** InvalidUsage."""
+        if other := {*constants, *quorums, *(sizes if self.sizes else ())} - {
+            *self.constants,
+            *self.quorums,
+            *self.sizes,
+        }:
             raise InvalidUsage(
                 f"the cluster was not started with {min(other)}; leave it out, or name a new "
                 "folder with --data"
@@ -88,11 +95,12 @@ def create_cluster_folder(
     trace: bool,
     constants: tuple[str, ...] = (),
     quorums: tuple[str, ...] = (),
+    sizes: tuple[str, ...] = (),
 ) -> None:
     """Create the folder. ``NAME.new`` marks a node that may still create its store; one that has
     lost its store must not start afresh. **Errors** InvalidUsage."""
     ports = _choose_ports(nodes, port)
-    made = ClusterFile(program, new_cluster(), ports, insecure, trace, constants, quorums)
+    made = ClusterFile(program, new_cluster(), ports, insecure, trace, constants, quorums, sizes)
     try:
         if not insecure:
             generate_certificates(folder / "certs", [*made.names, CLIENT], made.cluster)

@@ -46,6 +46,7 @@ class LocalCluster(ClusterClient):
         options: Sequence[str] = (),
         constants: Sequence[str] = (),
         quorums: Sequence[str] = (),
+        sizes: Sequence[str] = (),
     ) -> None:
         self.target, self.folder, self.options = str(target), Path(data), options
         if (why := explain_unsupported_platform()) is not None:
@@ -53,11 +54,14 @@ class LocalCluster(ClusterClient):
         if nodes is not None and nodes < 1:
             raise InvalidUsage("a cluster has at least one node")
         exists = any(self.folder.glob("*"))
-        nodes = nodes or (len(read_cluster_file(self.folder).ports) if exists else 3)
         if exists:
-            (kept := read_cluster_file(self.folder)).refuse_other_options(constants, quorums)
+            (kept := read_cluster_file(self.folder)).refuse_other_options(constants, quorums, sizes)
             constants, quorums = kept.constants, kept.quorums
-        self.program = load_program(self.target, nodes, constants=constants, quorums=quorums)
+            nodes, sizes = nodes or len(kept.ports), kept.sizes or sizes
+        self.program = load_program(
+            self.target, nodes, constants=constants, quorums=quorums, sizes=sizes
+        )
+        nodes = nodes or len(self.program.elements) or 3
         for warning in self.program.warnings:
             print(f"warning: {warning}", file=sys.stderr)
         if trace:
@@ -75,6 +79,7 @@ class LocalCluster(ClusterClient):
                 trace=trace,
                 constants=tuple(constants),
                 quorums=tuple(quorums),
+                sizes=self.program.sizes,
             )
         found = self.settings = read_cluster_file(self.folder)
         if (why := self.program.explain_refusal(found.program)) is not None:

@@ -28,7 +28,8 @@ class HostedProgram:
 
     ``explain_change`` takes another identity, and returns None if its data keeps its meaning under
     this one, or else the reason. ``locate`` names the handler that runs in a frame, if any.
-    ``elements`` are the names of the nodes in the program's own values.
+    ``elements`` are the names of the nodes in the program's own values. ``sizes`` are the options
+    ``--size`` of its roles, if it has several. ``title`` is its name, if it is node code.
     """
 
     identity: str
@@ -40,6 +41,8 @@ class HostedProgram:
     explain_change: Callable[[str], str | None] = lambda _: "that is another protocol"
     locate: Callable[[FrameType | None], str | None] = lambda _: None
     elements: tuple[str, ...] = ()
+    sizes: tuple[str, ...] = ()
+    title: str = ""
 
     def explain_refusal(self, stored: str) -> str | None:
         """Say why this program cannot continue the data of ``stored``; None if it can."""

@@ -56,6 +56,7 @@ class RunOptions:
     snapshot_entries: int | None
     constants: tuple[str, ...] = ()
     quorums: tuple[str, ...] = ()
+    sizes: tuple[str, ...] = ()
 
     def refuse(self, names: str, why: str) -> None:
         for name in names.split():
@@ -84,6 +85,13 @@ class RunOptions:
     multiple=True,
     metavar="SORT=SYSTEM",
     help="Its quorums, such as Quorum=at_least:3.  [default: as in its first model]",
+)
+@click.option(
+    "--size",
+    "sizes",
+    multiple=True,
+    metavar="SORT=N",
+    help="The number of nodes of a role.  [default: as in the first model]",
 )
 @click.option("--port", type=click.IntRange(1, 65535), help="The first port; by default free ones.")
 @click.option("--trace", is_flag=True, help="Write NAME.ndjson into the folder, for `conform`.")
@@ -151,7 +159,7 @@ def run_one_node(o: RunOptions, name: str) -> None:
     else:
         if o.trace and not local.trace:
             raise InvalidUsage(f"the cluster in {folder} was started without --trace; leave it out")
-        local.refuse_other_options(o.constants, o.quorums)
+        local.refuse_other_options(o.constants, o.quorums, o.sizes)
         security, cluster = local.load_credentials(folder, name), local.cluster
         data, trace = folder / name, local.trace
         new = (folder / f"{name}.new").exists() and not (data / "identity").exists()
@@ -164,6 +172,7 @@ def run_one_node(o: RunOptions, name: str) -> None:
         diagnoses=not is_child(),
         constants=chosen.constants,
         quorums=chosen.quorums,
+        sizes=chosen.sizes,
     )
     if log is not None and program.trace is None:
         raise InvalidUsage(f"{o.target} writes no trace; leave out --trace and --log")
@@ -180,7 +189,7 @@ def run_local_cluster(o: RunOptions) -> None:
     cluster = LocalCluster(
         o.target, o.nodes, o.data or DEFAULT_FOLDER,
         port=o.port, insecure=o.insecure, trace=o.trace, options=options,
-        constants=o.constants, quorums=o.quorums,
+        constants=o.constants, quorums=o.quorums, sizes=o.sizes,
     )  # fmt: skip
     signals: list[int] = []
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -194,7 +203,8 @@ def run_local_cluster(o: RunOptions) -> None:
         ):
             node = "" if me == name else f"  node {me}"
             click.echo(f"{name}  {address}  pid {cluster.processes[name].pid}  log {log}{node}")
-        click.echo(f"{cluster.program.identity.partition('(')[0]} is running. Ctrl-C stops it.")
+        title = cluster.program.title or cluster.program.identity.partition("(")[0]
+        click.echo(f"{title} is running. Ctrl-C stops it.")
         if cluster.program.example:
             data = "" if o.data is None else f"--data {shlex.quote(str(o.data))} "
             click.echo(f"Try: ballotproof request {data}{cluster.program.example}")

@@ -30,7 +30,7 @@ def list_warnings(code: NodeClass) -> Iterator[str]:
     else:
         yield from _warn_of_conditions(code, cluster)
     try:
-        model = code.find_model() or Model(name=name, protocol=cluster or cluster_of(code.cls))
+        model = code.find_model() or Model(name=name, protocol=cluster or cluster_of(*code.classes))
         read(model.protocol, model)
     except SpecError as errors:
         for error in errors.each:

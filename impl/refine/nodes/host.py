@@ -13,24 +13,31 @@ from types import FrameType
 from typing import Any
 
 from ....spec.lang.errors import shown_path
-from ....spec.lang.node import Node, hosted_by
+from ....spec.lang.node import Node, durable_fields, hosted_by
 from ....spec.lang.protocol import Disabled
+from ....spec.lang.roles import has_clock, takes
+from ...address import format_server_name
 from ...core import Deliver, Persist, Receive, Send, TimerExpired
 from ...host.live.core_host import Environment, Reply
 from ...host.live.program import HandlerError, HostedProgram
 from ...host.live.request_host import RequestHost, RequestRefused
 from ...host.live.trace_file_writer import TimestampedTraceLines
 from ...host.live.wire import Answer, Call, Envelope, Packet, open_envelope
+from ...host.observed import Observed
 from ...host.transport.frames import MalformedFrame
+from .clock import Clock
 from .node_class import NodeClass
 from .patches import Differ
 from .schema import explain_lost_meaning, has_own_equality, reachable_types
 from .stored_fields import FORM, read_fields, write_fields
-from .trace import NodeTraceFormat, Replied, Request
+from .trace import AfterTime, NodeTraceFormat, Replied, Request
 from .tracked import may_bypass_barrier
 from .transactions import NodeFields
 
 __all__ = ["NodeHost", "node_program"]
+
+JOIN = " + "
+"""Stands between the identities of roles."""
 
 RETRY_MS = 10
 """The least delay of a timer whose step was refused, so that it does not occupy a processor."""
@@ -38,36 +45,60 @@ RETRY_MS = 10
 
 def node_program(
     target: str,
-    servers: int,
+    servers: int | None,
     *,
     diagnoses: bool = True,
     constants: Sequence[str] = (),
     quorums: Sequence[str] = (),
+    sizes: Sequence[str] = (),
 ) -> HostedProgram:
     """Return the program of a file's node class. **Errors** UsageError, SpecError."""
-    code = NodeClass(target, servers, constants, quorums)
-    request = code.types.request
+    code = NodeClass(target, servers, constants, quorums, sizes)
+    asked = (i for i in range(len(code.ids)) if code.of_node(i).types.request is not None)
+    example = ""
+    if (first := next(asked, None)) is not None:
+        example = f"--to {format_server_name(first)} " * bool(first)
+        example += shlex.quote(code.json.example(code.of_node(first).types.request))
     warnings: tuple[str, ...] = ()
     if diagnoses:
         from .diagnosis import list_warnings  # noqa: PLC0415  # it loads the front end
 
         warnings = tuple(list_warnings(code))
     return HostedProgram(
-        code.identity,
+        JOIN.join(map(str.__add__, _list_counts(code), code.identities)),
         FORM,
         partial(NodeHost, code),
         partial(NodeTraceFormat, code),
-        "" if request is None else shlex.quote(code.json.example(request)),
+        example,
         warnings,
-        partial(explain_lost_meaning, name=code.cls.__name__, durable=code.durable),
+        partial(_explain_change, code),
         partial(_locate_running_handler, code),
         tuple(map(repr, code.ids)),
+        tuple(f"{x.__name__}={size}" for x, size in code.sizes.items() if code.classes[1:]),
+        " with ".join(x.__name__ for x in code.classes),
     )
+
+
+def _list_counts(code: NodeClass) -> list[str]:
+    """Return the text before each role's identity. Its size decides which node has which role."""
+    return [f"{size} x " if code.classes[1:] else "" for size in code.sizes.values()]
+
+
+def _explain_change(code: NodeClass, stored: str) -> str | None:
+    parts = stored.split(JOIN) if code.classes[1:] else [stored]
+    if len(parts) != len(code.classes):
+        return "those are other roles"
+    for part, count, cls in zip(parts, _list_counts(code), code.classes, strict=True):
+        if not part.startswith(count):
+            return f"the number of nodes of {cls.__name__} differs"
+        if why := explain_lost_meaning(part.removeprefix(count), cls.__name__, durable_fields(cls)):
+            return why
+    return None
 
 
 def _locate(code: NodeClass, frames: Iterable[tuple[FrameType, int]]) -> str:
     """Return the last of these places that is in a file of the node class, as ``file:line: ``."""
-    own = (c for c in code.cls.__mro__ if issubclass(c, Node) and c is not Node)
+    own = (c for x in code.classes for c in x.__mro__ if issubclass(c, Node) and c is not Node)
     files = {getattr(sys.modules.get(c.__module__), "__file__", "") for c in own}
     places = [(x.f_code.co_filename, line) for x, line in frames if x.f_code.co_filename in files]
     return f"{shown_path(places[-1][0])}:{places[-1][1]}: " if places else ""
@@ -96,11 +127,12 @@ class _Effects:
         """The delay of each timer that was set, or None if it was cancelled."""
 
     def send(self, node: Any, to: Any, message: Any) -> None:
-        self.encode(to, self.types.id)
-        self.effects.append(Send(to.index, self.encode(message, self.types.message)))
+        code = self.host.code
+        self.encode(to, code.whole.id)
+        self.effects.append(Send(code.places[to], self.encode(message, code.whole.message)))
 
     def broadcast(self, node: Any, message: Any) -> None:
-        data = self.encode(message, self.types.message)
+        data = self.encode(message, self.host.code.whole.message)
         self.effects += [Send(to, data) for to in range(self.host.servers)]
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
@@ -123,7 +155,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
     """Messages, requests and outputs pass through the host in their JSON form."""
 
     def __init__(self, code: NodeClass, given: Environment) -> None:
-        self.code, self.earlier_codec = code, code.make_codec(None)
+        self.code, self.earlier_codec = code.of_node(given.me), code.make_codec(None)
+        self.clock = Clock() if code.timing else None
         self.fields: NodeFields
         self.delays_ms: dict[Hashable, int] = {}
         super().__init__(given)
@@ -154,6 +187,13 @@ class NodeHost(RequestHost[Node[Any, Any]]):
 
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         return super().stamp_start(effects, new=not self.journal.last)  # until a step is logged
+
+    def build_step_for_trace(
+        self, given: Any, before: Node[Any, Any], effects: Sequence[Any], crashed: int | None = None
+    ) -> Observed:
+        if self.clock is not None and given is not None:
+            given = AfterTime(self.clock.elapsed_ms, given)
+        return super().build_step_for_trace(given, before, effects, crashed)
 
     def handle_request(self, call: Call, reply: Reply) -> None:
         """A node with operations takes one call at a time, until its client stops waiting."""
@@ -190,8 +230,10 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         types = self.code.types
         match given:
             case Receive(sender, data):
-                message = self.decode(data, types.message)
-                return node, self.call_handler(node, "on_message", self.code.ids[sender], message)
+                code, message = self.code, self.decode(data, self.code.whole.message)
+                if not takes(code.cls, code.classes, "on_message", code.ids[sender], message):
+                    raise StepRefused("its role does not take this message")
+                return node, self.call_handler(node, "on_message", code.ids[sender], message)
             case TimerExpired(timer):
                 return node, self.call_handler(node, "on_timeout", timer)
             case _:
@@ -203,9 +245,12 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         or sent."""
         code, made = self.code, _Effects(self)
         node.me = code.ids[self.me]
+        elapsed_ms = 0 if self.clock is None or name == "on_start" else self.clock.read()
         with code.universe:
             try:
                 with hosted_by(made), self.fields.step():
+                    if elapsed_ms and has_clock(code.cls):
+                        node.now += elapsed_ms  # type: ignore[attr-defined]  # it has a clock
                     getattr(node, name)(*arguments)
             except Disabled as error:
                 self.fields.undo()
@@ -219,6 +264,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
             except Exception as error:
                 place = f"the field {self.fields.last_field} after {name}()"
                 raise self.describe_failure(error, place) from None
+        if self.clock is not None:
+            self.clock.advance(elapsed_ms)
         for timer, delay_ms in made.timers.items():
             if delay_ms is not None:
                 self.start_timer(timer, delay_ms)
@@ -244,7 +291,7 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         return Envelope(self.journal.clock, self.code.protocol, data, self.code.layout)
 
     def unpack(self, frame: Packet | Envelope) -> Any:
-        code, kind = self.code, self.code.types.message
+        code, kind = self.code, self.code.whole.message
         try:
             if isinstance(frame, Envelope) and frame.layout == code.layout:
                 self.decode(data := json.loads(frame.message), kind)

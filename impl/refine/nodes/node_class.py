@@ -6,6 +6,7 @@ import hashlib
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
+from copy import copy
 from dataclasses import replace
 from types import ModuleType
 from typing import Any
@@ -16,6 +17,7 @@ from ....model_check.observed.logs.typed_json import TypedJson, describe_type, f
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types, operation_types
+from ....spec.lang.roles import cluster_types, node_fields, timing_of
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
@@ -25,6 +27,8 @@ __all__ = ["SORT_SIZE", "NodeClass"]
 
 SORT_SIZE = 100
 """The number of elements of each sort but that of the nodes."""
+
+MOST_NODES = 99
 
 MOST_MEMBERS = 17
 """The largest sort that may have a sort of quorums. It has 24,310 majorities."""
@@ -36,49 +40,98 @@ class NodeClass:
     ``identity`` spells out the durable fields, for the store. ``layout`` is a digest of what the
     peers must share, and ``protocol`` what peers of version 0.2 compare. ``cluster`` is the target
     of a Cluster of this class, if the file has one. ``json`` names every element as the model does.
-    ``constants`` and ``quorums`` are options of the command line, which change the first model.
+    ``constants``, ``quorums`` and ``sizes`` are options of the command line, which change the first
+    model. With several roles, ``cls`` and its attributes are the first's; see :meth:`of_node`.
 
     **Errors** UsageError, SpecError.
     """
 
     def __init__(
-        self, target: str, servers: int, constants: Sequence[str] = (), quorums: Sequence[str] = ()
+        self,
+        target: str,
+        servers: int | None,
+        constants: Sequence[str] = (),
+        quorums: Sequence[str] = (),
+        sizes: Sequence[str] = (),
     ) -> None:
         self.overrides = Overrides(constants=constants, quorums=quorums)
         place, _, name = target.partition("::")
         module = import_target_module(place)
-        cls: Any = _find_node_class(module, place, name)
-        self.cls: Any = cls
-        clusters = [k for k, x in vars(module).items() if getattr(x, "node_class", None) is cls]
+        self.classes = classes = _find_node_classes(module, place, name)
+        clusters = [k for k, x in vars(module).items() if _roles_of(x) == classes]
         self.cluster = f"{place}::{name if name in clusters else clusters[0]}" if clusters else ""
         self.cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
         used = sorts_of(self.cluster_class) if self.cluster_class else ()
         self.sized_sorts = [x for x in used if not issubclass(x, SubsetOf)]
-        types, self.durable = node_types(cls), durable_fields(cls)
+        self.whole, self.timing = cluster_types(classes), timing_of(classes)
+        self.identities = [*map(self._describe_class, classes)]
+        self._take_role(classes[0])
+        self.sizes = self._choose_sizes(servers, sizes)
+        self.universe = self._make_universe()
+        self.ids = [me for sort in self.sizes for me in self.universe.elements[sort]]
+        self.places = {me: i for i, me in enumerate(self.ids)}
+        self.protocol = (
+            f"{self.cls.__name__[:100]} on {len(self.ids)} nodes with the messages "
+            f"{_digest(describe_type(self.whole.message))}"
+        )
+        names = {x: repr(x) for elements in self.universe.elements.values() for x in elements}
+        aliases = {} if classes[1:] else {x: format_server_name(x.index) for x in self.ids}
+        self.json = TypedJson(names, aliases)
+        self.layout = self._describe_layout()
+
+    def _take_role(self, cls: Any) -> None:
+        self.cls: Any = cls
+        self.types, self.durable = node_types(cls), durable_fields(cls)
         self.operations = operation_types(cls)
         self.fields = {x: kind for x, kind in (field_types(cls) or {}).items() if x != "me"}
-        check_size(cls, [*types[1:], *self.fields.values()])
-        refuse_namesakes([*types, *self.durable.values()])
+        self.identity = self.identities[self.classes.index(cls)]
+        self.spelling = self._spell_sorts(self.durable.values())
+
+    def of_node(self, node: int) -> NodeClass:
+        """Return the same cluster with the attributes of the role that has this node."""
+        own = copy(self)
+        own._take_role(self.classes[[*self.sizes].index(type(self.ids[node]))])
+        return own
+
+    def _describe_class(self, cls: Any) -> str:
+        types, durable = node_types(cls), durable_fields(cls)
+        kinds = [kind for x, kind in (field_types(cls) or {}).items() if x != "me"]
+        check_size(cls, [*types[1:], *kinds])
+        refuse_namesakes([*types, self.whole.message, *durable.values()])
         try:
-            fields = ", ".join(
-                f"{x}: {describe_type(self.durable[x])}" for x in sorted(self.durable)
-            )
-            messages, *_ = map(describe_type, types[1:])
+            fields = ", ".join(f"{x}: {describe_type(durable[x])}" for x in sorted(durable))
+            for kind in (*types[1:], self.whole.message):
+                describe_type(kind)
         except ValueError as error:
             raise UsageError(
                 f"{class_span(cls)}: {error}; use int, str, bytes, bool, sorts, enumerations, "
                 "records, and collections with the types of their items"
             ) from None
-        self.types, self.identity = types, f"{cls.__name__}({fields})"
-        self.protocol = (
-            f"{cls.__name__[:100]} on {servers} nodes with the messages {_digest(messages)}"
-        )
-        self.universe = self._make_universe(servers)
-        self.ids = self.universe.elements[types.id]
-        names = {x: repr(x) for elements in self.universe.elements.values() for x in elements}
-        self.json = TypedJson(names, {x: format_server_name(x.index) for x in self.ids})
-        self.spelling = self._spell_sorts(self.durable.values())
-        self.layout = self._describe_layout()
+        return f"{cls.__name__}({fields})"
+
+    def _choose_sizes(self, servers: int | None, options: Sequence[str]) -> dict[type[Sort], int]:
+        """Return the number of nodes of each role: as the options say, or else the first model."""
+        sorts = {x.__name__: x for x in node_fields(self.classes)}
+        if self.classes[1:]:
+            model = self.find_model()
+            sizes = {x: model.sizes.get(x, 0) if model else 0 for x in sorts.values()}
+        else:
+            sizes = {self.types.id: servers or 3}
+        for option in options:
+            name, _, size = option.partition("=")
+            if name not in sorts or not (size.isdecimal() and size.isascii() and size[2:] == ""):
+                example = " ".join(f"--size {x}=3" for x in sorts)
+                raise UsageError(f"--size {option}: give up to 99 nodes, as in {example}")
+            sizes[sorts[name]] = int(size)
+        for sort in (x for x, size in sizes.items() if size < 1):
+            raise UsageError(f"the role {sort.__name__} needs a node; add --size {sort.__name__}=1")
+        if (total := sum(sizes.values())) != (servers or total) or total > MOST_NODES:
+            listed = " ".join(f"--size {x.__name__}={size}" for x, size in sizes.items())
+            raise UsageError(
+                f"the cluster has {total} nodes, with {listed}; change these to make "
+                f"{servers or f'at most {MOST_NODES}'}"
+            )
+        return sizes
 
     def _spell_sorts(self, kinds: Iterable[Any]) -> dict[str, list[Any]]:
         """Return the prefix and the first number of the elements of each sort in these types."""
@@ -87,25 +140,29 @@ class NodeClass:
         return {x.__name__: [x.prefix, x.origin] for x in bases}
 
     def _describe_layout(self) -> str:
-        kinds = reachable_types([self.types.message])
+        kinds = reachable_types([self.whole.message])
         quorums = [
             (sort.__name__, sorted(sorted(y.index for y in x) for x in elements))
             for sort, elements in self.universe.elements.items()
             if issubclass(sort, SubsetOf)
         ]
         agreed = (
-            self.cls.__name__,
-            len(self.ids),
-            describe_type(self.types.message, is_sorted=True),
+            " ".join(x.__name__ for x in self.classes),
+            [*self.sizes.values()] if self.classes[1:] else len(self.ids),
+            describe_type(self.whole.message, is_sorted=True),
             sorted(self._spell_sorts(kinds).items()),
             sorted(quorums),
         )
         constants = sorted((x, repr(v)) for x, v in self.json_constants().items())
         return _digest(repr((agreed, constants) if constants else agreed))
 
+    @property
+    def _constants(self) -> list[str]:
+        return [name for cls in self.classes for name in constants_of(cls)]
+
     def json_constants(self) -> dict[str, Any]:
         """Return the JSON form of the constants that the nodes read."""
-        found = {x: self.universe.constants[x] for x in constants_of(self.cls)}
+        found = {x: self.universe.constants[x] for x in self._constants}
         with self.universe:
             return {
                 x: self.json.encode([*v.items()] if isinstance(v, Map) else v)
@@ -134,18 +191,18 @@ class NodeClass:
             return find_models(self.cluster)[0].model if self.cluster else None
         return None
 
-    def _make_universe(self, servers: int) -> Universe:
+    def _make_universe(self) -> Universe:
         """Size every sort. Quorums and constants are as in the first model of the cluster."""
-        modules = [sys.modules.get(c.__module__) for c in self.cls.__mro__]
+        modules = [sys.modules.get(c.__module__) for cls in self.classes for c in cls.__mro__]
         named = [x for module in modules if module for x in vars(module).values()]
         declared = [x for x in _subclasses(Sort) if x.__module__ != Sort.__module__]
         sizes = {x: SORT_SIZE for x in declared if not issubclass(x, SubsetOf)}
-        sizes[self.types.id] = servers
+        sizes |= self.sizes
         elements = {x: tuple(map(x.element, range(size))) for x, size in sizes.items()}
         has_quorums = any(x is y for x in declared if x not in sizes for y in named)
         constants: dict[str, Any] = {}
-        if self.overrides or constants_of(self.cls) or (self.cluster and has_quorums):
-            model = self._choose_model(servers)
+        if self.overrides or self._constants or (self.cluster and has_quorums):
+            model = self._choose_model()
             used = [*sorts_of(self.cluster_class), *model.quorums]
             for sort in (x for x in used if is_class(x, SubsetOf)):
                 if (size := sizes[sort.base()]) > MOST_MEMBERS:
@@ -158,7 +215,7 @@ class NodeClass:
             elements, constants = elements | bound.elements, bound.constants
         return Universe(elements, constants)
 
-    def _choose_model(self, servers: int) -> Model:
+    def _choose_model(self) -> Model:
         """Return the first model with the options applied. Its constants may suit only its size."""
         if not self.cluster:
             raise UsageError(
@@ -166,12 +223,13 @@ class NodeClass:
             )
         model = find_models(self.cluster)[0].model
         given = {x.partition("=")[0] for x in self.overrides.constants}
-        unset = [x for x in constants_of(self.cls) if x not in given]
-        if unset and (size := model.sizes.get(self.types.id)) != servers:
-            raise UsageError(
-                f"the first model sets {unset[0]} for {size} nodes, and this cluster has "
-                f"{servers}; add --const {unset[0]}=VALUE"
-            )
+        unset = [x for x in self._constants if x not in given]
+        for sort, servers in self.sizes.items():
+            if unset and (size := model.sizes.get(sort)) != servers:
+                raise UsageError(
+                    f"the first model sets {unset[0]} for {size} nodes, and this cluster has "
+                    f"{servers}; add --const {unset[0]}=VALUE"
+                )
         return apply_overrides(model, self.overrides)
 
 
@@ -183,23 +241,38 @@ def _subclasses(cls: type[Sort]) -> list[type[Sort]]:
     return [y for x in cls.__subclasses__() for y in (x, *_subclasses(x))]
 
 
-def _find_node_class(module: ModuleType, place: str, name: str) -> type[Node[Any, Any]]:
-    """Return the named class, the node class of a named cluster, or the file's last variant."""
-    found: dict[str, type[Node[Any, Any]]] = {}
-    for key, value in vars(module).items():
-        cls = getattr(value, "node_class", value) if isinstance(value, type) else None
-        if isinstance(cls, type) and issubclass(cls, Node) and cls is not Node:
-            found[key] = cls
+def _roles_of(value: Any) -> tuple[type[Any], ...]:
+    return getattr(value, "node_classes", ()) if isinstance(value, type) else ()
+
+
+def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[type[Any], ...]:
+    """Return the named class, the classes of a named cluster, or those of the file's last variant.
+    A role stands for its cluster."""
+    found = {key: roles for key, x in vars(module).items() if (roles := _roles_of(x))}
+    for key, x in vars(module).items():
+        if is_class(x, Node) and x is not Node:
+            own = [roles for roles in found.values() if x in roles]
+            is_part = any(
+                x in y.__mro__ or y in x.__mro__ for z in found.values() if z[1:] for y in z
+            )
+            if own or not is_part:
+                found[key] = min(own, key=len, default=(x,))
     if not found:
         raise UsageError(
             f"{place} has no Node class, and a specification cannot be run; write one with "
             "`ballotproof new --node`, or run "
             "impl.paxos.single_decree, impl.paxos.multi or impl.raft"
         )
+
+    def extends(y: tuple[type[Any], ...], x: tuple[type[Any], ...]) -> bool:
+        return y != x and len(y) == len(x) and all(map(issubclass, y, x))
+
     classes = set(found.values())
-    leaves = [x for x in classes if not any(y is not x and issubclass(y, x) for y in classes)]
+    leaves = [x for x in classes if not any(extends(y, x) for y in classes)]
     if name in found or (not name and len(leaves) == 1):
         return found.get(name, leaves[0])
     problem = f"has no node class {name}" if name else "has several node classes"
-    choices = " or ".join(sorted(f"{place}::{x.__name__}" for x in classes))
-    raise UsageError(f"{place} {problem}; run {choices}")
+    names = {next(k for k in found if found[k] == x) if x[1:] else x[0].__name__ for x in classes}
+    raise UsageError(
+        f"{place} {problem}; run {' or '.join(f'{place}::{x}' for x in sorted(names))}"
+    )

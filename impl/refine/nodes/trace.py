@@ -6,12 +6,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....spec.lang.errors import UsageError
-from ....spec.lang.node import overrides
+from ....spec.lang.protocol import field_names
+from ....spec.lang.roles import node_fields
 from ...core import Deliver, Receive, Send, TimerExpired
 from ...host.observed import Observed
 from .node_class import NodeClass
 
-__all__ = ["NodeTraceFormat", "Replied", "Request"]
+__all__ = ["AfterTime", "NodeTraceFormat", "Replied", "Request"]
 
 RESTARTS = 1_000_000
 
@@ -20,6 +21,13 @@ class Request(NamedTuple):
     """The input for a client's request, in its JSON form."""
 
     data: Any
+
+
+class AfterTime(NamedTuple):
+    """An input to a node with time, and the milliseconds since its previous step."""
+
+    ms: int
+    given: Any
 
 
 class Replied(NamedTuple):
@@ -54,8 +62,11 @@ class NodeTraceFormat:
     def lines_of(self, x: Observed) -> list[dict[str, Any]]:
         code = self.code
         steps: list[tuple[str, dict[str, Any]]]
+        starts: list[tuple[str, dict[str, Any]]] = [("start", {})]
+        ms, given = x.given if isinstance(x.given, AfterTime) else (0, x.given)
+        fields = field_names(code.cluster_class)
         with code.universe:
-            match x.given:
+            match given:
                 case Receive(sender, data):
                     steps = [("receive", {"sender": repr(code.ids[sender]), "message": data})]
                 case TimerExpired(timer):
@@ -63,26 +74,28 @@ class NodeTraceFormat:
                 case Request(data):
                     steps = [("request", {"request": data})]
                 case _ if x.crashed is not None:
-                    steps = [("restart", {})]
+                    steps = [("restart", {}), *starts * ("deadlines" in fields)]
                 case _:
-                    steps = [("start", {})] if overrides(code.cls, "on_start") else []
+                    steps = starts * ("started" in fields)
+            if ms:
+                steps.insert(0, ("tick", {"ms": ms}))
             own = {"node": repr(code.ids[x.node])}
-            lines: list[dict[str, Any]] = [{"step": s, "with": own | given} for s, given in steps]
+            lines: list[dict[str, Any]] = [{"step": s, "with": own | y} for s, y in steps]
             if lines:
                 lines[-1]["state"] = self.state_after(x)
         return lines
 
     def state_after(self, x: Observed) -> dict[str, Any]:
-        code, types, me = self.code, self.code.types, repr(self.code.ids[x.node])
+        code, me = self.code, repr(self.code.ids[x.node])
+        has_outputs = isinstance(code.ids[x.node], code.whole.outputter or ())
         fields = code.json.encode(x.after)
         del fields["is"], fields["me"]
         sent = [[me, repr(code.ids[e.to]), e.message] for e in x.effects if isinstance(e, Send)]
         outputs = [
             [me, e.value]
             for e in x.effects
-            if isinstance(e, Deliver)
-            and types.output is not None
-            and not isinstance(e.value, Replied)
+            if isinstance(e, Deliver) and has_outputs and not isinstance(e.value, Replied)
         ]
         added = {"sent": sent, "outputs": outputs}
-        return {"nodes": {me: fields}} | {name: {"has": new} for name, new in added.items() if new}
+        nodes = node_fields(code.classes)[type(code.ids[x.node])]
+        return {nodes: {me: fields}} | {name: {"has": new} for name, new in added.items() if new}

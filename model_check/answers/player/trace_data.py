@@ -21,7 +21,14 @@ from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
 from ...explore.system import Notation
 from ..counterexample import PYTHON_NOTATION, Behaviour, Counterexample, ViolatedProperty
-from ..node_steps import find_handler, format_cluster_element, is_cluster_state, render_named
+from ..node_steps import (
+    find_handler,
+    format_cluster_element,
+    is_cluster_state,
+    is_map_of_nodes,
+    list_nodes,
+    render_named,
+)
 from ..sequence_chart import NOBODY, Event, Message, SequenceChart
 from ..value_formatting import (
     element_multiplicities,
@@ -185,14 +192,14 @@ def build_state_data(
 def _build_cluster_state_data(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> StateData:
     lines: list[tuple[str, str | list[str]]] = []
     for name, value in state.items():
-        if name == "nodes":
-            lines += [(f"nodes[{render(k)}]", render_named(x)) for k, x in value.items()]
+        if is_map_of_nodes(value):
+            lines += [(f"{name}[{render(k)}]", render_named(x)) for k, x in value.items()]
         elif isinstance(value, Set | Network):
             elements = sort_values(element_multiplicities(value))
             lines.append((name, [format_cluster_element(name, x) for x in elements]))
         else:
             lines += _format_field_lines(name, value)
-    fields = [[] if x is None else record_fields(state["nodes"][x])[1:] for x in nodes]
+    fields = [[] if x is None else record_fields(list_nodes(state)[x])[1:] for x in nodes]
     return {"state": lines, "own": [[(k, _format_entry(x)) for k, x in each] for each in fields]}
 
 

@@ -5,11 +5,11 @@ The front end's refusal of a handler does not end a check, since the tables need
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, nullcontext
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from ....spec.lang.cluster import check_requests
 from ....spec.lang.diagnostics import Diagnostic
@@ -18,6 +18,7 @@ from ....spec.lang.execute import Execution
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model
 from ....spec.lang.model import Violated as ExpectViolated
+from ....spec.lang.roles import timing_of
 from ...answers.evidence import DeadAction, Evidence
 from ...answers.phrases import pluralise
 from ...discovery.system_loading import Engine
@@ -170,10 +171,20 @@ class LoadedCluster(LoadedProtocol):
         if found.stopped is StopReason.INTERRUPTED and deadline.left_s == 0:
             found.stopped = StopReason.TIME
         steps = (step for x in found.findings if x.path for step in x.path.steps)
-        if any(step.action == "timeout" for step in steps):
-            note = "delays are ignored: any timer that is set may expire next"
-            self.remarks = replace(self.remarks, notes=(*self.remarks.notes, note))
+        notes = [*self._describe_time()]
+        if not notes and any(step.action == "timeout" for step in steps):
+            notes = ["delays are ignored, unless the node class sets `max_drift_percent`"]
+        self.remarks = replace(self.remarks, notes=(*self.remarks.notes, *notes))
         return found
+
+    def _describe_time(self) -> Iterator[str]:
+        cluster: Any = self.model.protocol
+        if timing := timing_of(cluster.node_classes):
+            ticks = sorted(self.universe.constants["ticks_ms"])
+            fast = [x + x * timing.drift_percent // 100 for x in ticks]
+            slow, quick = (" or ".join(map(str, x)) for x in (ticks, fast))
+            drift = f"{quick} ms on a fast clock" if fast != ticks else "no clock drifts in one"
+            yield f"time passes in ticks of {slow} ms; {drift}"
 
     def _choose_and_run_search(self) -> Exploration:
         if self._wants_exact_search():

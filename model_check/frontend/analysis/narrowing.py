@@ -3,15 +3,24 @@
 from __future__ import annotations
 
 import ast
+from typing import Any
 
 from ....spec.lang.errors import SpecError
+from ....spec.lang.roles import alternatives
+from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
 from ..coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records
 from ..context import MethodContext, getattr_static, is_record_class
 from ..dispatch import translate_expression, translate_value_or_condition
 from ..scope import Scope, dotted_path
 
-__all__ = ["narrow_by_test", "narrow_if_true", "narrowable_path", "split_isinstance_by_class"]
+__all__ = [
+    "narrow_by_test",
+    "narrow_if_true",
+    "narrowable_path",
+    "split_by_classes",
+    "split_isinstance_by_class",
+]
 
 
 def narrowable_path(m: MethodContext, node: ast.expr) -> str | None:
@@ -39,6 +48,35 @@ def split_isinstance_by_class(m: MethodContext, test: ast.expr, scope: Scope) ->
             return None
         case _:
             return None
+
+
+def split_by_classes(
+    m: MethodContext, sort: ir.Sort, classes: ast.expr, scope: Scope
+) -> tuple[list[ir.Sort], list[ir.Sort]] | None:
+    """If ``classes`` names a sort or an alias of a union, return the alternatives of ``sort`` that
+    are instances of it, and those that are not."""
+    named = m.resolve_object(classes, scope)
+    parts = alternatives(named)
+    if is_record_class(named) or not all(is_record_class(x) or _is_role_sort(x) for x in parts):
+        return None
+    translate, inner = m.declared.annotations.translate_value_type, strip_optional(sort)
+    tested = [translate(x, m.error_factory(classes)) for x in parts]
+    if not isinstance(inner, ir.ElementSort | ir.RecordSort | ir.UnionSort):
+        return None
+    options: list[ir.Sort] = [*ir.record_alternatives(inner)] or [inner]
+    inside = [x for x in options if ir.untag(x) in tested]
+    return inside, [x for x in options if x not in inside]
+
+
+def _is_role_sort(cls: Any) -> bool:
+    """Return whether this is a sort of which no other sort's elements are instances."""
+    is_sort = isinstance(cls, type) and issubclass(cls, Sort) and not issubclass(cls, SubsetOf)
+    return is_sort and cls.__module__ != Sort.__module__ and not cls.__subclasses__()
+
+
+def _union_of(options: list[ir.Sort]) -> ir.Sort:
+    records = tuple(x for x in options if isinstance(x, ir.RecordSort))
+    return union_of_records(records) if records else options[0]
 
 
 def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) -> Facts | None:
@@ -80,6 +118,13 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
         ):
             cls = m.resolve_class(cls_node, scope)
             sort = _try_infer_sort(m, value, scope)
+            if sort is not None and (split := split_by_classes(m, sort, cls_node, scope)):
+                rest = split[not truth]
+                if not truth and isinstance(sort, ir.OptionSort):
+                    return {path: ir.OptionSort(_union_of(rest)) if rest else NOTHING}
+                return {path: _union_of(rest)} if rest else None
+            if cls is object:
+                return {} if truth else None
             if not is_record_class(cls) or sort is None:
                 return {}
             record = m.declared.annotations.translate_record_class(cls, m.error_factory(cls_node))

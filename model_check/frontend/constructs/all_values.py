@@ -10,8 +10,10 @@ from types import NoneType, UnionType
 from typing import Any, Union, cast, get_args, get_origin
 
 from ....spec.lang.choices import is_sequence_type, listed_values, unbounded_type_error
+from ....spec.lang.model import is_class
 from ....spec.lang.source import written_hints_of
 from ....spec.lang.stored_types import adopt_record_class
+from ....spec.lang.values import Sort
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import make_int_literal
@@ -47,13 +49,13 @@ def translate_all_values(m: MethodContext, node: ast.Call, scope: Scope) -> n.Ex
 
 
 def _resolve_record_class_or_union(m: MethodContext, node: ast.expr, scope: Scope) -> Any:
-    """Return the record class, or the union of them, that an expression names; or None."""
+    """Return the record class or sort, or the union of them, that an expression names; or None."""
     if isinstance(node, ast.BinOp) and isinstance(node.op, ast.BitOr):
         left, right = (_resolve_record_class_or_union(m, x, scope) for x in (node.left, node.right))
         return None if left is None or right is None else left | right
     found = m.resolve_object(node, scope)
     classes = get_args(found) if get_origin(found) in (Union, UnionType) else (found,)
-    return found if all(map(adopt_record_class, classes)) else None
+    return found if all(adopt_record_class(x) or is_class(x, Sort) for x in classes) else None
 
 
 class _AllValuesBuilder:

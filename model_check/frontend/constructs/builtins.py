@@ -9,7 +9,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER, is_ordered
-from ..analysis.narrowing import split_isinstance_by_class
+from ..analysis.narrowing import split_by_classes, split_isinstance_by_class
 from ..builders import bool_to_int, make_int_literal
 from ..coercion import (
     element_sort_of,
@@ -209,10 +209,18 @@ def translate_isinstance(
     value, cls = m.expect_arguments(node, 2, "isinstance")
     e = translate_expression(m, value, scope)
     example = f"isinstance({ast.unparse(value)}, Promise)"
-    record = m.resolve_record(cls, scope, name="isinstance()", example=example)
+    if m.resolve_class(cls, scope) is object:
+        return force_evaluation(e, n.Literal(True, ir.BOOL, span=span))
     inner = unwrap_optional(e)
     test: n.Expr
-    if record in ir.record_alternatives(inner.sort):
+    if split := split_by_classes(m, e.sort, cls, scope):
+        tests = [n.IsRecord(inner, x, span=span) for x in split[0] if isinstance(x, ir.RecordSort)]
+        test = force_evaluation(inner, n.Literal(bool(split[0]), ir.BOOL, span=span))
+        if all(split):
+            test = n.Or(tuple(tests), span=span) if tests[1:] else tests[0]
+    elif (
+        record := m.resolve_record(cls, scope, name="isinstance()", example=example)
+    ) in ir.record_alternatives(inner.sort):
         test = n.IsRecord(inner, record, span=span)
     elif record in ir.record_alternatives(strip_narrowing(inner).sort):
         test = n.Literal(False, ir.BOOL, span=span)  # excluded by an earlier test

@@ -54,6 +54,7 @@ from ..python_sorts import (
     UnorderedListSort,
     reinterpret_as_sort,
 )
+from ..roles import select_field_of_role
 from ..scope import LocalBinding, Scope
 from ..strict_evaluation import force_evaluation
 from .names import make_set_of_whole_sort
@@ -160,7 +161,7 @@ def translate_set_elements(
 def translate_subscript(
     m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
-    span = m.span(node)
+    span, node = m.span(node), select_field_of_role(m, node, scope)
     of = unwrap_with_none_check(translate_expression(m, node.value, scope))
     match of.sort, node.slice:
         case ir.SeqSort(of=sort), ast.Slice(None, None, ast.expr() as step) if (

@@ -12,6 +12,7 @@ from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ....spec.lang.protocol import Protocol
+from ....spec.lang.roles import NodesOfRoles
 from ....spec.lang.source import methods_in_class_body, suggest_close_name, text_of
 from ....spec.lang.values import Const
 from ...ir import nodes as n
@@ -228,6 +229,9 @@ def make_record_field_access(m: MethodContext, of: n.Expr, name: str, node: ast.
 
 def _translate_self_attribute(m: MethodContext, node: ast.Attribute, scope: Scope) -> n.Expr:
     """Translate ``self.x``, which is a field or a constant."""
+    if isinstance(getattr_static(m.declared.protocol, node.attr), NodesOfRoles):
+        advice = "loop over the sort of one role, and write `self.nodes[n]`"
+        raise m.unsupported_error(node, "all nodes of several roles as one value", advice)
     if node.attr in m.declared.network_of:
         raise m.make_error(Diagnostic.NETWORK_VALUE, node, name=node.attr)
     if node.attr in m.declared.fields:

@@ -7,12 +7,13 @@ import inspect
 from typing import Any
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.node import EFFECTS, HANDLERS, Node, durable_fields
+from ....spec.lang.node import EFFECTS, HANDLERS, Node, durable_fields, node_types
 from ...ir import nodes as n
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import translate_expression
 from ..functions import match_arguments
 from ..python_sorts import mutable_part_sorts
+from ..roles import may_arrive
 from ..scope import Scope
 from .containers import translate_deep_copy
 
@@ -35,6 +36,19 @@ def translate_node_method(
     me = ast.copy_location(ast.Attribute(receiver, "me", ast.Load()), receiver)
     arguments = [me, *(given[x] for x in names[1:])]
     target = getattr_static(protocol, name)
+    if len(classes := getattr(protocol, "node_classes", ())) > 1:
+        sort = translate_expression(m, receiver, scope).sort
+        role: Any = m.declared.annotations.python_class_of_sort(sort)
+        if name == "output" and node_types(role).output is None:
+            target = None
+        elif name in ("send", "broadcast") and not may_arrive(m, role, classes, given, scope):
+            raise m.make_error(
+                Diagnostic.NODE_CLASS,
+                call,
+                cls=protocol.__name__,
+                problem=f"cannot carry out {name}(): no recipient takes it from a {role.__name__}",
+                advice="add the sender's sort and the message's class to the types of on_message()",
+            )
     if name in HANDLERS or (name == "output" and target is None):
         values = [translate_expression(m, x, scope) for x in arguments]
         return [n.Let(scope.names.fresh("ignored"), x, span=x.span) for x in values]

@@ -57,14 +57,14 @@ def _warn_of_nodes_without_cluster(
     protocol: type[Protocol], module: ModuleType
 ) -> Iterator[UnusedCodeWarning]:
     """Warn of variants of a cluster's node class that ``run`` would take, and nothing checks."""
-    if (base := getattr(protocol, "node_class", None)) is None:
-        return
+    roles = getattr(protocol, "node_classes", ())
     classes = [x for x in vars(module).values() if isinstance(x, type)]
-    checked = {c for x in classes for c in getattr(x, "node_class", base).__mro__}
+    checked = {c for x in classes for y in getattr(x, "node_classes", roles) for c in y.__mro__}
     for x in classes:
-        if base in x.__mro__ and x not in checked and x.__module__ == module.__name__:
+        if {*roles} & {*x.__mro__} and x not in checked and x.__module__ == module.__name__:
             name = x.__name__
-            advice = f"add `class {name}Cluster({protocol.__name__}, Cluster[{name}]): ...`"
+            listed = ", ".join(name if y in x.__mro__ else y.__name__ for y in roles)
+            advice = f"add `class {name}Cluster({protocol.__name__}, Cluster[{listed}]): ...`"
             yield UnusedCodeWarning(f"no cluster checks {name}", class_span(x), advice, urgent=True)
 
 

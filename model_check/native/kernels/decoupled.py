@@ -492,6 +492,10 @@ def check_sets(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int
     key = ld(h, at.KEY)
     product = ld(h, at.TRIED)
     checks = ld(h, at.CHECKS)
+    for i in range(ld(h, at.NODES)):
+        local = first_member(h, ld(t, ld(h, at.NEXT) + i))
+        if ld(d, local * ld(h, at.STRIDE) + at.ZONE) & at.IN_TICK:
+            return 1
     for check in range(ld(h, checks)):
         predicate = ld(h, checks + 1 + 2 * check)
         sto(t, product, at.A_PRODUCT)

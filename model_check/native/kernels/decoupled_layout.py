@@ -101,6 +101,8 @@ A_PRODUCT = 9
 A_COMBINATION = 10
 ITEMS = 3  # where the list of a block goes on after its kind
 
+IN_TICK = 2  # a bit of a zone: its states are at the barrier of a tick, and are not checked
+
 # The value of a block of zones.
 INSIDE = 1
 OUTSIDE = 2

@@ -9,6 +9,7 @@ from typing import Any
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import sorts_of
 from ....spec.lang.node import node_types, operation_types
+from ....spec.lang.roles import cluster_types
 from ....spec.lang.values import SubsetOf, Universe
 from ...discovery.discover import find_models
 from ..logs.typed_json import TypedJson
@@ -28,7 +29,7 @@ def object_of_nodes(target: str) -> SharedObject:
     **Errors** UsageError, also from the object's step if the history has no such request.
     """
     cluster: Any = find_models(target)[0].model.protocol
-    node = getattr(cluster, "node_class", None)
+    node = cluster_types(getattr(cluster, "node_classes", ())).caller
     if node is None or (types := operation_types(node)) is None:
         raise UsageError(f"{target} has no Node class that sets `linearizable_as`")
     sequential, result_type = types

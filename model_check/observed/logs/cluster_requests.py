@@ -3,13 +3,15 @@ the few that a search tries, and a running node accepts every value of the type.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.model import Model
-from ....spec.lang.node import operation_types
+from ....spec.lang.protocol import methods_of
+from ....spec.lang.roles import cluster_types, timing_of
 from ....spec.lang.source import hints_of
 from .read import LogLine
 from .typed_json import TypedJson
@@ -20,7 +22,11 @@ __all__ = ["admit_logged_requests"]
 def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     """Return the model of a cluster with these requests added; any other model as it is."""
     cluster: Any = model.protocol
-    if not hasattr(cluster, "node_class") or not getattr(cluster, "request", None):
+    if not hasattr(cluster, "node_class"):
+        return model
+    if timing_of(cluster.node_classes):
+        cluster = (model := _with_local_time(model, lines)).protocol
+    if not getattr(cluster, "request", None):
         return model
     kind, logged = hints_of(cluster.request).get("request"), set[Any]()
     with model.universe() as universe:
@@ -37,7 +43,22 @@ def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     members = {"__module__": cluster.__module__, "__qualname__": cluster.__qualname__}
     variant: Any = type(cluster.__name__, (cluster,), members)
     variant.requests = requests
-    if operation_types(cluster.node_class) is not None:
+    if cluster_types(cluster.node_classes).caller is not None:
         variant.linearizable = None  # the logs do not order the calls in real time
         model = replace(model, constants={**model.constants, "max_calls": len(lines)})
     return replace(model, protocol=variant) if logged else model
+
+
+def _with_local_time(model: Model, lines: Sequence[LogLine]) -> Model:
+    """Let time pass at one node, by the logged amounts. The logs do not tell which states of two
+    nodes were simultaneous, so no invariant is checked."""
+    cluster: Any = model.protocol
+    given = (x.arguments.get("ms") for x in lines if x.step == "tick")
+    ticks = [ms for ms in given if type(ms) is int and ms > 0]
+    layer = next(x for x in cluster.__mro__ if "ticks_ms" in vars(x))
+    names = (*methods_of(cluster, "invariant"), *methods_of(cluster, "step_invariant"))
+    members = {"__module__": cluster.__module__, "__qualname__": cluster.__qualname__}
+    bases = sys.modules[layer.__module__].LocalTicks, cluster
+    variant = type(cluster.__name__, bases, members | dict.fromkeys(names))
+    constants = {**model.constants, "ticks_ms": frozenset(ticks)}
+    return replace(model, protocol=variant, constants=constants)
