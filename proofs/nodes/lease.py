@@ -10,8 +10,10 @@ node has one live grant at a time (`one_live_grant`), and any two quorums share 
 
 from __future__ import annotations
 
-from ...spec.lang import Model, Proof, invariant
-from ...spec.nodes.lease import BOUNDS, LEASE_MS, Grant, Id, LeaseCluster
+from dataclasses import replace
+
+from ...spec.lang import Proof, invariant
+from ...spec.nodes.lease import LEASE_MS, MODELS, Grant, Id, LeaseCluster
 
 
 class LeaseProof(LeaseCluster):
@@ -70,8 +72,6 @@ PROOFS = [
         name="any size",
         protocol=LeaseProof,
         of=LeaseCluster,
-        instances=[
-            Model(name="3 nodes, 2 rounds", protocol=LeaseProof, sizes={Id: 3}, constants=BOUNDS)
-        ],
+        instances=[replace(MODELS[1], protocol=LeaseProof, expect=None)],
     )
 ]

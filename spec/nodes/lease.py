@@ -4,7 +4,7 @@
 but their clocks run at nearly the same rate.
 
 **Source** C. Gray and D. Cheriton, "Leases" (SOSP 1989), section 5, with the quorum and the
-diskless acceptors of M. Trencseni, A. Gazso and H. Reinhardt, "PaxosLease" (2012), section 3.
+diskless acceptors of M. Trencseni, A. Gazso and H. Reinhardt, "PaxosLease" (2012).
 
 **Left out** Ballots, which let one of several competing proposers win, and the early release of a
 lease. A node that asks again gives up its lease until a quorum has renewed it.
@@ -124,10 +124,19 @@ class LeaseCluster(Cluster[Lease]):
         return sum(self.nodes[n].round for n in Id) <= self.max_rounds
 
 
-# In one tick a fast clock counts a whole lease, and a slow one does not.
-BOUNDS = {"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 4000}
-
 MODELS = [
-    Model(name="2 nodes, 2 rounds", protocol=LeaseCluster, sizes={Id: 2}, constants=BOUNDS, expect=Holds()),
-    Model(name="3 nodes, 2 rounds", protocol=LeaseCluster, sizes={Id: 3}, constants=BOUNDS, expect=Holds()),
+    Model(
+        name="2 nodes, short ticks",  # in one, only a fast clock counts a whole lease
+        protocol=LeaseCluster,
+        sizes={Id: 2},
+        constants={"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 3800},
+        expect=Holds(),
+    ),
+    Model(
+        name="3 nodes, 2 ticks",
+        protocol=LeaseCluster,
+        sizes={Id: 3},
+        constants={"max_rounds": 2, "ticks_ms": frozenset({1200}), "max_time_ms": 2400},
+        expect=Holds(),
+    ),
 ]

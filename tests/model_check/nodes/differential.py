@@ -20,8 +20,9 @@ from ballotproof.model_check.nodes.decoupled import load_kernel
 from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.spec.lang.cluster_options import with_faults
 from ballotproof.spec.lang.errors import InternalError, SpecError
+from ballotproof.spec.lang.model import constants_of
 
-from .generated_nodes import load_generated
+from .generated_nodes import LAYERED, load_generated
 
 MOST_STATES = 4_000
 
@@ -31,7 +32,16 @@ def generate_model(seed, folder, *, draws=True):
     cluster = module.Whole
     if cluster.restart is not None and choose.random() < 0.2:
         cluster = with_faults(cluster, restarts=choose.choice([1, 2]), has_network=False)
-    return Model(name="m", protocol=cluster, sizes={module.Id: choose.choice([2, 2, 3])})
+    if seed < LAYERED:
+        return Model(name="m", protocol=cluster, sizes={module.Id: choose.choice([2, 2, 3])})
+    sizes = {module.Id: 2}
+    if hasattr(module, "Guest"):
+        sizes = dict(
+            zip((module.Id, module.Guest), choose.choice([(1, 2), (2, 1), (1, 1)]), strict=True)
+        )
+    given = {"ticks_ms": frozenset(choose.choice([{2}, {2}, {1, 2}])), "max_time_ms": 2}
+    constants = {name: given[name] for name in constants_of(cluster)}
+    return Model(name="m", protocol=cluster, sizes=sizes, constants=constants)
 
 
 def list_all_states(system):
@@ -69,7 +79,7 @@ def run_reduced(system, *, head_start, native=True, small=False):
 def compare(seed, folder, *, native=True):
     """Return what kind of class a seed gives. **Errors** AssertionError if the searches differ."""
     model = generate_model(seed, folder)
-    ((sort, size),) = model.sizes.items()
+    sort, size = max(model.sizes.items(), key=lambda x: x[1])
     ids = [sort.element(i) for i in range(size)]
     orders = [ids] if issubclass(sort, TotalOrder) else itertools.permutations(ids)
     turns = [dict(zip(ids, x, strict=True)) for x in orders]

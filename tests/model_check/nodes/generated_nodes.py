@@ -46,6 +46,8 @@ CONSTRAINTS = (
     "all(self.nodes[n].a <= 2 for n in Id)"
     " and all(self.nodes[n].a <= 1 or any(self.nodes[m].b == 1 for m in Id) for n in Id)",
 )
+LAYERED = 1_000_000
+"""From this seed on, a cluster has a second role, time, or both."""
 OBSERVED = ("a", "b", "peer", "seen")
 
 
@@ -137,10 +139,64 @@ class _Writer:
         return text + f"        return all(n == m or {one} or {other} for n in Id for m in Id)\n"
 
 
+def _add_time(text, pick):
+    """Give the class a clock or timers with delays, on which its steps depend."""
+    limits = f"    max_drift_percent = {pick([0, 50])}\n" + pick(["", "    max_pause_ms = 0\n"])
+    if pick([True, False]):
+        limits += "    now: int = 0\n"
+        text = text.replace("if self.a ==", "if self.now <").replace(
+            "if self.b ==", "if self.now >"
+        )
+        text = text.replace("[n for n in Id if ", "[n for n in Id if self.nodes[n].now >= 0 and ")
+    text = text.replace('set_timer("t")', f'set_timer("t", {pick([2, 3])})')
+    if "on_timeout" in text:
+        text = text.replace("]) > 0", "]) > 0 and len(self.waits) >= 0")
+        text = text.replace("Go) -> None:\n", 'Go) -> None:\n        self.set_timer("t", 2)\n')
+    return text.replace("    seen: set[Id] = set()\n", f"    seen: set[Id] = set()\n{limits}")
+
+
+OTHER_ROLE = """
+class Guest(Sort):
+    pass
+
+
+class Visitor(Node[Guest, A | B{output}]):
+    b: {b} = False
+
+    def on_message(self, sender: Id, m: {message}) -> None:
+        if not self.b:
+            self.send(sender, A({number}))
+        self.b = True
+        self.output(0)
+
+
+class Whole(Cluster[{roles}]):
+"""
+
+
+def _add_role(text, pick):
+    role = OTHER_ROLE.format(
+        output=pick(["", ", int"]),
+        b=pick(["bool", "Durable[bool]"]),
+        message=pick(["A", "B", "A | B"]),
+        number=pick([0, 1]),
+        roles=pick(["Peer, Visitor", "Visitor, Peer"]),
+    )
+    guest = "        if isinstance(sender, Guest):\n            self.b = 1\n            return\n"
+    text = text.replace("Id, m: A | B) -> None:\n", f"Id | Guest, m: A | B) -> None:\n{guest}")
+    text = text.replace("class Whole(Cluster[Peer]):\n", role)
+    text = text.replace("]) > 0", "]) > 0 and len([g for g in Guest if self.nodes[g].b]) >= 0")
+    return f"from __future__ import annotations\n{text}"
+
+
 def load_generated(seed, folder, *, draws=True):
     """Write the class of a seed into a folder, and return its module."""
     path = folder / f"generated_node_{seed}.py"
-    path.write_text(_Writer(seed, draws).text(), encoding="utf-8")
+    text, pick = _Writer(seed, draws).text(), random.Random(seed).choice
+    if seed >= LAYERED:
+        text = _add_time(text, pick) if seed % 3 else text
+        text = _add_role(text, pick) if seed % 3 < 2 else text
+    path.write_text(text, encoding="utf-8")
     spec = importlib.util.spec_from_file_location(path.stem, path)
     module = sys.modules[path.stem] = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(module)

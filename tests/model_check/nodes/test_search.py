@@ -9,12 +9,19 @@ from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound
 from ballotproof.model_check.nodes.loading import tabulate
 
 from .differential import MOST_STATES, compare, generate_model
+from .generated_nodes import LAYERED
 
 
 def test_the_reduced_search_reaches_what_the_full_search_does(tmp_path, sample):
     kinds = [compare(seed, tmp_path) for seed in range(40 if sample else 200)]
     assert {"holds", "violated", "error"} <= set(kinds)
     assert kinds.count("too large") < len(kinds) / 5
+
+
+def test_it_does_so_with_roles_and_time(tmp_path, sample):
+    kinds = [compare(LAYERED + seed, tmp_path) for seed in range(12 if sample else 60)]
+    assert {"holds", "violated"} <= set(kinds)
+    assert kinds.count("too large") < len(kinds) / 2
 
 
 @pytest.mark.parametrize("seed", [0, 1, 2])
@@ -33,7 +40,8 @@ def counts(system):
 @pytest.mark.parametrize("is_translated", [True, False])
 def test_the_tables_have_the_states_of_the_cluster_model(is_translated, tmp_path, sample):
     compared = 0
-    for seed in range(1000, 1010 if sample else 1040):
+    count = 10 if sample else 40
+    for seed in (*range(1000, 1000 + count), *range(LAYERED, LAYERED + count // 2)):
         model = generate_model(seed, tmp_path, draws=is_translated)
         if hasattr(model.protocol, "max_crashes"):  # the tables count restarts for each node
             continue

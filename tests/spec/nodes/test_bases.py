@@ -8,7 +8,7 @@ import pytest
 from ballotproof.impl.refine.nodes.node_class import NodeClass
 from ballotproof.running import InvalidUsage, LocalCluster, NoAnswer
 from ballotproof.spec.lang.errors import UsageError
-from ballotproof.spec.nodes import paxos, raft
+from ballotproof.spec.nodes import lease, paxos, raft
 
 from ...docs.command import run_here
 
@@ -120,6 +120,19 @@ def test_raft_keeps_its_log_when_all_nodes_are_killed(tmp_path):
     assert_conforms(cluster, tmp_path)
 
 
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_lease_is_granted_again_only_after_the_wait_that_follows_a_kill(tmp_path):
+    with LocalCluster("nodes.lease", 3, tmp_path / "data", trace=True, timeout=0.3) as cluster:
+        first = first_answer(cluster, lease.Acquire(), ["s1"])
+        cluster.kill("s1", "s2", "s3")
+        killed = time.monotonic()
+        cluster.start("s1", "s2")
+        assert first_answer(cluster, lease.Acquire(), ["s1"]) > first
+        assert time.monotonic() - killed > lease.LEASE_MS / 1000
+    assert_conforms(cluster, tmp_path)
+
+
 def test_the_reduced_search_tries_every_draw(tmp_path):
     gossip = "def on_message(self, sender: Id, m: int) -> None:\n        "
     gossip += "self.broadcast(random.randint(0, 2)); self.output(self.base + m)\n    "
@@ -150,7 +163,7 @@ def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("base", ["nodes.paxos", "nodes.raft", "nodes.abd"])
+@pytest.mark.parametrize("base", ["nodes.paxos", "nodes.raft", "nodes.abd", "nodes.lease"])
 def test_the_proof_is_certified(base, tmp_path):
     """The formulas of a handler are large enough to need shared parameters in a certificate."""
     code, said = run_here(["prove", base, "--jobs", "1", "--certify", "out"], tmp_path)

@@ -71,4 +71,6 @@ class Leases(Cluster[Leaser]):
         return all(self.nodes[n].round <= 1 for n in Id)
 
 
-MODELS = [Model(name="3 nodes", protocol=Leases, sizes={Id: 3}, constants={"ticks_ms": frozenset({200})})]
+MODELS = [
+    Model(name="3 nodes", protocol=Leases, sizes={Id: 3}, constants={"ticks_ms": frozenset({200})})
+]
