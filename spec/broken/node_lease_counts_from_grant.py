@@ -31,9 +31,9 @@ class CountsFromGrant(LeaseCluster, Cluster[CountsFromGrantNode]):
 
 MODELS = [
     Model(
-        name="2 nodes, 2 rounds",
+        name="3 nodes, 2 rounds",
         protocol=CountsFromGrant,
-        sizes={Id: 2},
+        sizes={Id: 3},
         constants={"max_rounds": 2, "ticks_ms": frozenset({1200}), "max_time_ms": 2400},
         properties=["one_holder"],
         expect=Violated("one_holder"),

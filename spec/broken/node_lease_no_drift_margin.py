@@ -32,9 +32,9 @@ class NoDriftMargin(LeaseCluster, Cluster[NoDriftMarginNode]):
 
 MODELS = [
     Model(
-        name="2 nodes, 2 rounds",
+        name="3 nodes, 2 rounds",
         protocol=NoDriftMargin,
-        sizes={Id: 2},
+        sizes={Id: 3},
         constants={"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 2850},
         properties=["one_holder"],
         expect=Violated("one_holder"),

@@ -126,10 +126,10 @@ class LeaseCluster(Cluster[Lease]):
 
 MODELS = [
     Model(
-        name="2 nodes, short ticks",  # in one, only a fast clock counts a whole lease
+        name="3 nodes, short ticks",  # in one, only a fast clock counts a whole lease
         protocol=LeaseCluster,
-        sizes={Id: 2},
-        constants={"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 3800},
+        sizes={Id: 3},
+        constants={"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 2850},
         expect=Holds(),
     ),
     Model(

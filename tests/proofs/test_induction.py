@@ -60,6 +60,7 @@ UNBOUNDED = (
     "impl.paxos.single_decree",
     "impl.raft",
     "nodes.abd",
+    "nodes.lease",
     "nodes.paxos",
     "nodes.raft",
     "paxos.reconfiguration",

@@ -34,7 +34,8 @@ class Proved(Commit):
         return all(self.is_right(x) for _, x in self.outputs) and all(
             self.is_right(m.commit) for _, _to, m in self.sent if isinstance(m, Decision)
         )
-PROOFS = [Proof(name="p", protocol=Proved, of=Commit, instances=[replace(MODELS[0], protocol=Proved)])]
+SMALL = replace(MODELS[0], protocol=Proved)
+PROOFS = [Proof(name="p", protocol=Proved, of=Commit, instances=[SMALL])]
 """
 
 

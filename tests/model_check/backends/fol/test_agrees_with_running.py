@@ -79,6 +79,7 @@ TOO_LARGE = (
     "impl.paxos.single_decree",
     "impl.raft",
     "nodes.abd",
+    "nodes.lease",
     "nodes.paxos",
     "nodes.raft",
     "paxos.reconfiguration",

@@ -57,7 +57,7 @@ class User(Node[Client, Put | Done]):
 
 class Store(Node[Server, Put | Done, bool]):
     value: Durable[bool] = False
-    number: Durable[dict[Client, int]] = {}
+    number: Durable[dict[Client, int]] = {}  # noqa: RUF012  # each node gets a copy
     last: Client | Server | None = None
 
     def on_start(self) -> None:

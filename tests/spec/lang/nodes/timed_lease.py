@@ -1,4 +1,4 @@
-"""A leader holds a lease from a majority. A grantor waits three times as long as the lease lasts."""
+"""A lease that ends by a timer. A grantor waits three times as long as the lease lasts."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Leaser(Node[Id, Ask | Grant, int]):
     valid: bool = False  # the lease of this round has not run out
     leader: bool = False
     busy: bool = True
-    grants: set[Id] = set()
+    grants: set[Id] = set()  # noqa: RUF012  # each node gets a copy
 
     def on_start(self) -> None:
         self.set_timer("guard", 600)  # it may have granted before the crash
