@@ -207,7 +207,7 @@ class Codec:
                 return list(self.enum_class(sort))[v]
             case RecordSort() | UnionSort():
                 record = self.records[v[0]]
-                if (element := untag(record)) is not record:
+                if isinstance(element := untag(record), ElementSort):
                     return self.decode(element, v[1])
                 parts = zip(record.fields, v[1:], strict=True)
                 return self.record_class(record)(

@@ -184,7 +184,7 @@ def cluster_of(*classes: type[Any]) -> type[Any]:
     return type(f"Cluster[{', '.join(x.__name__ for x in classes)}]", bases, members)
 
 
-def _instantiate_model(classes: tuple[type[Any], ...]) -> tuple[Any, Any]:
+def _instantiate_model(classes: tuple[Any, ...]) -> tuple[Any, Any]:
     """Return the instances of :mod:`.cluster_model` and, if it is needed, :mod:`.cluster_time`."""
     types, timing = cluster_types(classes), timing_of(classes)
     caller = types.caller or classes[0]
@@ -219,7 +219,7 @@ def _instantiate_model(classes: tuple[type[Any], ...]) -> tuple[Any, Any]:
     return model, next(iter(time), None)
 
 
-def _choose_layers_of_time(time: Any, classes: tuple[type[Any], ...]) -> dict[Any, bool]:
+def _choose_layers_of_time(time: Any, classes: tuple[Any, ...]) -> dict[Any, bool]:
     if (timing := timing_of(classes)) is None:
         return {}
     for cls in classes:
@@ -251,7 +251,7 @@ def _refuse_random_delays(node_class: type[Any]) -> None:
 
 
 def _make_layers_of_roles(
-    classes: tuple[type[Any], ...], *, has_start: bool
+    classes: tuple[Any, ...], *, has_start: bool
 ) -> tuple[list[Any], list[Any]]:
     """Return the layers of :mod:`.cluster_roles` before the model's, and those after them."""
     types, is_timed = cluster_types(classes), timing_of(classes) is not None

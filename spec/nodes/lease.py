@@ -130,6 +130,7 @@ MODELS = [
         protocol=LeaseCluster,
         sizes={Id: 3},
         constants={"max_rounds": 2, "ticks_ms": frozenset({950}), "max_time_ms": 2850},
+        properties=["one_holder"],
         expect=Holds(),
     ),
     Model(

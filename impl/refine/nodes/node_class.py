@@ -241,11 +241,11 @@ def _subclasses(cls: type[Sort]) -> list[type[Sort]]:
     return [y for x in cls.__subclasses__() for y in (x, *_subclasses(x))]
 
 
-def _roles_of(value: Any) -> tuple[type[Any], ...]:
+def _roles_of(value: Any) -> tuple[Any, ...]:
     return getattr(value, "node_classes", ()) if isinstance(value, type) else ()
 
 
-def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[type[Any], ...]:
+def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[Any, ...]:
     """Return the named class, the classes of a named cluster, or those of the file's last variant.
     A role stands for its cluster."""
     found = {key: roles for key, x in vars(module).items() if (roles := _roles_of(x))}
@@ -264,7 +264,7 @@ def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[type[
             "impl.paxos.single_decree, impl.paxos.multi or impl.raft"
         )
 
-    def extends(y: tuple[type[Any], ...], x: tuple[type[Any], ...]) -> bool:
+    def extends(y: tuple[Any, ...], x: tuple[Any, ...]) -> bool:
         return y != x and len(y) == len(x) and all(map(issubclass, y, x))
 
     classes = set(found.values())

@@ -213,10 +213,10 @@ def translate_isinstance(
         return force_evaluation(e, n.Literal(True, ir.BOOL, span=span))
     inner = unwrap_optional(e)
     test: n.Expr
-    if split := split_by_classes(m, e.sort, cls, scope):
-        tests = [n.IsRecord(inner, x, span=span) for x in split[0] if isinstance(x, ir.RecordSort)]
-        test = force_evaluation(inner, n.Literal(bool(split[0]), ir.BOOL, span=span))
-        if all(split):
+    if sides := split_by_classes(m, e.sort, cls, scope):
+        tests = [n.IsRecord(inner, x, span=span) for x in sides[0] if isinstance(x, ir.RecordSort)]
+        test = force_evaluation(inner, n.Literal(bool(sides[0]), ir.BOOL, span=span))
+        if all(sides):
             test = n.Or(tuple(tests), span=span) if tests[1:] else tests[0]
     elif (
         record := m.resolve_record(cls, scope, name="isinstance()", example=example)
