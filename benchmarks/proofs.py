@@ -91,8 +91,7 @@ class Asked:
     @staticmethod
     def read(document: Mapping[str, Any], cpu_s: float) -> Asked:
         """From what ``prove --solver both --seeds N --json`` prints of one proof."""
-        (proof,) = document["proofs"]
-        cells = [c for c in proof["conditions"] if c["stable"] is not None]
+        cells = [c for p in document["proofs"] for c in p["conditions"] if c["stable"] is not None]
         pairs = [c["stable"] for c in cells]
         return Asked(
             asked=len(cells),

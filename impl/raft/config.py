@@ -11,13 +11,14 @@ __all__ = ["FIGURE_2", "Config"]
 
 
 class Config(Struct, frozen=True):
-    """A server's settings, the same on all servers. By default all but lease reads are enabled.
+    """A server's settings. By default all but lease reads are enabled.
 
     **Units** ``*_ticks`` in ticks of the hosts' clocks, ``*_bytes`` in bytes.
 
     **Clock bound** With ``lease_ticks`` above 0, reads depend on clocks: while the fastest clock in
     the cluster counts ``election_ticks - 2``, the slowest must count at least ``lease_ticks``. The
-    two ticks allow for rounding. That is the only assumption; clocks need not be synchronised.
+    two ticks allow for rounding. Clocks need not be synchronised, but all servers then need the
+    same ``election_ticks`` and ``lease_ticks``.
 
     **Errors** ValueError if the values contradict each other.
     """

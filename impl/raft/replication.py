@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from ..core import Deliver, NodeId, ProtocolError, Send
 from .check_quorum import contact, heard
-from .log import Entry, Index
+from .log import Entry, Index, Term
 from .messages import AppendEntries, AppendReply, Message, Refused
 from .progress import Flow, Progress, probing, succeeded
 from .requests import Accepted, Propose, Reason, Unreachable
@@ -82,15 +82,26 @@ def build_messages_for_follower(
         return p, tuple(parts)
     prev, config = p.next - 1, s.config
     if not config.window or (p.flow is Flow.PROBE and not p.paused):
-        entries = s.log.after(prev, config.most_entries, config.most_bytes)
+        entries = next_entries(s, prev)
         return replace(p, paused=config.window > 0), (build_append_entries(s, prev, entries),)
     room = 0 if p.flow is Flow.PROBE else config.window - len(p.inflight)
-    batches = s.log.batches(prev, room, config.most_entries, config.most_bytes)
+    batches = next_batches(s, prev, room)
     if not batches:
         return p, (build_append_entries(s, prev, ()),) if anyway else ()
     ends = tuple([n + len(batch) for n, batch in batches])
     messages = tuple([build_append_entries(s, n, batch) for n, batch in batches])
     return replace(p, next=ends[-1] + 1, inflight=p.inflight + ends), messages
+
+
+def next_entries(s: Server, prev: Index) -> tuple[Entry, ...]:
+    """Return the entries for one message. In the proof, a contract stands for it."""
+    return s.log.after(prev, s.config.most_entries, s.config.most_bytes)
+
+
+def next_batches(s: Server, prev: Index, count: int) -> list[tuple[Index, tuple[Entry, ...]]]:
+    """Return the entries for some messages, each after the index before them. In the proof, a
+    contract stands for it."""
+    return s.log.batches(prev, count, s.config.most_entries, s.config.most_bytes)
 
 
 def build_append_entries(s: Server, prev: Index, entries: tuple[Entry, ...]) -> AppendEntries:
@@ -146,7 +157,13 @@ def next_index_after_rejection(s: Server, p: Progress, refused: Refused | None) 
         return p.next - 1
     if refused.prev_index != p.next - 1:
         return p.next  # a stale rejection
-    return s.log.last_up_to(min(refused.hint_index, p.next - 2), refused.hint_term) + 1
+    return backtrack(s, min(refused.hint_index, p.next - 2), refused.hint_term) + 1
+
+
+def backtrack(s: Server, n: Index, term: Term) -> Index:
+    """Return the last index at which this log may match one that has this term at index n. In the
+    proof, a contract stands for it."""
+    return s.log.last_up_to(n, term)
 
 
 def unreachable(s: Server, asked: Unreachable) -> tuple[Server, Effects]:
@@ -185,7 +202,7 @@ def on_append_entries(s: Server, sender: NodeId, m: AppendEntries) -> tuple[Serv
     if not log.holds(m.prev_index, m.prev_term):
         refused = None
         if s.config.backtrack:
-            hint = log.last_up_to(m.prev_index, m.prev_term)
+            hint = backtrack(s, m.prev_index, m.prev_term)
             refused = Refused(m.prev_index, hint, log.term_at(hint))
         reply = AppendReply(s.term, False, 0, refused, m.round, s.counts)
         return s, (*waits, Send(sender, reply))

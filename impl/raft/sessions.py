@@ -9,7 +9,7 @@ So they must depend on the log alone. A session is numbered by the index of the 
 it. When there are too many, the least recently used one is closed, at the same entry on all
 servers.
 
-**Book** ``docs/book/12_sessions.md``. **Proof** ``proofs/impl/raft.py``.
+**Book** ``docs/book/12_sessions.md``. **Proof** ``proofs/impl/service``.
 """
 
 from __future__ import annotations
@@ -46,8 +46,14 @@ __all__ = [
 ]
 
 State = TypeVar("State")
+"""The state of the application. In the proof, a sort stands for it."""
+Response = bytes
+"""The result of a command. In the proof, a sort stands for it."""
+Machine = Callable[[State, Command], tuple[State, Response]]
+"""The application. In the proof, an arbitrary table stands for it."""
 
 _name = attrgetter("name")
+"""In the proof, a contract stands for it."""
 
 
 # --------------------------------------------------------------------------- what clients ask
@@ -83,7 +89,7 @@ class Opened(Struct, frozen=True, tag=True):
 class Answered(Struct, frozen=True, tag=True):
     """A command's response. If ``repeated``, it took effect earlier and this is the cached one."""
 
-    response: bytes
+    response: Response
     repeated: bool
 
 
@@ -107,7 +113,12 @@ class Session(Struct, frozen=True):
     name: Index
     used: Index
     answered: int = 1
-    responses: tuple[tuple[int, bytes], ...] = ()
+    responses: tuple[tuple[int, Response], ...] = ()
+
+    def place_of(self, sequence: int) -> int:
+        """Return the position after the responses with lower numbers."""
+        kept = self.responses
+        return max((i + 1 for i in range(len(kept)) if kept[i][0] < sequence), default=0)
 
 
 class Sessions(Struct, frozen=True):
@@ -131,13 +142,20 @@ class Sessions(Struct, frozen=True):
         return replace(self, open=(*self.open[:place], new, *self.open[place + 1 :]))
 
     def without(self, name: Index) -> Sessions:
-        return replace(self, open=tuple([x for x in self.open if x.name != name]))
+        place = bisect_left(self.open, name, key=_name)
+        if place < len(self.open) and self.open[place].name == name:
+            return replace(self, open=self.open[:place] + self.open[place + 1 :])
+        return self
+
+    def least_recently_used(self) -> Index:
+        oldest = min(x.used for x in self.open)
+        return min(x.name for x in self.open if x.used == oldest)
 
     def opened(self, name: Index) -> Sessions:
         """Return the table with a new session, evicting the least recently used one if full."""
         table = self
         if len(table.open) >= self.most:
-            table = table.without(min(table.open, key=lambda x: x.used).name)
+            table = table.without(table.least_recently_used())
         return replace(table, open=(*table.open, Session(name, name)))
 
 
@@ -146,25 +164,18 @@ def apply(
     state: State,
     index: Index,
     operation: Operation,
-    machine: Callable[[State, Command], tuple[State, bytes]],
+    machine: Machine[State],
 ) -> tuple[Sessions, State, Outcome]:
     """Apply the entry at this index to the table and the state machine. ``machine`` must depend
     only on its arguments."""
     match operation:
         case Perform():
-            session, sequence = table.find(operation.session), operation.sequence
+            session = table.find(operation.session)
             if session is None:
                 return table, state, Closed()
             session = mark_used_and_drop_acknowledged(session, index, operation.answered)
-            if sequence < session.answered:
-                return table.having(session), state, Known()
-            for n, response in session.responses:
-                if n == sequence:
-                    return table.having(session), state, Answered(response, repeated=True)
-            state, response = machine(state, operation.command)
-            responses = tuple(sorted((*session.responses, (sequence, response))))
-            table = table.having(replace(session, responses=responses))
-            return table, state, Answered(response, repeated=False)
+            session, state, outcome = perform(session, state, operation, machine)
+            return table.having(session), state, outcome
         case Open():
             return table.opened(index), state, Opened(index)
         case Close(name):
@@ -173,10 +184,29 @@ def apply(
             assert_never(operation)
 
 
+def perform(
+    session: Session, state: State, asked: Perform, machine: Machine[State]
+) -> tuple[Session, State, Outcome]:
+    """Run a command, unless its response is acknowledged or cached."""
+    if asked.sequence < session.answered:
+        return session, state, Known()
+    responses, place = session.responses, session.place_of(asked.sequence)
+    if place < len(responses) and responses[place][0] == asked.sequence:
+        return session, state, Answered(responses[place][1], repeated=True)
+    state, response = run(machine, state, asked.command)
+    responses = (*responses[:place], (asked.sequence, response), *responses[place:])
+    return replace(session, responses=responses), state, Answered(response, repeated=False)
+
+
+def run(machine: Machine[State], state: State, command: Command) -> tuple[State, Response]:
+    """In the proof, a contract stands for it."""
+    return machine(state, command)
+
+
 def mark_used_and_drop_acknowledged(session: Session, index: Index, answered: int) -> Session:
     """Update a session for a new entry, and drop the responses that the client has acknowledged."""
     answered = max(answered, session.answered)
-    kept = tuple([x for x in session.responses if x[0] >= answered])
+    kept = session.responses[session.place_of(answered) :]
     return Session(session.name, index, answered, kept)
 
 

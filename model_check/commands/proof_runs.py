@@ -17,6 +17,7 @@ from ..discovery.discover import FoundProof, find_proofs, import_target_module, 
 from ..discovery.file_listing import protocols_without_proof
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from ..explore.system import UnusedCodeWarning
+from ..induction.obligations.proof_obligations import refinement_premise_names
 from ..runs.options import Options
 from ..runs.proving.proof_settings import apply_options_to_proof
 from ..runs.proving.proofs import with_lemmas_first
@@ -68,7 +69,7 @@ def make_target_to_proofs_resolver(options: Options, *, for_every_size: bool = T
 
     def lookup(target: str) -> list[FoundProof]:
         if not is_tla_target(target):
-            found = map(with_lemmas_first, find_proofs(target))
+            found = map(with_lemmas_first, _with_selected_names(find_proofs(target), options))
             return [replace(f, proof=apply_options_to_proof(f.proof, options)) for f in found]
         from ..runs.tla_import import import_module_as_inductive_proof, import_within_time  # noqa: PLC0415  # loads the parser
 
@@ -85,6 +86,18 @@ def make_target_to_proofs_resolver(options: Options, *, for_every_size: bool = T
         return [import_within_time(importer, DiscoveredTlaModel(target, model), left_s)]
 
     return lookup
+
+
+def _with_selected_names(found: list[FoundProof], options: Options) -> list[FoundProof]:
+    """Of a target's proofs, return those that have the selected actions and properties, if any."""
+    names = {x for cell in (*options.cells, *options.selected_properties) for x in cell.split("/")}
+
+    def known(f: FoundProof) -> set[str]:
+        premises = (x for name in f.proof.refinements for x in refinement_premise_names(name))
+        return names & {*dir(f.proof.protocol), *premises}
+
+    wanted = {x for f in found for x in known(f)}
+    return [f for f in found if known(f) == wanted] or found
 
 
 def find_target_proofs(

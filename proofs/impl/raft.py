@@ -1,14 +1,15 @@
 """The Raft core: the code that runs is safe for any number of servers, terms and entries.
 
 **Theorem** The handlers and the recovery code of ``impl/raft`` keep the five properties of Figure 3
-of the Raft paper, and raise no error. A restored snapshot is intact, and a read sees all that
-was applied before it arrived. That holds for any one ``Config`` that all servers keep, with
-restarts, leadership transfer, snapshots, single and joint changes of membership, and leaders that
-send entries before they sync.
+of the Raft paper, and raise no error. They implement a replicated log
+(:mod:`ballotproof.proofs.impl.service.replicated_log`), so with sessions the cluster refines
+:mod:`ballotproof.proofs.impl.service.specification`. That holds for any ``Config`` of each server,
+with restarts, leadership transfer, snapshots, single and joint changes of membership, and leaders
+that send entries before they sync.
 
-**Not covered** Lost disks, sessions, liveness and the hosts. Reads under a lease are proved only
-for clocks that agree; the other properties need no clock. ``raft_core/instance.py`` has the
-contracts that replace data structures, and ``raft_core/cluster.py`` the model of the host.
+**Not covered** Lost disks and liveness. Reads under a lease need a bound on the drift of clocks;
+the other properties need no clock. ``raft_core/instance.py`` has the contracts that replace data
+structures, and ``raft_core/cluster.py`` the model of the host.
 
 **The argument** The ghost `leader_log` records the log of each term's leader. Every log is a prefix
 of the leader's log of its last term, which gives Log Matching. An entry is *lost* if a later leader
@@ -37,17 +38,19 @@ them. Under a lease, such an elector has promised to wait, so there is no succes
 
 from __future__ import annotations
 
-from msgspec.structs import asdict
+from msgspec.structs import astuple
 
 from ...spec.lang import Model, Proof
 from ...spec.lang.quorum import explicit
 from .raft_core.cluster import RaftCore
 from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints
-from .raft_core.instance import Group, Id, Value, core
+from .raft_core.instance import Group, Id, core
 from .raft_core.leases import LeaseLemmas
 from .raft_core.stages import OUTCOMES
 from .raft_turn.lemmas import TURN_PROOF
+from .service.lemmas import SERVICE
+from .service.sorts import Call
 
 
 class RaftCoreProof(LeaseLemmas):
@@ -77,9 +80,14 @@ PROOFS = [
             Model(
                 name="2 servers",
                 protocol=RaftCoreProof,
-                sizes={Id: 2, Value: 1},
+                sizes={Id: 2, Call: 1},
                 quorums={Group: explicit({1}, {1, 2})},
-                constants={**asdict(CONFIG), "choices": CHOICES, "outcomes": OUTCOMES},
+                constants={
+                    "longest_lease": CONFIG.lease_ticks,
+                    "configs": {astuple(CONFIG)},
+                    "choices": CHOICES,
+                    "outcomes": OUTCOMES,
+                },
             )
         ],
         scenario=(
@@ -93,4 +101,5 @@ PROOFS = [
         slow=True,
     ),
     TURN_PROOF,
+    SERVICE,
 ]

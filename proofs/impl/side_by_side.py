@@ -60,6 +60,8 @@ class Abstraction:
         cls, rules = self.names[type(x).__name__], self.rules
         values = []
         for name in cls.__match_args__:
+            if not hasattr(x, name):  # the instance adds it, with a default
+                break
             value = given[name] if name in given else getattr(x, name)
             is_done = name in given or value is None
             values.append(value if is_done else rules.get(name, self)(value))

@@ -59,6 +59,7 @@ _BY_INSTANCE: dict[str, Instantiation] = {}
 def instantiate(
     *modules: ModuleType,
     without: tuple[str, ...] = (),
+    adding: Mapping[str, Any] | None = None,
     replacing: Mapping[ModuleType, Mapping[str, Any]] | None = None,
     renaming: Mapping[str, str] | None = None,
     **bindings: Any,
@@ -75,8 +76,11 @@ def instantiate(
 
     ``renaming`` gives attributes other names, so that several instances can be bases of one class.
 
-    **Errors** SpecError if a replaced name has a second definition, or if a substitution or an
-    item of ``without`` matches nothing.
+    ``adding`` gives a record a last field, such as ``"Server.choices"``, with a default value. It
+    carries inputs that only contracts read.
+
+    **Errors** SpecError if a replaced name has a second definition, if an added field exists, or if
+    a substitution or an item of ``without`` or ``adding`` matches nothing.
     """
     values = {(m.__name__, k): x for m, new in (replacing or {}).items() for k, x in new.items()}
     values |= {_find_definition(name, modules): x for name, x in bindings.items()}
@@ -84,6 +88,9 @@ def instantiate(
     trees = [ast.parse(inspect.getsource(module)) for module in modules]
     for member in without:
         _remove_member(member, trees)
+    added: dict[str, Any] = {}
+    for member, default in (adding or {}).items():
+        added |= _add_field(member, default, trees)
 
     caller = sys._getframe(1).f_globals  # pyright: ignore[reportPrivateUsage]  # it is documented
     record = _BY_CALLER[caller["__name__"]] = caller.setdefault(_RECORD, Instantiation())
@@ -97,6 +104,7 @@ def instantiate(
         if renaming:
             setattr(instance, RENAMING, renaming)
             rename_attributes(tree, renaming)
+        vars(instance).update(added)
         code = compile(tree, inspect.getfile(module), "exec", dont_inherit=True)
         exec(code, vars(instance), _TopLevel(instance, _new_values(module, values, instances)))
         instances[module.__name__] = instance
@@ -271,7 +279,26 @@ def _remove_member(member: str, trees: list[ast.Module]) -> None:
     found[0][0].body.remove(found[0][1])
 
 
-def _member_name(statement: ast.stmt) -> str | None:
+def _add_field(member: str, default: Any, trees: list[ast.Module]) -> dict[str, Any]:
+    """Add a field to a class, and return the global names that its declaration uses."""
+    owner, _, name = member.rpartition(".")
+    classes = (x for tree in trees for x in tree.body if isinstance(x, ast.ClassDef))
+    if (cls := next((x for x in classes if x.name == owner), None)) is None:
+        raise _matches_nothing(member)
+    nodes = (x for tree in trees for x in ast.walk(tree))
+    if any(name in (getattr(x, "attr", None), _member_name(x)) for x in nodes):
+        raise Diagnostic.PROOF_REFINEMENT.error(
+            called_from(),
+            problem=f"adds `{member}`, but the code uses that name itself",
+            fix="give the added field another name",
+        )
+    kind, value = f"_{owner}_{name}_type", f"_{owner}_{name}_default"
+    (declaration,) = ast.parse(f"{name}: {kind} = {value}").body
+    cls.body.append(ast.increment_lineno(declaration, cls.lineno - 1))
+    return {kind: type(default), value: default}
+
+
+def _member_name(statement: ast.AST) -> str | None:
     match statement:
         case ast.FunctionDef(name) | ast.AnnAssign(ast.Name(name)):
             return name

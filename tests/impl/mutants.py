@@ -540,8 +540,8 @@ MUTANTS = (
     raft(
         "session-answer-forgotten",
         "sessions",
-        "if x[0] >= answered",
-        "if x[0] > answered",
+        "session.place_of(answered)",
+        "session.place_of(answered + 1)",
         "walks",
     ),
     raft(

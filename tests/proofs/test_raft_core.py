@@ -19,7 +19,7 @@ from ballotproof.proofs.impl.raft_core.contract_tests import CONTRACT_TESTS
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
 
-from ..impl.mutants import MUTANTS, SUBTLE, changed
+from ..impl.mutants import MUTANTS, SUBTLE, changed, raft
 from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
@@ -99,3 +99,16 @@ def test_each_mutant_leaves_an_obligation_of_its_handler_open(monkeypatch, tmp_p
     ]
     assert {x.name for x in results if x.status is ProofStatus.UNKNOWN} == set(expected.values())
     assert sum(x.status.holds for x in results) == 2
+
+
+@pytest.mark.slow
+def test_a_safe_optimisation_is_proved_and_a_longer_lease_is_not(monkeypatch, tmp_path):
+    changes = [
+        raft("acknowledge more", "replication", "True, match,", "True, max(match, s.commit),"),
+        raft("a lease too long", "reads", "now - reads.lease < s", "now - reads.lease <= s"),
+    ]
+    prover = prover_for(changes, monkeypatch, tmp_path)
+    results = prover.prove(
+        prover.conditions.select_obligations(["on_append_entries", "read/stale_blocked"])
+    )
+    assert [x.name for x in results.values() if not x.status.holds] == ["read/stale_blocked"]

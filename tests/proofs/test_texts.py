@@ -222,6 +222,7 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
     used |= {cls.__module__ for f in shipped_proofs() for cls in f.proof.protocol.__mro__}
     parts = {
         "": "side_by_side",
+        "service.": "sorts instance contract_tests",
         "paxos.": "multi_contract_tests multi_stages single_decree_comparison",
         "raft_turn.": "monitor storms",
         "raft_core.": "instance hints contract_tests stages storms comparison",

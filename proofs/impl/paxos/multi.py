@@ -2,6 +2,8 @@
 
 **Theorem** No two servers execute different entries in one slot, with restarts, snapshots and
 changes of the group, for every window. ``multi_servers.py`` runs the core and has the properties.
+They include those of :mod:`ballotproof.proofs.impl.service.replicated_log`, so with sessions the
+cluster refines :mod:`ballotproof.proofs.impl.service.specification`.
 
 **Definitions**
 
@@ -38,6 +40,7 @@ from ....spec.lang import (
     record,
 )
 from ....spec.lang.protocol import methods_of
+from ..service.lemmas import SERVICE
 from .multi_contract_tests import CONTRACT_TESTS
 from .multi_servers import Command, Group, Id, MultiPaxosCore, ballot, core, wire
 from .multi_stages import OUTCOMES
@@ -262,7 +265,8 @@ class MultiPaxosCoreProof(MultiPaxosCore):
         )
 
     def is_snapshot(self, x: wire.Snapshot) -> bool:
-        return x.state.through == x.through and self.are_groups_after(x.through, x.groups)  # type: ignore[attr-defined]  # it is `Applied`
+        is_taken = x.through == 0 or (x.through, x.state.image) in self.taken  # type: ignore[attr-defined]  # it is `Applied`
+        return is_taken and self.are_groups_after(x.through, x.groups)
 
     @invariant
     def snapshots_kept(self) -> bool:
@@ -683,9 +687,7 @@ class MultiPaxosCoreProof(MultiPaxosCore):
         Holds because a leader repeats a reported vote, fills a gap, or takes the next waiting entry
         (`reports_proposed`).
         """
-        return all(self.is_valid(e) for e in self.proposed.values()) and all(
-            self.is_valid(e) for _, leading in self.leaders() for e in leading.waiting
-        )
+        return all(self.is_valid(e) for e in self.proposed.values())
 
 
 OPTIONS = {"heartbeat_ticks": 1, "election_ticks": 2, "most_entries": 2, "most_waiting": 1}
@@ -714,7 +716,7 @@ PROOFS = [
                 protocol=MultiPaxosCoreProof,
                 sizes={Id: 2, Command: 1},
                 quorums={Group: explicit({1}, {1, 2})},
-                constants={**OPTIONS, "window": 2, "outcomes": OUTCOMES},
+                constants={**OPTIONS, "window": 2, "image_names": {1}, "outcomes": OUTCOMES},
             )
         ],
         contract_tests=CONTRACT_TESTS,
@@ -749,11 +751,17 @@ PROOFS = [
             ),
             "any state/step_composed": (),
             "any state/agreement": ("executed_chosen",),
+            "any state/commands_agree": ("agreement",),
+            "any state/images_taken": ("snapshots_match",),
+            "any state/only_accepted": ("validity",),
+            "any state/reads_fresh": (),
+            "history_grows": (),
             "any state/validity": ("executed_chosen", "log_chosen", "proposals_requested"),
             **{f"{x}/defined": DEFINED for x in methods_of(MultiPaxosCore, "action")},
             "quorums_agree/defined": ("groups_known",),
-            "snapshots_match": ("snapshots_kept",),
+            "snapshots_match": ("snapshots_kept", "handlers_extend"),
             "stored": ("handlers_extend", "logs_agree", "votes_proposed"),
         },
-    )
+    ),
+    SERVICE,
 ]

@@ -163,7 +163,7 @@ def take_step(model: Any, n: Id, given: real.Input | None, abstract: Abstraction
         case real.ChangeMembership():
             model.change_membership(n, abstract(given).members)
         case real.Compact(through):
-            model.compact(n, through)
+            model.compact(n, through, through)
     model.finish(n)
     handled, first, later, entries = noted
     return first + handled + later + entries
@@ -185,7 +185,8 @@ def same_steps(chance: Random) -> None:
         most_entries=chance.choice((1, 3, 64)),
         most_waiting=chance.choice((2, 1024)),
     )
-    with Universe({Id: tuple(map(Id.element, range(count)))}, asdict(options)):
+    constants = {**asdict(options), "image_names": range(1 << 30)}
+    with Universe({Id: tuple(map(Id.element, range(count)))}, constants):
         model: Any = Recorded.__new__(Recorded)
         model.init(Group.subset(0, frozenset(Id)))
         steps = zip(range(STEPS), storm(chance, nodes, options), strict=False)

@@ -27,7 +27,6 @@ from ....impl.paxos.multi import server as core
 from ....spec.lang import (
     Const,
     Map,
-    Protocol,
     Set,
     Sort,
     SubsetOf,
@@ -42,6 +41,7 @@ from ....spec.lang.cluster import Cluster
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import contracts_of, trust
 from ....spec.lang.stored_types import FrozenDict
+from ..service import replicated_log, sorts
 from .multi_stages import Outcomes, is_composed
 
 __all__ = ["Command", "Group", "Id", "MultiPaxosCore", "ballot", "core", "host", "step", "wire"]
@@ -66,9 +66,9 @@ else:
 
     @record
     class Applied:
-        """The state of an application that has executed the slots up to this one."""
+        """The state of an application: a numbered image."""
 
-        through: int
+        image: int
 
 
 def members_of(groups: wire.Groups) -> tuple[Id, ...]:
@@ -76,6 +76,7 @@ def members_of(groups: wire.Groups) -> tuple[Id, ...]:
 
 
 if not TYPE_CHECKING:
+    (replicated_log,) = instantiate(replicated_log, replacing={sorts: {"Call": Command}})
     host, ballot, wire, core, *_, step = instantiate(
         *(host, ballot, wire, core, leaders, lower_ballot_rules, learners, acceptors),
         *(acceptor_reply_handlers, step),
@@ -97,7 +98,10 @@ if not TYPE_CHECKING:
     )
 
 
-class MultiPaxosCore(Protocol):
+Queue = tuple[wire.Entry, ...]
+
+
+class MultiPaxosCore(replicated_log.ReplicatedLog):
     """Servers that run the Multi-Paxos core."""
 
     heartbeat_ticks = Const[int]()
@@ -105,15 +109,17 @@ class MultiPaxosCore(Protocol):
     window = Const[int]()
     most_entries = Const[int]()
     most_waiting = Const[int]()
+    image_names = Const[frozenset[int]]()  # any set
     outcomes = Const[Outcomes]()
 
     founders: Group  # it never changes
     servers: Map[Id, core.Server]
     before: core.Server | None  # the server that is in the middle of a step, as it was
     sent: Set[tuple[Id, wire.Message]]  # with its sender; it only grows
-    requested: Set[wire.Entry]
+    requested: frozenset[wire.Entry]  # those that have left a leader's queue for a slot
     executed: Set[tuple[int, wire.Entry]]  # all that any application was ever given
-    installed: Set[tuple[int, Applied]]  # the same for snapshots
+    taken: Set[tuple[int, int]]  # the last slot and the name of each image of an application
+    installed: Set[tuple[int, int]]  # the same, of each that an application was given
     is_stored: bool  # whether the last step has left its durable state on the disk
 
     @property
@@ -138,16 +144,18 @@ class MultiPaxosCore(Protocol):
         self.servers = Map({n: core.recover(n, disk, self.options)[0] for n in Id})
         self.before = None
         self.sent = Set()
-        self.requested = Set()
+        self.requested = frozenset()
         self.executed = Set()
+        self.taken = Set()
         self.installed = Set()
         self.is_stored = True
 
     # ------------------------------------------------------------------------------- the host
-    def handle(self, n: Id, given: core.Input) -> None:
+    def handle(self, n: Id, given: core.Input, asked: wire.Entry | None = None) -> None:
         require(self.before is None)
         self.before = self.servers[n]
         handled, effects = step.handle_input(self.servers[n], given)
+        assert keeps_queue(self.servers[n], handled, effects, asked), "a rejected entry is kept"
         self.servers[n] = handled
         self.carry_out(n, effects)
 
@@ -158,6 +166,7 @@ class MultiPaxosCore(Protocol):
         require(before is not None and before.me == n)
         assert before is not None
         after, first, messages, entries = step.finish_step(before, self.servers[n])
+        self.dequeue(queue_of(self.servers[n]), queue_of(after), first + messages)
         self.servers[n] = after
         self.before = None
         if any(isinstance(e, host.Persist) for e in first):
@@ -172,6 +181,16 @@ class MultiPaxosCore(Protocol):
         in_order = delivers_in_order(before.last_executed_slot, after, entries)
         assert in_order, "a gap in the deliveries"
         self.execute(entries)
+
+    def dequeue(self, old: Queue, new: Queue, effects: core.Effects) -> None:
+        """A leader rejects its whole queue, or takes requests from the front."""
+        count = len(old) - len(new)
+        assert new == old[max(0, count) :], "the queue is reordered"
+        if rejected_by(effects):
+            assert not new
+            assert all(e in old for e in rejected_by(effects))
+        else:
+            self.requested |= {old[i] for i in range(count)}
 
     @action
     def restart(self, n: Id) -> None:
@@ -199,7 +218,7 @@ class MultiPaxosCore(Protocol):
                 case host.Deliver(core.SlotChosen(slot, entry)):
                     self.executed.add((slot, entry))
                 case host.Deliver(core.SnapshotInstalled(snapshot)):
-                    self.installed.add((snapshot.through, snapshot.state))
+                    self.installed.add((snapshot.through, snapshot.state.image))
                 case _:
                     pass
 
@@ -210,20 +229,20 @@ class MultiPaxosCore(Protocol):
     @action
     def propose(self, n: Id, command: Command) -> None:
         """A client asks for a command."""
-        self.handle(n, core.Propose(command))
-        self.requested.add(wire.Execute(command))
+        self.handle(n, core.Propose(command), wire.Execute(command))
 
     @action
     def change_membership(self, n: Id, members: Group) -> None:
         """An administrator asks for a new group."""
-        self.handle(n, core.ChangeMembership(members))
-        self.requested.add(wire.Reconfigure(members))
+        self.handle(n, core.ChangeMembership(members), wire.Reconfigure(members))
 
     @action
-    def compact(self, n: Id, through: int) -> None:
+    def compact(self, n: Id, through: int, name: int) -> None:
         """An application has taken a snapshot at a slot that it has executed."""
         require(through in range(1, self.servers[n].last_executed_slot + 1))
-        self.handle(n, core.Compact(through, Applied(through)))
+        require(name in self.image_names)
+        self.taken.add((through, name))
+        self.handle(n, core.Compact(through, Applied(name)))
 
     @action
     def on_election_timeout(self, n: Id) -> None:
@@ -290,6 +309,17 @@ class MultiPaxosCore(Protocol):
         self.handle(n, host.Receive(sender, m))
 
     # ----------------------------------------------------------------------------- properties
+    def history(self) -> replicated_log.History:
+        """This core has no reads outside the log."""
+        return replicated_log.History(
+            frozenset(e.command for e in self.requested if isinstance(e, wire.Execute)),
+            frozenset((slot, call_in(e)) for slot, e in self.executed),
+            frozenset(self.taken),
+            frozenset(self.installed),
+            max((slot for slot, _ in self.executed), default=0),
+            frozenset(),
+        )
+
     @invariant
     def agreement(self) -> bool:
         """No two servers execute different entries in one slot, before or after a restart."""
@@ -297,7 +327,7 @@ class MultiPaxosCore(Protocol):
 
     @invariant
     def validity(self) -> bool:
-        """Only no-ops and requested entries are executed."""
+        """Only no-ops and requested entries are executed, and never a rejected request."""
         return all(self.is_valid(e) for _, e in self.executed)
 
     def is_valid(self, e: wire.Entry) -> bool:
@@ -306,7 +336,7 @@ class MultiPaxosCore(Protocol):
     @invariant
     def snapshots_match(self) -> bool:
         """An installed snapshot has the state of an application at the slot that it names."""
-        return all(state.through == through for through, state in self.installed)
+        return all(x in self.taken for x in self.installed)
 
     @invariant
     def stored(self) -> bool:
@@ -318,6 +348,29 @@ class MultiPaxosCore(Protocol):
         """Whatever its two stages return, a step returns their final state, and then the record,
         the other effects and the entries, in this order."""
         return is_composed(self.outcomes)
+
+
+def queue_of(s: core.Server) -> Queue:
+    return () if s.leading is None else s.leading.waiting
+
+
+def rejected_by(effects: core.Effects) -> set[wire.Entry]:
+    outputs = {e.value for e in effects if isinstance(e, host.Deliver)}
+    return {x.entry for x in outputs if isinstance(x, core.Rejected)}
+
+
+def keeps_queue(
+    s: core.Server, after: core.Server, effects: core.Effects, asked: wire.Entry | None
+) -> bool:
+    """Whether a handler queues or rejects the request, and else keeps the queue or drops it."""
+    old, new, rejected = queue_of(s), queue_of(after), rejected_by(effects)
+    if asked is not None:
+        return new == (old if rejected else (*old, asked)) and all(e == asked for e in rejected)
+    return (new == old and not rejected) or (not new and all(e in old for e in rejected))
+
+
+def call_in(e: wire.Entry) -> Command | None:
+    return e.command if isinstance(e, wire.Execute) else None
 
 
 def delivers_in_order(executed: int, s: core.Server, effects: core.Effects) -> bool:

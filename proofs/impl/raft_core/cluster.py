@@ -6,9 +6,12 @@ each handler. No other server moves until the step is finished. The property `st
 about ``step`` itself: it calls these stages as the actions do, and returns all their effects in
 order (``stages.py``).
 
-A timer may fire at any time. A message stays in the network, so it may be lost, repeated or
-reordered. A crash in the middle of a step is a restart before it, or one after it with the loss of
-some messages.
+Each server has its own ``Config``, which may change when it restarts, and its own clock, which may
+run at any rate. A timer may fire at any time. The field `timely` notes whether the clocks and
+timers have kept the bound on drift; once they have not, reads under leases count for nothing.
+
+A message stays in the network, so it may be lost, repeated or reordered. A crash in the middle of a
+step is a restart before it, or one after it with the loss of some messages.
 """
 
 # The core's instance exists only at run time, so type checkers cannot read its classes as types.
@@ -21,19 +24,10 @@ from typing import Self
 
 from msgspec.structs import replace
 
-from ....spec.lang import (
-    Const,
-    Map,
-    Protocol,
-    Set,
-    action,
-    assumption,
-    fill,
-    invariant,
-    require,
-    step_invariant,
-)
+from ....spec.lang import Const, Map, Set, action, fill, invariant, require, step_invariant
 from ....spec.lang.restriction import trust
+from ..service.replicated_log import History, ReplicatedLog
+from ..service.sorts import Call
 from .instance import (
     Choices,
     ChunkTable,
@@ -48,7 +42,6 @@ from .instance import (
     ReadName,
     Shape,
     Spans,
-    Value,
     core,
 )
 from .stages import Outcomes, is_composed, may_follow_up
@@ -61,26 +54,16 @@ ChoiceFields = tuple[
     tuple[Id, ...], bool, int, frozenset[Id], tuple[Spans, ...], ChunkTable, tuple[int, ...],
     int, int, int, int
 ]  # fmt: skip
-"""``Choices`` as a tuple, since a constant cannot be a record."""
+ConfigFields = tuple[int, int, int, int, int, bool, bool, bool, int, int, int, int]
+"""``Choices`` and ``Config`` as tuples, since a constant cannot be a record."""
 
 
-class RaftCore(Protocol):
-    """Servers that run the Raft core, with any settings."""
+class RaftCore(ReplicatedLog):
+    """Servers that run the Raft core, each with any settings."""
 
-    # The fields of `Config`.
-    heartbeat_ticks = Const[int]()
-    election_ticks = Const[int]()
-    most_entries = Const[int]()
-    most_bytes = Const[int]()
-    window = Const[int]()
-    backtrack = Const[bool]()
-    pre_vote = Const[bool]()
-    check_quorum = Const[bool]()
-    lease_ticks = Const[int]()
-    chunk_bytes = Const[int]()
-    keep_entries = Const[int]()
-    most_uncommitted = Const[int]()
-
+    longest_lease = Const[int]()
+    """No server has more ``lease_ticks``."""
+    configs = Const[frozenset[ConfigFields]]()
     choices = Const[frozenset[ChoiceFields]]()
     outcomes = Const[Outcomes]()
 
@@ -96,6 +79,8 @@ class RaftCore(Protocol):
     """The messages from one server to another."""
     leaders: Set[tuple[int, Id]]
     """Each server that has ever led, with its term."""
+    accepted: Set[Call]
+    """The commands that were proposed, and not rejected."""
     applied: Set[tuple[int, int, Entry]]
     """Each entry that a server has ever applied, after the server's term and the entry's index."""
     highest: int
@@ -104,79 +89,76 @@ class RaftCore(Protocol):
     """Each image that a host has taken of its state machine, after the last index in it."""
     restored: Set[tuple[int, int, Data]]
     """The last index, last term and image of each snapshot that has replaced a state machine."""
-    answered: Set[tuple[ReadName, int]]
-    """Each read that was answered, with its index."""
-    clock: int
-    due: Map[Id, int]
-    """The true time, and a time before which each server's election timer must not fire."""
+    answered: Set[tuple[int, int]]
+    """The name and the index of each read that was answered."""
+    clocks: Map[Id, int]
+    origins: Map[Id, int]
+    """The ticks that each clock has counted, and what it adds to them."""
+    due: Map[tuple[Id, Id], int]
+    """The first server's election timer must not fire before the second has counted this far."""
     timely: bool
-    """Whether no election timer has fired early, and every clock that was read was true."""
+    """Whether every clock has counted `longest_lease` during each full election timeout of any
+    server, none was set while its server ran, and no server without leases forgot its leader."""
 
-    @assumption
-    def valid_config(self) -> bool:
-        """A part of what ``Config`` checks."""
-        lease_fits = self.check_quorum and self.lease_ticks < self.election_ticks
-        return self.keep_entries >= 0 and (self.lease_ticks == 0 or lease_fits)
-
-    def init(self, founders: Group, anyone: Id) -> None:
-        require(anyone in founders)
+    def init(self, founders: Group, anyone: Id, x: ConfigFields) -> None:
+        require(x in self.configs)
+        require(anyone in founders and self.allows(config_of(x)))
         self.founders = founders
         self.disks = fill(Id, core.Durable())
-        self.servers = Map({a: self.recover(a, core.Durable(), False)[0] for a in Id})
+        self.servers = Map({a: self.recover(a, core.Durable(), False, x)[0] for a in Id})
         self.running = None
         self.before = self.servers[anyone]
         self.has_led = False
         self.sent = Map({(a, b): frozenset() for a in Id for b in Id})
         self.leaders = Set()
+        self.accepted = Set()
         self.applied = Set()
         self.highest = 0
         self.taken = Set()
         self.restored = Set()
         self.answered = Set()
-        self.clock = 0
-        self.due = fill(Id, 0)
+        self.clocks = fill(Id, 0)
+        self.origins = fill(Id, 0)
+        self.due = Map({(a, b): 0 for a in Id for b in Id})
         self.timely = True
 
     # ------------------------------------------------------------------------------- the host
-    def recover(
-        self, node: Id, disk: core.Durable, joins: bool
-    ) -> tuple[core.Server, core.Effects]:
-        config = core.Config(
-            self.heartbeat_ticks,
-            self.election_ticks,
-            self.most_entries,
-            self.most_bytes,
-            self.window,
-            self.backtrack,
-            self.pre_vote,
-            self.check_quorum,
-            self.lease_ticks,
-            self.chunk_bytes,
-            self.keep_entries,
-            self.most_uncommitted,
-        )
-        initial = Configuration(
-            self.founders, self.founders, Shape.EMPTY if joins else Shape.SIMPLE
-        )
-        return core.recovered(node, initial, disk, config)
+    def allows(self, c: core.Config) -> bool:
+        """The servers agree on nothing, except that all have CheckQuorum if one has leases."""
+        is_loyal = c.check_quorum or self.longest_lease == 0
+        return c.keep_entries >= 0 and 0 <= c.lease_ticks <= self.longest_lease and is_loyal
 
-    def handle(self, node: Id, given: core.Input) -> None:
+    def recover(
+        self, node: Id, disk: core.Durable, joins: bool, x: ConfigFields
+    ) -> tuple[core.Server, core.Effects]:
+        shape = Shape.EMPTY if joins else Shape.SIMPLE
+        initial = Configuration(self.founders, self.founders, shape)
+        return core.recovered(node, initial, disk, config_of(x))
+
+    def handle(self, node: Id, given: core.Input, call: Call | None = None) -> None:
         require(self.running is None)
         self.running = node
         self.before = self.servers[node]
-        self.proceed(node, core.handle_input(self.servers[node], given))
+        self.proceed(node, core.handle_input(self.servers[node], given), call)
         self.has_led = self.leads(node)
 
     def set_election_timer(self, node: Id, effects: core.Effects) -> None:
+        full = self.servers[node].config.election_ticks
         waits = {
             e.least for e in effects if isinstance(e, core.SetTimer) and e.timer is Timer.ELECTION
         }
-        if any(x < self.election_ticks for x in waits):
-            self.due[node] = self.clock
-        elif any(x >= self.election_ticks for x in waits):
-            self.due[node] = self.clock + self.election_ticks
+        if any(x < full for x in waits):
+            self.await_clocks(node, 0)
+        elif any(x >= full for x in waits):
+            self.await_clocks(node, self.longest_lease)
 
-    def proceed(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
+    def await_clocks(self, node: Id, ticks: int) -> None:
+        for a in Id:
+            self.due[node, a] = self.clocks[a] + ticks
+
+    def proceed(
+        self, node: Id, result: tuple[core.Server, core.Effects], call: Call | None = None
+    ) -> None:
         server, effects = result
         self.servers[node] = server
         self.set_election_timer(node, effects)
@@ -185,15 +167,19 @@ class RaftCore(Protocol):
         assert all(isinstance(x, core.Accepted | core.Rejected) for x in outputs)
         last = core.Accepted(server.log.last_index, server.term)
         assert all(x == last for x in outputs if isinstance(x, core.Accepted))
+        rejected = {x.request for x in outputs if isinstance(x, core.Rejected)}
+        assert all(x.command.call == call for x in rejected if isinstance(x, core.Propose))
+        if call is not None and not rejected:
+            self.accepted.add(call)
         for to in Id:
             self.sent[node, to] |= {
                 e.message for e in effects if isinstance(e, core.Send) and e.to == to
             }
 
     def set_timers(self, node: Id, effects: core.Effects) -> None:
-        """Carry out effects that only set timers and reject requests."""
+        """Carry out effects that only set timers and reject reads."""
         self.set_election_timer(node, effects)
-        assert all(isinstance(e, core.SetTimer) or is_rejection(e) for e in effects)
+        assert all(isinstance(e, core.SetTimer) or rejects_read(e) for e in effects)
 
     def store(self, node: Id, server: core.Server, record: core.Effects) -> None:
         self.servers[node] = server
@@ -221,39 +207,45 @@ class RaftCore(Protocol):
         commit = self.servers[node].commit
         assert all(isinstance(x, core.ReadReady) and x.index <= commit for x in outputs)
         for x in outputs:
-            if isinstance(x, core.ReadReady):
-                self.answered.add((x.name, x.index))
+            if isinstance(x, core.ReadReady) and not self.has_mistimed_leases():
+                self.answered.add((x.name.applied, x.index))
 
     @action
-    def restart(self, node: Id, joins: bool, synced: int) -> None:
+    def restart(self, node: Id, joins: bool, synced: int, x: ConfigFields) -> None:
         """A server crashes, and recovers from its disk. One that ``joins`` is not told the
         founders. A leader sends entries before it syncs them, so it may lose those of its term
         that it has not committed."""
         s, disk = self.servers[node], self.disks[node]
-        require(self.running is None)
+        require(x in self.configs)
+        require(self.running is None and self.allows(config_of(x)))
         require(synced in range(s.commit, s.log.last_index + 1))
         is_whole = synced == s.log.last_index
         require(is_whole or (self.leads(node) and s.log.term_at(synced + 1) == s.term))
         lost = s.log.last_index - synced
         self.disks[node] = replace(disk, log=disk.log.with_entries(disk.log.last_index - lost, ()))
-        self.due[node] = self.clock
-        recovered, effects = self.recover(node, self.disks[node], joins)
+        self.origins[node] = s.choices.origin
+        self.await_clocks(node, 0)
+        recovered, effects = self.recover(node, self.disks[node], joins, x)
         assert restores_state_machine(recovered, effects), "the snapshot is not delivered"
         self.store(node, recovered, ())
         self.set_election_timer(node, effects)
         self.deliver(node, effects)
 
     @action
-    def tick(self) -> None:
-        self.clock += 1
+    def tick(self, node: Id) -> None:
+        self.clocks[node] += 1
+
+    @action
+    def set_clock(self, node: Id) -> None:
+        self.origins[node] = self.servers[node].choices.origin
+        self.timely = False
 
     @action
     def choose(self, node: Id, x: ChoiceFields) -> None:
         """The choices of a server change, which they may before each action."""
         require(x in self.choices)
         choices = Choices(x[0], x[1], x[2], x[3], x[4], x[5], x[6], x[7], x[8], x[9], x[10])
-        s = self.servers[node]
-        self.servers[node] = replace(s, log=replace(s.log, choices=choices))
+        self.servers[node] = replace(self.servers[node], choices=choices)
 
     # --------------------------------------------------------------------- the rest of a step
     @action
@@ -334,12 +326,11 @@ class RaftCore(Protocol):
 
     @action
     def election_timeout(self, node: Id) -> None:
-        self.timely = self.timely and self.clock >= self.due[node]
+        self.timely = self.timely and all(self.clocks[a] >= self.due[node, a] for a in Id)
         self.handle(node, core.TimerExpired(Timer.ELECTION, self.now(node)))
 
     @action
     def heartbeat_timeout(self, node: Id) -> None:
-        self.timely = self.timely and self.now(node) == self.clock
         self.handle(node, core.TimerExpired(Timer.HEARTBEAT, self.now(node)))
 
     @action
@@ -351,12 +342,11 @@ class RaftCore(Protocol):
         self.handle(node, core.TimerExpired(Timer.TRANSFER, self.now(node)))
 
     @action
-    def propose(self, node: Id, value: Value) -> None:
-        self.handle(node, core.Propose(Command(value)))
+    def propose(self, node: Id, call: Call) -> None:
+        self.handle(node, core.Propose(Command(call)), call)
 
     @action
     def read(self, node: Id) -> None:
-        self.timely = self.timely and self.now(node) == self.clock
         self.handle(node, core.Read(ReadName(self.highest), self.now(node)))
 
     @action
@@ -373,12 +363,13 @@ class RaftCore(Protocol):
 
     @action
     def forget_leader(self, node: Id) -> None:
+        self.timely = self.timely and self.servers[node].config.lease_ticks != 0
         self.handle(node, core.ForgetLeader())
 
     @action
     def compact(self, node: Id, index: int) -> None:
         require(index in range(self.servers[node].log.last_index + 1))
-        choices = self.log(node).choices
+        choices = self.servers[node].choices
         data = Data(choices.image, 0, max(0, choices.size))
         self.taken.add((index, data))
         self.handle(node, core.Compact(index, data))
@@ -388,7 +379,7 @@ class RaftCore(Protocol):
         return self.servers[node].log
 
     def now(self, node: Id) -> int:
-        return self.log(node).choices.now
+        return self.origins[node] + self.clocks[node]
 
     def leads(self, node: Id) -> bool:
         return self.servers[node].role is Role.LEADER
@@ -443,7 +434,7 @@ class RaftCore(Protocol):
     @invariant
     def median_correct(self) -> bool:
         """All voters or a majority have reached their median, whatever their numbers are."""
-        by = {a: self.log(a).choices.reached for a in Id}
+        by = {a: self.servers[a].choices.reached for a in Id}
         n = Everyone().median(by)
         return all(by[a] >= n for a in Id) or 2 * sum(by[a] >= n for a in Id) > len(Id)
 
@@ -460,25 +451,40 @@ class RaftCore(Protocol):
         return all((i, data) in self.taken for i, _, data in self.restored)
 
     def has_mistimed_leases(self) -> bool:
-        return self.lease_ticks != 0 and not self.timely
+        return self.longest_lease != 0 and not self.timely
 
-    @invariant
-    def reads_fresh(self) -> bool:
-        """A read sees all that any server had applied when it arrived. With leases, that needs
-        true clocks."""
-        return self.has_mistimed_leases() or all(name.applied <= i for name, i in self.answered)
+    def history(self) -> History:
+        return History(
+            frozenset(self.accepted),
+            frozenset((i, call_in(x)) for _, i, x in self.applied),
+            frozenset((i, data.image) for i, data in self.taken),
+            frozenset((i, data.image) for i, _, data in self.restored),
+            self.highest,
+            frozenset(self.answered),
+        )
 
 
 trust(
     RaftCore,
     host="the host keeps the contract of impl.core and loses no disk, but a leader may send "
     "entries before it syncs them; hosts are tested, not proved",
+    drift="for reads under a lease: every clock counts the longest lease during any server's "
+    "election timeout",
     chunked_log="the chunked log behaves like a tuple of entries, and bisect_right like a search",
     configurations="a configuration is one or two sets of voters, and placed.py a table by index",
     median="a joint configuration takes the lower median of its two sets of voters",
     chunks="the bytes of a snapshot are split and joined at their offsets",
     selections="`members`, `may_stand` and `still_pending` return, the last only pending reads",
 )
+
+
+def config_of(x: ConfigFields) -> core.Config:
+    return core.Config(x[0], x[1], x[2], x[3], x[4], x[5], x[6], x[7], x[8], x[9], x[10], x[11])
+
+
+def call_in(entry: Entry) -> Call | None:
+    payload = entry.payload
+    return payload.call if isinstance(payload, Command) else None
 
 
 def delivers_in_order(applied: int, s: core.Server, effects: core.Effects) -> bool:
@@ -513,11 +519,11 @@ def restores(e: core.Effect, snapshot: core.Snapshot) -> bool:
     return isinstance(x, core.Restored) and x.snapshot == snapshot
 
 
-def is_rejection(e: core.Effect) -> bool:
+def rejects_read(e: core.Effect) -> bool:
     if not isinstance(e, core.Deliver):
         return False
     x = e.value
-    return isinstance(x, core.Rejected)
+    return isinstance(x, core.Rejected) and isinstance(x.request, core.Read)
 
 
 def applies(e: core.Effect, index: int) -> bool:

@@ -17,7 +17,7 @@ from itertools import pairwise
 from random import Random
 from typing import Any
 
-from msgspec.structs import asdict, replace
+from msgspec.structs import astuple, replace
 
 from ....impl.core import Receive, Send, TimerExpired
 from ....impl.raft import elections, membership, reads, replication, requests, server, snapshots
@@ -31,10 +31,11 @@ from ....impl.raft.server import Effects, Incoming, Input, Server
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.protocol import Disabled
 from ....spec.lang.values import Universe
+from ..service.sorts import Call
 from ..side_by_side import Abstraction, require_same, seeds
 from . import instance
-from .cluster import RaftCore
-from .instance import Command, Data, Group, Id, ReadName, Shape, Value, core
+from .cluster import ConfigFields, RaftCore
+from .instance import Command, Data, Group, Id, ReadName, Shape, core
 from .storms import Storm
 
 __all__ = ["same_steps"]
@@ -57,8 +58,9 @@ Stage = tuple[str, Server, Server]
 def same_steps(chance: Random) -> None:
     """The model can take each step of a storm, with the same state and effects."""
     storm = Storm(chance)
-    constants = {**asdict(storm.config), "choices": Table(lambda _: None)}
-    with Universe({Id: tuple(map(Id.element, storm.nodes))}, constants):
+    constants = dict.fromkeys(("configs", "choices"), Table(lambda _: None))
+    leases = {"longest_lease": storm.config.lease_ticks}
+    with Universe({Id: tuple(map(Id.element, storm.nodes))}, constants | leases):
         storm.observe = Comparison(storm).compare
         storm.run(STEPS)
 
@@ -117,13 +119,13 @@ class Recorded(RaftCore):
     def note(self, kind: str, effects: core.Effects) -> None:
         vars(self)[kind] += effects
 
-    def recover(self, node: Id, disk: core.Durable, joins: bool) -> Any:
-        result = super().recover(node, disk, joins)
+    def recover(self, node: Id, disk: core.Durable, joins: bool, x: ConfigFields) -> Any:
+        result = super().recover(node, disk, joins, x)
         vars(self)["recovery"] = result[1]
         return result
 
-    def proceed(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
-        super().proceed(node, result)
+    def proceed(self, node: Id, result: Any, call: Call | None = None) -> None:
+        super().proceed(node, result, call)
         self.note("effects", result[1])
 
     def store(self, node: Id, server: core.Server, record: core.Effects) -> None:
@@ -147,7 +149,7 @@ class Comparison:
     """Compares the steps of one storm. Images of state machines and commands are numbered."""
 
     def __init__(self, storm: Storm) -> None:
-        self.founders = storm.founders
+        self.founders, self.config = storm.founders, astuple(storm.config)
         self.numbers: dict[bytes, int] = {}
         self.images: dict[tuple[int, int], bytes] = {}  # of each transfer, by its term and index
         self.chunks: dict[tuple[int, int], list[core.InstallSnapshot]] = {}  # by sender, recipient
@@ -162,14 +164,14 @@ class Comparison:
                 "name": ReadName,
                 "data": lambda x: Data(self.number(x), 0, len(x)),
                 "configurations": lambda x: make_table(tuple(map(abstract, x))),
-                bytes: lambda x: Command(Value.element(self.number(x))),
+                bytes: lambda x: Command(Call.element(self.number(x))),
                 Configuration: self.convert_configuration,
                 Log: self.convert_log,
                 Incoming: self.convert_incoming,
             },
         )
         self.model: Any = Recorded.__new__(Recorded)
-        self.model.init(make_group(storm.founders), Id.element(storm.founders[0]))
+        self.model.init(make_group(storm.founders), Id.element(storm.founders[0]), self.config)
         for s in storm.servers:  # one that joins has restarted at once
             self.compare(s, Durable(), None, s, Durable(), storm.recover(s.me)[1])
 
@@ -206,7 +208,7 @@ class Comparison:
     def choose(self, stage: Stage, given: Input, effects: Effects) -> None:
         """Give the model the choices that the code has made in a stage."""
         action, before, after = stage
-        config, now = after.config, getattr(given, "now", 0)
+        self.model.clocks[Id.element(after.me)] = getattr(given, "now", 0)
         reached = after.commit if after.commit > before.commit else 0
         progress_of = partial(replication.stored_by, after)
         if action == "confirm":
@@ -218,8 +220,8 @@ class Comparison:
         image = given.data if isinstance(given, requests.Compact) else b""
 
         def cut(n: int) -> Any:
-            limits = max(1, config.window), config.most_entries, config.most_bytes
-            return tuple((i, i + len(x)) for i, x in after.log.batches(n, *limits))
+            batches = replication.next_batches(after, n, max(1, after.config.window))
+            return tuple((i, i + len(x)) for i, x in batches)
 
         def send(index: int, arrived: int, sent: int, mode: int) -> Any:
             sendings = (p.sending for _, p in after.progress if p.sending)
@@ -236,7 +238,7 @@ class Comparison:
             Id.element(after.me),
             (
                 *(members, elections.may_stand(before), reached, backers, Table(cut), chunks),
-                *(waiting, self.number(image), len(image), now, find_hint(after, given, effects)),
+                *(waiting, self.number(image), len(image), 0, find_hint(after, given, effects)),
             ),
         )
 
@@ -249,7 +251,7 @@ class Comparison:
             case TimerExpired(timer):
                 getattr(model, f"{timer.value}_timeout")(node)
             case requests.Propose(command):
-                model.propose(node, abstract(command).value)
+                model.propose(node, abstract(command).call)
             case requests.Read(name):
                 model.highest = name  # the model's name for the read
                 model.read(node)
@@ -310,13 +312,14 @@ class Comparison:
             if isinstance(e, Send) and isinstance(e.message, InstallSnapshot):
                 self.note_chunk(after, e.to, e.message)
         model.servers[node], model.disks[node] = abstract(before), abstract(old_disk)
-        for history in (model.applied, model.answered):  # they would only cost time
+        for history in (model.accepted, model.applied, model.answered):  # they would only cost time
             history.__init__()
         noted = vars(model)
         noted.update(record=(), effects=(), outputs=())
         try:
             if given is None:
-                model.restart(node, before.me not in self.founders, before.log.last_index)
+                joins = before.me not in self.founders
+                model.restart(node, joins, before.log.last_index, self.config)
             else:
                 self.take_step(before, given, after, effects)
         except Disabled:
@@ -372,7 +375,7 @@ def make_table(placed: tuple[Any, ...]) -> Any:
 
 
 def normalise_log(log: Any) -> Any:
-    """Forget the choices, and the compacted entries, which no handler can read."""
+    """Forget the compacted entries, which no handler can read."""
     return make_log(log.base, log.base_term, log.slots[log.base + 1 :])
 
 
@@ -382,6 +385,7 @@ def normalise(s: core.Server) -> core.Server:
     placed = (table.first, *[instance.Placed(i, c) for i, c in later if c is not None])
     return replace(
         s,
+        choices=instance.Choices(),
         log=normalise_log(s.log),
         configurations=replace(make_table(placed), last=table.last),
         incoming=incoming and replace(incoming, ahead=()),

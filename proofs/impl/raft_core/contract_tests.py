@@ -10,11 +10,21 @@ import inspect
 from collections.abc import Callable, Iterable
 from functools import cache
 from random import Random
-from typing import Any, get_args
+from types import SimpleNamespace
+from typing import Any, get_args, get_type_hints
 
 from msgspec.structs import replace
 
-from ....impl.raft import elections, membership, placed, reads, requests, server, snapshots
+from ....impl.raft import (
+    elections,
+    membership,
+    placed,
+    reads,
+    replication,
+    requests,
+    server,
+    snapshots,
+)
 from ....impl.raft.config import Config
 from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE, Entry, Log, changed_after, parting
@@ -25,7 +35,7 @@ from ....impl.raft.records import Durable, Snapshot
 from ....impl.raft.restart import recovered
 from ....impl.raft.server import Incoming, Input, Pending, Reads, Server, Timer
 from . import instance
-from .cluster import RaftCore
+from .cluster import ConfigFields, RaftCore
 from .comparison import same_steps
 from .instance import Choices, Shape
 
@@ -89,19 +99,21 @@ def chunked_log(chance: Random) -> None:
         m, term = chance.randint(n, log.last_index), chance.randint(0, 3)
         limits = chance.choice((1, 2, 5, 2 * SIZE + large)), chance.choice((1, 4, 200 + 9 * large))
         spans = tuple((i, i + len(x)) for i, x in log.batches(n, 3, *limits))
-        model = replace(abstract(log), choices=Choices(cuts=(spans,) * (n + 1)))
+        config = Config(most_entries=limits[0], most_bytes=limits[1])
+        s, model = replace(start(Configuration((0,)), config), log=log), abstract(log)
+        t = SimpleNamespace(log=model, choices=Choices(cuts=(spans,) * (n + 1)))
         assert (model.last_index, model.term_at(n)) == (log.last_index, log.term_at(n))
         assert model.between(n, m) == abstract(tuple(log.between(n, m)))
-        assert model.after(n, *limits) == abstract(log.after(n, *limits))
-        assert model.batches(n, term, *limits) == abstract(log.batches(n, term, *limits))
+        assert contract.next_entries(t, n) == abstract(replication.next_entries(s, n))
+        assert contract.next_batches(t, n, term) == abstract(replication.next_batches(s, n, term))
         assert tuple(log.between(log.base - 1, log.base - 1)) == model.between(-1, -1) == ()
         assert log.offset * SIZE <= log.base
         for outside in (log.base - 1, log.last_index + 1, log.last_index + 2 * SIZE):
             assert raises(IndexError, log.at, outside)
             assert raises(IndexError, log.with_entries, outside, ())
         for i in (log.base - 1, m, log.last_index + 1):
-            hint = log.last_up_to(i, term)
-            assert replace(model, choices=Choices(hint=hint)).last_up_to(i, term) == hint
+            t.choices = Choices(hint=replication.backtrack(s, i, term))
+            assert contract.backtrack(t, i, term) == t.choices.hint
         if chance.random() < 0.3:
             n, term = chance.choice(((n, log.term_at(n)), (n + chance.randint(0, SIZE), term)))
             new, expected = log.compacted(n, term), model.compacted(n, term)
@@ -209,15 +221,16 @@ def settings(chance: Random) -> None:
     except ValueError:
         return
     assert all(getattr(config, name) == x for name, x in drawn.items())
-    assert RaftCore.valid_config(config)
+    alone: Any = SimpleNamespace(longest_lease=config.lease_ticks)
+    assert RaftCore.allows(alone, config)
 
 
 @cache
 def unmodelled_names() -> list[str]:
     names = [f"core.{x.__name__}" for x in (*get_args(Input), *get_args(Message))]
-    names += [*map(str, Timer), *(f"self.{x}" for x in Config.__struct_fields__)]
+    assert get_args(ConfigFields) == tuple(get_type_hints(Config).values())
     source = inspect.getsource(RaftCore)
-    return [x for x in names if x not in source]
+    return [x for x in (*names, *map(str, Timer)) if x not in source]
 
 
 CONTRACT_TESTS = (

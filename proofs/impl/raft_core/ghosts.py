@@ -7,7 +7,8 @@
 from __future__ import annotations
 
 from ....spec.lang import Set, action, record
-from .cluster import RaftCore, Role
+from ..service.sorts import Call
+from .cluster import ConfigFields, RaftCore, Role
 from .instance import (
     Command,
     Configuration,
@@ -15,7 +16,6 @@ from .instance import (
     Group,
     Id,
     Shape,
-    Value,
     core,
 )
 
@@ -97,8 +97,8 @@ class RaftCoreWithHistory(RaftCore):
     echoes: Set[tuple[Id, int, int]]
     """A server, and the term and round of a leader's message that it has answered."""
 
-    def init(self, founders: Group, anyone: Id) -> None:
-        super().init(founders, anyone)
+    def init(self, founders: Group, anyone: Id, x: ConfigFields) -> None:
+        super().init(founders, anyone, x)
         self.votes = Set()
         self.terms = Set({0})
         self.elected = Set()
@@ -174,13 +174,20 @@ class RaftCoreWithHistory(RaftCore):
 
     def note_commit(self, node: Id, term: int, last: int, before: core.Server) -> None:
         """A leader vouches for its own copy only now, since it sends entries before it syncs."""
-        n = before.log.choices.reached
+        n = before.choices.reached
         if self.commit(node) > before.commit:
             self.chosen.add((term, n))
             self.acknowledged.add((node, term, n))
             self.decisions.add(Decision(term, n, last, self.servers[node].configuration))
-            for a in before.log.choices.backers:
+            for a in before.choices.backers:
                 self.backers.add((term, n, a))
+
+    def note_replies(self, node: Id, replies: frozenset[core.Message]) -> None:
+        for m in replies:
+            if isinstance(m, core.AppendReply) and m.success:
+                self.acknowledged.add((node, m.term, m.match))
+            if isinstance(m, core.AppendReply | core.SnapshotReply) and m.round != 0:
+                self.echoes.add((node, m.term, m.round))
 
     def note_round(self, node: Id) -> None:
         if self.leads(node):
@@ -225,11 +232,11 @@ class RaftCoreWithHistory(RaftCore):
         self.note_election(node, before.term, before)
 
     @action
-    def propose(self, node: Id, value: Value) -> None:
+    def propose(self, node: Id, call: Call) -> None:
         before = self.servers[node]
-        super().propose(node, value)
+        super().propose(node, call)
         if self.last_index(node) > before.log.last_index:
-            self.note_command(Entry(before.term, Command(value)), before)
+            self.note_command(Entry(before.term, Command(call)), before)
             self.note_commit(node, before.term, before.log.last_index + 1, before)
 
     @action
@@ -246,12 +253,9 @@ class RaftCoreWithHistory(RaftCore):
 
     @action
     def on_append_entries(self, node: Id, sender: Id, m: core.AppendEntries) -> None:
-        before = self.servers[node]
+        earlier = self.sent[node, sender]
         super().on_append_entries(node, sender, m)
-        if m.term >= before.term and before.log.holds(m.prev_index, m.prev_term):
-            self.acknowledged.add((node, m.term, end_of(m)))
-        if m.term >= before.term:
-            self.echoes.add((node, m.term, m.round))
+        self.note_replies(node, self.sent[node, sender] - earlier)
 
     @action
     def on_append_reply(self, node: Id, sender: Id, m: core.AppendReply) -> None:
@@ -261,13 +265,10 @@ class RaftCoreWithHistory(RaftCore):
 
     @action
     def on_install_snapshot(self, node: Id, sender: Id, m: core.InstallSnapshot) -> None:
-        before = self.servers[node]
+        before, earlier = self.servers[node], self.sent[node, sender]
         super().on_install_snapshot(node, sender, m)
         self.note_snapshot(node, before)
-        if m.term >= before.term:
-            self.echoes.add((node, m.term, m.round))
-            if m.last_index <= self.commit(node):
-                self.acknowledged.add((node, m.term, self.commit(node)))
+        self.note_replies(node, self.sent[node, sender] - earlier)
 
     @action
     def compact(self, node: Id, index: int) -> None:

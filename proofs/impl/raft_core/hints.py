@@ -16,6 +16,19 @@ KINDS = {
     **dict.fromkeys(("read", "heartbeat_timeout"), "starts"),
 }
 
+IMPLIED = (
+    "terms_sorted", "anchors_adjacent", "anchors_known", "electors_meet_backers", "electors_meet",
+    "early_complete", "lacking_behind", "adjacent_contained", "lacking_descends", "none_lacking",
+    "all_complete", "chosen_kept", "winners_complete", "rivals_adjacent", "one_winner",
+    "one_leader", "last_known", "reached_known", "log_complete", "replies_bounded",
+    "prefix_committed", "snapshot_committed", "commit_shared", "match_anchored", "match_backed",
+    "match_complete", "conflict_unshared", "conflict_uncommitted", "commits_cover", "table_true",
+    "table_complete", "table_in_force", "latest_in_force", "anchor_ready", "successor_won",
+    "stale_succeeded", "successor_adjacent", "successor_met", "sent_exists", "later_uncommitted",
+    "electors_meet_confirmers", "elector_answered", "lease_exclusive",
+)  # fmt: skip
+"""The lemmas that need no induction: they follow from those that they cite."""
+
 BY_ACTION = {
     "on_append_entries": "indices_ordered match_anchored conflict_uncommitted",
     "on_append_reply": "replies_bounded",
@@ -36,6 +49,7 @@ MORE = {
     "elections/winners_informed": "well_formed winners wins_recorded acknowledged_kept",
     "on_vote_reply/winners_informed": "counted_votes grants_true acknowledged_voted",
     "finish_step/defined": "stored step_begun step_recordable",
+    "on_append_entries/acknowledged_exists": "commit_shared entries_originate",
     "on_append_entries/defined": "table_begins",
     "compact/snapshots_true": "table_begins",
     "restart/commit_true": "prefix_committed",
@@ -48,6 +62,11 @@ MORE = {
     "restart/log_backed": "prefix_from_creator entries_originate",
     "restart/acknowledged_kept": "leader_commits prefix_from_creator terms_sorted",
     "compact/leader_configured": "table_ends table_begins table_mirrors",
+    **{
+        f"{action}/{name}": "replies_echo starts_recorded"
+        for action in ("on_append_entries", "on_install_snapshot")
+        for name in ("later_committed", "later_acknowledged")
+    },
     "confirm/rounds_current": "rounds_sent",
     "read/stale_blocked": "stale_succeeded rounds_current rounds_sent lease_exclusive",
     "elections/succeeded_blocked": (
@@ -60,7 +79,9 @@ MORE = {
     "starts/later_acknowledged": "acknowledged_exists leader_current",
     "confirm/confirmations_recorded": "progress_echoed rounds_sent",
     "confirm/stale_blocked": "successor_met progress_echoed rounds_current",
-    "finish_step/reads_fresh": "stale_blocked pending_led",
+    "finish_step/reads_fresh": (
+        "stale_blocked pending_led step_begun step_recordable indices_ordered"
+    ),
     "finish_step/snapshots_intact": "snapshots_held snapshots_true",
     "restart/snapshots_intact": "snapshots_held snapshots_true",
 }
@@ -85,10 +106,15 @@ INSTEAD = {
     "any state/state_machine_safety": (
         "applied_committed chosen_kept prefix_complete one_term one_entry entries_originate"
     ),
+    "any state/commands_agree": "state_machine_safety",
+    "any state/only_accepted": "applied_committed created_accepted",
+    "any state/images_taken": "snapshots_intact",
+    "history_grows": "",
     "leader_append_only": "indices_ordered indices_ordered'",
     "match_backed/defined": "indices_ordered match_anchored",
     "on_append_entries/acknowledged_kept": (
-        "prefix_from_creator match_complete conflict_unshared entries_originate log_backed"
+        "prefix_from_creator match_complete conflict_unshared entries_originate log_backed "
+        "commit_shared one_term"
     ),
     "on_append_entries/commit_true": "appends_backed match_backed commits_cover",
     "on_append_entries/log_backed": (
@@ -115,10 +141,9 @@ def lemma_hints(protocol: type[Protocol]) -> dict[str, tuple[str, ...]]:
     hints = dict(INSTEAD)
     inductive = {"defined": "well_formed indices_ordered progress_true"}
     for name, method in methods_of(protocol, "invariant").items():
-        words = " ".join((method.__doc__ or "").split())
-        cited = " ".join(re.findall(r"`(\w+)`", words))
+        cited = " ".join(re.findall(r"`(\w+)`", method.__doc__ or ""))
         hints.setdefault(f"{name}/defined", DEFINED.get(name.partition("_")[0], "indices_ordered"))
-        if "other lemmas imply it" in words:
+        if name in IMPLIED:
             hints[f"any state/{name}"] = cited
         else:
             inductive[name] = cited

@@ -30,16 +30,18 @@ from ....impl.raft import (
     membership,
     placed,
     reads,
+    replication,
     requests,
     server,
     snapshots,
 )
 from ....spec.lang import Sort, SubsetOf
 from ....spec.lang.instantiation import instantiate
+from ..service.sorts import Call
 
 __all__ = [
     "Choices", "ChunkTable", "Command", "Configuration", "Configurations", "Data", "Entry", "Group",
-    "Id", "Log", "Everyone", "ReadName", "Shape", "Spans", "Value", "core",
+    "Id", "Log", "Everyone", "ReadName", "Shape", "Spans", "core",
 ]  # fmt: skip
 
 
@@ -51,12 +53,8 @@ class Group(SubsetOf[Id]):
     """The founders, or voters that an administrator asks for. Groups need not overlap."""
 
 
-class Value(Sort):
-    """The bytes of a command."""
-
-
 class Command(Struct, frozen=True):
-    value: Value
+    call: Call
 
 
 class ReadName(Struct, frozen=True):
@@ -78,7 +76,8 @@ ChunkTable = tuple[tuple[tuple[tuple[tuple[Spans, int], ...], ...], ...], ...]
 
 
 class Choices(Struct, frozen=True):
-    """What the host and the contracts leave open in a server's next action."""
+    """What the host and the contracts leave open in a server's next action. The instance's
+    ``Server`` has them as a further field, which the core's own code cannot name."""
 
     members: tuple[Id, ...] = ()
     """The servers that it addresses."""
@@ -97,8 +96,8 @@ class Choices(Struct, frozen=True):
     image: int = 0
     size: int = 0
     """Its next snapshot."""
-    now: int = 0
-    """Its clock."""
+    origin: int = 0
+    """What its clock shows at time 0, if it is set now."""
     hint: int = 0
     """The index to which it backtracks."""
 
@@ -179,7 +178,7 @@ def with_changes(c: Configuration, changes: tuple[Group, ...]) -> Configuration 
 
 def reached_by_quorum(s: core.Server, by: dict[Id, int]) -> int:
     """The median is a number that a quorum has reached, or 0."""
-    n, backers = s.log.choices.reached, s.log.choices.backers
+    n, backers = s.choices.reached, s.choices.backers
     is_reached = len(backers) > 0 and all(a in by and by[a] >= n for a in backers)
     return n if is_reached and s.configuration.quorum(backers) else 0
 
@@ -255,7 +254,6 @@ class Log(Struct, frozen=True):
 
     base: int = 0
     slots: tuple[Entry, ...] = (GONE,)
-    choices: Choices = Choices()
 
     last_term = real_log.Log.last_term
     term_at = real_log.Log.term_at
@@ -279,23 +277,6 @@ class Log(Struct, frozen=True):
         assert m <= n or (self.base <= n and m <= self.last_index)
         return self.slots[n + 1 : m + 1]
 
-    def spans_after(self, n: int) -> tuple[tuple[int, int], ...]:
-        assert self.base <= n
-        return self.choices.cuts[n] if n < len(self.choices.cuts) else ()
-
-    def batch(self, n: int, span: tuple[int, int]) -> tuple[int, tuple[Entry, ...]]:
-        before, end = span if n <= span[0] <= span[1] <= self.last_index else (n, n)
-        return before, tuple(self.slots[i] for i in range(before + 1, end + 1))
-
-    def batches(
-        self, n: int, count: int, most: int, most_bytes: int
-    ) -> tuple[tuple[int, tuple[Entry, ...]], ...]:
-        return tuple(self.batch(n, span) for span in self.spans_after(n)[: max(0, count)])
-
-    def after(self, n: int, most: int, most_bytes: int) -> tuple[Entry, ...]:
-        spans = self.spans_after(n)
-        return self.batch(n, (n, spans[0][1] if spans else n))[1]
-
     def with_entries(self, n: int, new: tuple[Entry, ...]) -> Log:
         assert self.base <= n <= self.last_index
         return replace(self, slots=self.slots[: n + 1] + new)
@@ -307,8 +288,28 @@ class Log(Struct, frozen=True):
             return replace(self, base=n)
         return replace(self, base=n, slots=tuple(Entry(term, None) for _ in range(n + 1)))
 
-    def last_up_to(self, n: int, term: int) -> int:
-        return min(n, self.last_index, max(self.base, self.choices.hint))
+
+def spans_after(s: core.Server, n: int) -> tuple[tuple[int, int], ...]:
+    assert s.log.base <= n
+    return s.choices.cuts[n] if n < len(s.choices.cuts) else ()
+
+
+def batch(log: Log, n: int, span: tuple[int, int]) -> tuple[int, tuple[Entry, ...]]:
+    before, end = span if n <= span[0] <= span[1] <= log.last_index else (n, n)
+    return before, tuple(log.slots[i] for i in range(before + 1, end + 1))
+
+
+def next_batches(s: core.Server, n: int, count: int) -> tuple[tuple[int, tuple[Entry, ...]], ...]:
+    return tuple(batch(s.log, n, span) for span in spans_after(s, n)[: max(0, count)])
+
+
+def next_entries(s: core.Server, n: int) -> tuple[Entry, ...]:
+    spans = spans_after(s, n)
+    return batch(s.log, n, (n, spans[0][1] if spans else n))[1]
+
+
+def backtrack(s: core.Server, n: int, term: int) -> int:
+    return min(n, s.log.last_index, max(s.log.base, s.choices.hint))
 
 
 def changed_after(old: Log, new: Log) -> int | None:
@@ -333,7 +334,7 @@ def next_chunks(
     s: core.Server, sending: core.Sending, anyway: bool, paused: bool
 ) -> tuple[tuple[tuple[int, Data], ...], int]:
     """Any parts of the snapshot, each with its offset."""
-    data, table = sending.snapshot.data, s.log.choices.chunks
+    data, table = sending.snapshot.data, s.choices.chunks
     i, j, k = sending.snapshot.index, sending.arrived, sending.sent
     mode = 2 if anyway else 1 if paused else 0
     is_listed = 0 <= i < len(table) and 0 <= j < len(table[i]) and 0 <= k < len(table[i][j])
@@ -358,16 +359,16 @@ def join_chunks(incoming: core.Incoming) -> Data:
 
 # ------------------------------------------------------------------- what only progress needs
 def members(s: core.Server) -> tuple[Id, ...]:
-    return s.log.choices.members
+    return s.choices.members
 
 
 def may_stand(s: core.Server) -> bool:
-    return s.log.choices.stands
+    return s.choices.stands
 
 
 def still_pending(s: core.Server) -> tuple[core.Pending, ...]:
     pending = s.reads.pending
-    return tuple(pending[i if 0 <= i < len(pending) else 0] for i in s.log.choices.waiting)
+    return tuple(pending[i if 0 <= i < len(pending) else 0] for i in s.choices.waiting)
 
 
 def named(*contracts: Any) -> dict[str, Any]:
@@ -386,6 +387,7 @@ SUBSTITUTIONS: dict[ModuleType, dict[str, Any]] = {
     requests: {"Change": Group, "ReadName": ReadName},
     server: named(members, reached_by_quorum),
     snapshots: named(size_of, next_chunks, add_snapshot_chunk, join_chunks),
+    replication: named(next_entries, next_batches, backtrack),
     elections: named(may_stand),
     reads: named(still_pending),
     membership: named(with_changes),
@@ -403,6 +405,7 @@ _instances = instantiate(
     host,
     *(import_module(f"{raft.__name__}.{name}") for name in MODULES),
     without=("Config.__post_init__",),
+    adding={"Server.choices": Choices()},
     replacing=SUBSTITUTIONS,
 )
 core: Any = ModuleType("core", "The names that these modules define.")

@@ -1,9 +1,10 @@
 """The ghost state and the lemmas for reads under a lease.
 
 A server that answers a round helps to elect nobody for an election timeout, unless the leader hands
-over. So a successor that is elected in that time has no such elector. But a confirmed round was
-answered by a quorum, and so was the round of each later entry that is committed. One of those two
-quorums is recent enough to intersect the successor's.
+over. By the bound on drift, the leader's clock counts a whole lease in that time. So a successor
+that is elected during the lease has no such elector. But a confirmed round was answered by a
+quorum, and so was the round of each later entry that is committed. One of those two quorums is
+recent enough to intersect the successor's.
 """
 
 # The core's instance exists only at run time, so type checkers cannot read its classes as types.
@@ -13,7 +14,7 @@ quorums is recent enough to intersect the successor's.
 from __future__ import annotations
 
 from ....spec.lang import Set, action, invariant, record
-from .cluster import Role
+from .cluster import ConfigFields, Role
 from .ghosts import end_of
 from .instance import Configuration, Group, Id, core
 from .reads import ReadLemmas
@@ -22,8 +23,10 @@ from .servers import term_in
 
 @record
 class Start:
-    """A leader has begun a round at this time, when its log ended at ``last_index``."""
+    """A leader has begun a round at this time of its clock, when its log ended at
+    ``last_index``."""
 
+    leader: Id
     term: int
     round: int
     time: int
@@ -50,8 +53,8 @@ class LeaseLemmas(ReadLemmas):
     handed_over: Set[int]
     """The terms in which a leadership transfer has begun."""
 
-    def init(self, founders: Group, anyone: Id) -> None:
-        super().init(founders, anyone)
+    def init(self, founders: Group, anyone: Id, x: ConfigFields) -> None:
+        super().init(founders, anyone, x)
         self.starts = Set()
         self.confirmations = Set()
         self.confirmers = Set()
@@ -60,7 +63,8 @@ class LeaseLemmas(ReadLemmas):
     # ----------------------------------------------------------------------------- ghost code
     def note_start(self, node: Id, s: core.Server) -> None:
         if self.reads(node).round > s.reads.round:
-            self.starts.add(Start(s.term, s.reads.round + 1, self.clock, s.log.last_index))
+            now = self.clocks[node]
+            self.starts.add(Start(node, s.term, s.reads.round + 1, now, s.log.last_index))
 
     @action
     def read(self, node: Id) -> None:
@@ -79,9 +83,9 @@ class LeaseLemmas(ReadLemmas):
         s = self.servers[node]
         super().confirm(node)
         if self.reads(node).confirmed > max(0, s.reads.confirmed):
-            n = s.log.choices.reached
+            n = s.choices.reached
             self.confirmations.add(Confirmation(s.term, n, s.log.last_index, s.configuration))
-            for a in s.log.choices.backers:
+            for a in s.choices.backers:
                 self.confirmers.add((s.term, n, a))
 
     @action
@@ -99,28 +103,25 @@ class LeaseLemmas(ReadLemmas):
 
     def binds(self, x: Start) -> bool:
         """Whether the servers that have answered a round must still wait."""
-        is_recent = self.timely and self.clock < x.time + self.election_ticks
-        return self.lease_ticks != 0 and is_recent and x.term not in self.handed_over
+        is_recent = self.timely and self.clocks[x.leader] < x.time + self.longest_lease
+        return self.longest_lease != 0 and is_recent and x.term not in self.handed_over
 
     def is_last(self, term: int) -> bool:
         return all(u <= term for u in self.terms)
 
     def has_recorded_lease(self, a: Id) -> bool:
-        reads, term = self.reads(a), self.term(a)
+        reads, term, origin = self.reads(a), self.term(a), self.origins[a]
+        own = {x for x in self.starts if x.leader == a and x.term == term}
         return (
             reads.lease is None
-            or any(
-                x.term == term and x.time >= reads.lease and x.round <= reads.confirmed
-                for x in self.starts
-            )
+            or any(origin + x.time >= reads.lease and x.round <= reads.confirmed for x in own)
         ) and all(
-            any(x.term == term and x.round <= r and x.time >= time for x in self.starts)
-            for r, time in reads.begun
+            any(x.round <= r and origin + x.time >= time for x in own) for r, time in reads.begun
         )
 
     def is_leased(self, a: Id) -> bool:
-        lease = self.reads(a).lease
-        return self.leads(a) and lease is not None and 0 <= self.clock - lease < self.lease_ticks
+        lease, ticks = self.reads(a).lease, self.servers[a].config.lease_ticks
+        return self.leads(a) and lease is not None and 0 <= self.now(a) - lease < ticks
 
     # ------------------------------------------------------------------------------ transfers
     @invariant
@@ -182,7 +183,7 @@ class LeaseLemmas(ReadLemmas):
         return all(
             (x.term, x.round) in self.rounds
             and x.round > 0
-            and x.time <= self.clock
+            and x.time <= self.clocks[x.leader]
             and self.has(x.term, x.last_index, x.term)
             for x in self.starts
         )
@@ -197,7 +198,7 @@ class LeaseLemmas(ReadLemmas):
 
     @invariant
     def answerers_loyal(self) -> bool:
-        """Until an election timeout after a round began, a server that has answered it stays a
+        """For the length of a lease after a round began, a server that has answered it stays a
         follower and votes in no later term, unless its leader hands over or is succeeded.
 
         Holds because answering and restarting both set its election timer, and it ignores
@@ -207,7 +208,7 @@ class LeaseLemmas(ReadLemmas):
         return all(
             self.servers[a].recent
             and self.servers[a].role is Role.FOLLOWER
-            and self.due[a] >= x.time + self.election_ticks
+            and self.due[a, x.leader] >= x.time + self.longest_lease
             and all(u <= t for b, u, _ in self.votes if b == a)
             for x in self.starts
             if self.binds(x) and self.is_last(x.term)
@@ -217,8 +218,8 @@ class LeaseLemmas(ReadLemmas):
 
     @invariant
     def succeeded_blocked(self) -> bool:
-        """If a leader that does not hand over is succeeded within an election timeout after a round
-        began, some successor has no elector that answered the round.
+        """If a leader that does not hand over is succeeded within the length of a lease after a
+        round began, some successor has no elector that answered the round.
 
         Holds because the servers that answered do not vote yet, and those that voted no longer
         answer. This uses `electors_voted` and `votes_remembered`.

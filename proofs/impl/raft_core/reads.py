@@ -165,11 +165,11 @@ class ReadLemmas(SnapshotLemmas):
         `adjacent_overlap` and `electors_quorum`.
         """
         return all(
-            any(b in self.log(a).choices.backers for b in self.electors_of(w))
+            any(b in self.servers[a].choices.backers for b in self.electors_of(w))
             for a in Id
             if self.running == a
             and self.leads(a)
-            and self.servers[a].configuration.quorum(self.log(a).choices.backers)
+            and self.servers[a].configuration.quorum(self.servers[a].choices.backers)
             for w in self.wins
             if w.last_term <= self.term(a) < w.term
         )

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 from ....spec.lang import invariant
-from .cluster import Role
+from .cluster import Role, call_in
 from .ghosts import end_of
 from .history import HistoryLemmas
 from .instance import (
@@ -75,14 +75,7 @@ class ServerLemmas(HistoryLemmas):
 
     def is_well_formed(self, a: Id) -> bool:
         s = self.servers[a]
-        return (
-            s.me == a
-            and s.term >= 0
-            and s.config.keep_entries == self.keep_entries
-            and s.config.lease_ticks == self.lease_ticks
-            and s.config.election_ticks == self.election_ticks
-            and s.config.check_quorum == self.check_quorum
-        )
+        return s.me == a and s.term >= 0 and self.allows(s.config)
 
     def is_committed_snapshot(self, sending: core.Sending | None, by: int) -> bool:
         return sending is None or self.is_committed(
@@ -96,9 +89,9 @@ class ServerLemmas(HistoryLemmas):
     # ------------------------------------------------------------------------------- the disk
     @invariant
     def well_formed(self) -> bool:
-        """A server keeps its identity and settings.
+        """A server keeps its identity, and has valid settings.
 
-        Holds because no handler changes them, and a restart rebuilds the server with the same ones
+        Holds because no handler changes them, and a restart rebuilds the server from its disk
         (`stored`).
         """
         return all(self.is_well_formed(a) for a in Id)
@@ -307,7 +300,7 @@ class ServerLemmas(HistoryLemmas):
 
         Holds because other lemmas imply it: every entry of its log is. This uses `log_backed`.
         """
-        return all(self.is_backed(a, self.log(a).choices.reached) for a in Id)
+        return all(self.is_backed(a, self.servers[a].choices.reached) for a in Id)
 
     def is_backed(self, a: Id, i: int) -> bool:
         is_kept = self.log(a).base <= i <= self.last_index(a)
@@ -714,3 +707,11 @@ class ServerLemmas(HistoryLemmas):
         ) and all(
             any(i <= j and self.has(u, i, t) for u, j in self.chosen) for i, t, _ in self.restored
         )
+
+    @invariant
+    def created_accepted(self) -> bool:
+        """A leader creates an entry only for a command that it accepts.
+
+        Holds because the handler either rejects the command or appends it.
+        """
+        return all(call_in(x) is None or call_in(x) in self.accepted for _, x in self.created)

@@ -21,13 +21,11 @@ def test_the_servers_lease_fits_the_documented_rate_and_the_proofs_assumption():
 
 
 @pytest.mark.parametrize(("margin", "is_safe"), [(2, True), (0, False)])
-def test_a_servers_guards_imply_those_on_the_reference_clock(margin, is_safe):
+def test_the_documented_rate_implies_the_assumption_of_the_cores_proof(margin, is_safe):
     """A rounded clock measures a duration with an error of less than one of its ticks."""
-    election, lease, ticks, quarters = z3.Ints("election lease ticks quarters")
-    local, reference = z3.Reals("local reference")
+    election, lease, timer, counted = z3.Ints("election lease timer counted")
+    own, other = z3.Reals("own other")
     solver = z3.Solver()
-    solver.add(5 * lease <= 4 * (election - margin), 4 * reference <= 5 * local, local <= reference)
-    solver.add(z3.Abs(ticks - local) < 1, z3.Abs(quarters - 4 * reference) < 1)
-    votes_early = z3.And(ticks >= election, quarters < 4 * (election - 1))
-    reads_late = z3.And(ticks < lease, quarters >= 4 * (election - 2) + 1)
-    assert solver.check(z3.Or(votes_early, reads_late)) == (z3.unsat if is_safe else z3.sat)
+    solver.add(5 * lease <= 4 * (election - margin), 4 * own <= 5 * other)
+    solver.add(z3.Abs(timer - own) < 1, z3.Abs(counted - other) < 1)
+    assert solver.check(timer >= election, counted < lease) == (z3.unsat if is_safe else z3.sat)

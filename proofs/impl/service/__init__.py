@@ -1,0 +1,1 @@
+"""The service that clients see, and its proof over any replicated log."""

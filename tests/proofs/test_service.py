@@ -1,0 +1,125 @@
+"""The hosts of a replicated log refine the service, and do not with a bug in the sessions."""
+
+import inspect
+from random import Random
+
+import pytest
+
+from ballotproof.impl.raft import sessions
+from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.commands.proof_runs import make_target_to_proofs_resolver
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.obligations.refinement import add_refinement_obligations
+from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
+from ballotproof.model_check.runs.options import Options
+from ballotproof.model_check.runs.proving.prove import prove
+from ballotproof.proofs.impl import raft
+from ballotproof.proofs.impl.paxos import multi
+from ballotproof.proofs.impl.service import hosts, instance, lemmas, specification
+from ballotproof.proofs.impl.service.contract_tests import same_outcomes
+from ballotproof.proofs.impl.service.replicated_log import ReplicatedLog
+from ballotproof.proofs.impl.service.sorts import Call, Command, Host, Query, Response, State
+from ballotproof.spec.lang.instantiation import instantiate
+from ballotproof.spec.lang.proof import properties_except
+from ballotproof.spec.lang.protocol import Disabled
+
+from .changed_files import edit
+
+
+@pytest.mark.slow
+def test_the_service_is_proved():
+    result = prove(lemmas.SERVICE, ProverSettings(), cache=False)
+    assert result.code is ExitCode.HOLDS
+    assert "refines Service" in str(result.scope)
+    assert result.validated.states
+    assert instance.sessions.apply.__code__ == sessions.apply.__code__
+
+
+@pytest.mark.parametrize("module", [raft, multi])
+def test_each_core_proves_the_very_properties_that_the_hosts_assume(module):
+    core = module.PROOFS[0]
+    assert lemmas.SERVICE in module.PROOFS
+    assert all(x.slow and x.goals is None for x in module.PROOFS)  # so all of it is always proved
+    for name in properties_except(ReplicatedLog):
+        codes = {getattr(x, name).__code__ for x in (ReplicatedLog, core.of, hosts.Hosts)}
+        assert len(codes) == 1
+
+
+@pytest.mark.parametrize(
+    ("cell", "proof"), [("on_append_reply", "any size"), ("apply_open/service_step", "service")]
+)
+def test_a_cell_selects_the_proof_that_has_it(cell, proof):
+    lookup = make_target_to_proofs_resolver(Options(targets=("impl.raft",), cells=(cell,)))
+    assert [x.proof.name for x in lookup("impl.raft")] == [proof]
+
+
+def test_a_retry_and_a_read_are_answered():
+    """The theorem is not vacuous: the model runs in plain Python, on a counter modulo 2."""
+    with lemmas.SERVICE.instances[0].universe():
+        (a, b), (q,), (do,), calls = Host, Query, Command, list(Call)
+        model = hosts.Hosts.__new__(hosts.Hosts)
+        model.init()
+        asked = instance.sessions.Perform(1, 1, 1, do)
+        for c, operation in zip(calls, (instance.sessions.Open(), asked, asked), strict=True):
+            model.call(c, operation)
+        for x in sorted(model.additions, key=lambda x: len(x[2]))[:4]:
+            model.replicate(x)
+        model.apply_open(a, calls[0])
+        for c in calls[1:]:
+            model.apply_perform(a, c, asked)
+        told = {x for c, x in model.outcomes if c in calls[1:]}
+        assert told == {instance.sessions.Answered(min(Response, key=str), x) for x in (0, 1)}
+        model.apply_nothing(a)
+        model.begin_read(q)
+        with pytest.raises(Disabled):
+            model.end_read(q, b)
+        model.end_read(q, a)
+        assert list(model.seen) == [(q, list(State)[1])]
+
+
+BUGS = {
+    "a late retry runs again": (
+        "asked.sequence < session.answered:", "asked.sequence < session.answered - 1:",
+        "apply_perform/service_step",
+    ),
+    "a retry gets a stale reply": (
+        "Answered(responses[place][1],", "Answered(responses[0][1],", "apply_perform/service_step"
+    ),
+    "an acknowledgement is forgotten": (
+        "max(answered, session.answered)", "max(answered, 1)", "apply_perform/service_step"
+    ),
+    "a closed session stays": ("table.without(name),", "table,", "apply_close/sessions_open"),
+    "a session is shared": ("Opened(index)", "Opened(index - 1)", "apply_open/service_step"),
+}  # fmt: skip
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("old", "new", "obligation"), BUGS.values(), ids=BUGS)
+def test_a_bug_leaves_its_obligation_open(old, new, obligation, monkeypatch, tmp_path):
+    text = inspect.getsource(sessions)
+    assert text.count(old) == 1
+    edit(sessions, text.replace(old, new), tmp_path, monkeypatch)
+    proof = instantiate(instance, specification, hosts, lemmas)[-1].SERVICE
+    conditions = add_refinement_obligations(generate_obligations(proof))
+    (cell,) = conditions.select_obligations([obligation])
+    result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell)
+    assert result.status is ProofStatus.UNKNOWN
+
+
+def without_responses(table, saved=sessions.saved):
+    bare = (sessions.Session(x.name, x.used, x.answered) for x in table.open)
+    return saved(sessions.Sessions(table.most, tuple(bare)))
+
+
+@pytest.mark.parametrize(
+    ("name", "wrong"),
+    [
+        ("saved", without_responses),
+        ("run", lambda machine, *given: (machine(*given), machine(*given))[0]),
+        ("_name", lambda x: x.used),
+    ],
+)
+def test_a_bug_in_unread_code_fails_the_contract_test(name, wrong, monkeypatch):
+    monkeypatch.setattr(sessions, name, wrong)
+    with pytest.raises(AssertionError, match=r"not restored|in the proved model"):
+        list(map(same_outcomes, map(Random, range(20))))
