@@ -39,6 +39,9 @@ __all__ = [
 
 NO_MESSAGES: tuple[Message, ...] = ()
 
+Batch = tuple[Index, tuple[Entry, ...]]
+"""The entries of one message, after the index before them."""
+
 
 # ---------------------------------------------------------------------------------- leaders
 def propose(s: Server, asked: Propose) -> tuple[Server, Effects]:
@@ -98,10 +101,9 @@ def next_entries(s: Server, prev: Index) -> tuple[Entry, ...]:
     return s.log.after(prev, s.config.most_entries, s.config.most_bytes)
 
 
-def next_batches(s: Server, prev: Index, count: int) -> list[tuple[Index, tuple[Entry, ...]]]:
-    """Return the entries for some messages, each after the index before them. In the proof, a
-    contract stands for it."""
-    return s.log.batches(prev, count, s.config.most_entries, s.config.most_bytes)
+def next_batches(s: Server, prev: Index, count: int) -> tuple[Batch, ...]:
+    """Return the entries for some messages. In the proof, a contract stands for it."""
+    return tuple(s.log.batches(prev, count, s.config.most_entries, s.config.most_bytes))
 
 
 def build_append_entries(s: Server, prev: Index, entries: tuple[Entry, ...]) -> AppendEntries:
