@@ -23,16 +23,17 @@ from ...model_check.observed.history.linearize import (
 )
 from ...model_check.observed.history.objects import KEY_VALUE
 from ...model_check.observed.history.operation import History, Operation
-from ..host.simulator.faults import Item
+from ..host.simulator.faults import Call, Crash, Cut, Item
 from ..host.simulator.minimise import minimise
 from ..host.simulator.paxos import PaxosProgram
 from ..host.simulator.random_decisions import Decision
-from ..host.simulator.runs import KINDS, Run, run_of
+from ..host.simulator.runs import KINDS, LASTING, Run, lasting, run_of
 from ..host.simulator.simulator import Result, Simulator
 
-__all__ = ["history_of", "judged", "smallest", "stuck", "unsettled"]
+__all__ = ["history_of", "judged", "smallest", "stalled", "stuck", "unsettled"]
 
 LAST_LINES = 40
+NO_PROGRESS = "no progress"
 
 
 def history_of(result: Result) -> History:
@@ -82,6 +83,16 @@ def stuck(run: Run) -> str | None:
     return f"servers {behind} stay behind" if behind else None
 
 
+def stalled(run: Run) -> tuple[Result, str | None]:
+    """Like :func:`judged`, and require answers to all late calls of a run with lasting faults."""
+    result, wrong = judged(run)
+    calls = sum(isinstance(x, Call) and x.client == 99 for x in run.plan)
+    answered = sum(op.client % 1000 == 99 and op.returned is not None for op in result.history)
+    if wrong is None and answered < calls:
+        wrong = f"{NO_PROGRESS}: {answered} of {calls} late calls are answered"
+    return result, wrong
+
+
 def unsettled(run: Run) -> str | None:
     """Report if a calm run ends in a joint configuration that should have been left automatically.
 
@@ -117,8 +128,21 @@ def smallest(run: Run, most_tries: int = 1000) -> tuple[Run, str]:
 @click.option("--kind", type=int, help="Only runs of this kind, 0 and up.")
 @click.option("--resume", type=click.Path(path_type=Path), help="A file that records the progress.")
 @click.option("--journal", is_flag=True, help="Print each run step by step.")
-def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: bool) -> None:
+@click.option(
+    "--lasting", "is_lasting", is_flag=True, help="Require commits while a minority stays broken."
+)
+def main(
+    first: int,
+    runs: int,
+    kind: int | None,
+    resume: Path | None,
+    journal: bool,
+    is_lasting: bool = False,
+) -> None:
     """Simulate clusters under fault injection, with one run for each seed."""
+    kinds, make = (LASTING, lasting) if is_lasting else (KINDS, run_of)
+    if kind is not None and not -len(kinds) <= kind < len(kinds):
+        raise click.BadParameter(f"the kinds are 0 to {len(kinds) - 1}", param_hint="--kind")
     if resume is not None and resume.exists():
         first = int(resume.read_text(encoding="utf-8"))
         click.echo(f"going on with run {first}")
@@ -127,12 +151,14 @@ def main(first: int, runs: int, kind: int | None, resume: Path | None, journal: 
     seen: Counter[str] = Counter()
     faults: Counter[str] = Counter()
     for seed in range(first, first + runs):
-        run = run_of(seed, None if kind is None else KINDS[kind])
+        run = make(seed, None if kind is None else kinds[kind])
         if journal:
             for line in run.run(journal=True).journal or ():
                 click.echo(line)
-        result, wrong = judged(run)
+        result, wrong = (stalled if is_lasting else judged)(run)
         faults.update(result.faults)
+        if wrong is not None and wrong.startswith(NO_PROGRESS):
+            print_stall_and_exit(run, wrong)
         if wrong is not None:
             click.echo(format_disk_fault_summary(seed - first + 1, faults, int(result.lost)))
             print_minimised_failure_and_exit(run, wrong)
@@ -157,6 +183,20 @@ def format_disk_fault_summary(runs: int, faults: Counter[str], losses: int) -> s
     """Summarise the injected disk faults, and how often a store lost acknowledged data."""
     each = ", ".join(f"{count:,} {what}" for what, count in sorted(faults.items())) or "none"
     return f"disks: {runs:,} runs, {faults.total():,} faults ({each}), {losses} losses"
+
+
+def print_stall_and_exit(run: Run, wrong: str) -> None:
+    """Print the lasting faults of a run without progress and its end, and exit with code 13."""
+    click.echo(f"run {run.seed} ({run.kind.name}): {wrong}")
+    for x in run.plan:
+        if isinstance(x, Crash) and x.down > run.kind.dose.ticks:
+            click.echo(f"  from tick {x.at} on, server {x.node} is down")
+        elif isinstance(x, Cut) and x.until > run.kind.dose.ticks:
+            click.echo(f"  from tick {x.at} on, {[*x.senders]} cannot send to {[*x.receivers]}")
+    told = run.run(journal=True).journal or []
+    click.echo(f"its last {min(len(told), LAST_LINES)} of {len(told)} events:")
+    click.echo("\n".join(told[-LAST_LINES:]))
+    raise SystemExit(13)
 
 
 def print_minimised_failure_and_exit(run: Run, wrong: str) -> None:

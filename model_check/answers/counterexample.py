@@ -121,6 +121,8 @@ class Behaviour:
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]
         lines += [indent + line for line in self.notation.format_whole_state(self.initial)]
+        if self.loop == 0 and self.steps:
+            lines.append(indent + paint("action", "the cycle starts here"))
         before = self.initial
         for number, step in enumerate(self.steps, start=1):
             place = step.place
@@ -128,6 +130,12 @@ class Behaviour:
             lines.append(f"  {number:>{width}}  {paint('action', step.call())}{where}")
             changed = self.notation.differences(before, step.state) or ["(nothing changes)"]
             lines += [indent + _colour_diff_line(line, paint) for line in changed]
+            if number == self.loop:
+                mark = (
+                    "it stops in this state:" if self.stops else "the cycle starts in this state:"
+                )
+                lines.append(indent + paint("action", mark))
+                lines += [f"{indent}  {x}" for x in self.notation.format_whole_state(step.state)]
             before = step.state
         if self.loop is not None:
             lines.append(indent + paint("action", self.for_ever()))
@@ -227,6 +235,8 @@ class Counterexample:
                 )
             case PropertyKind.DEADLOCK:
                 head = f"nothing can happen any more {after}"
+            case PropertyKind.LIVENESS if self.cycle is None:
+                head = f"the goal of {claim.name} is out of reach {after}"
             case PropertyKind.LIVENESS:
                 head = f"{claim.name} is false of this behaviour"
             case PropertyKind.REACHABLE:

@@ -110,12 +110,18 @@ def instance_bounds_of(
         integers=model.integers,
         constraints=tuple(methods_of(model.protocol, "constraint")),
         ignored=tuple(ignored),
-        fairness=tuple(map(str, model.fairness)) if liveness_property_names(model) else (),
+        fairness=_describe_assumptions(model) if liveness_property_names(model) else (),
         only=None if model.properties is None else tuple(model.properties),
         never_restarted=not model.restarts and can_restart(model.protocol),
         restrictions=(*(f"{name} has size {size}" for name, size in fixed.items()), *conditions),
         deadlock=model.deadlock,
     )
+
+
+def _describe_assumptions(model: Model) -> tuple[str, ...]:
+    from ..explore.environment import Environment  # noqa: PLC0415  # only for liveness
+
+    return Environment(model).describe()
 
 
 def describe_fairness(assumed: Iterable[str]) -> list[str]:
@@ -128,7 +134,7 @@ def describe_fairness(assumed: Iterable[str]) -> list[str]:
     for text in assumed:
         kind, _, subject = text.partition(" of ")
         kinds.setdefault(kind, []).append(subject)
-    return [f"{kind} of {', '.join(subjects)}" for kind, subjects in kinds.items()]
+    return [f"{kind} of {', '.join(x)}" if any(x) else kind for kind, x in kinds.items()]
 
 
 def liveness_property_names(model: Model) -> list[str]:

@@ -37,6 +37,7 @@ from ... import __version__
 from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import action_parameters, map_keys, node_sort
 from ...spec.lang.fairness import Fairness, Strength
+from ...spec.lang.fault_assumptions import FaultAssumption, Kind
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import FifoNetwork, Network, SetNetwork
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
@@ -68,11 +69,14 @@ NONE = {"tag": "None", "value": {"#tup": []}}
 
 
 class FairnessMeta(msgspec.Struct, omit_defaults=True):
-    """A fairness assumption: ``weak`` or ``strong``, its actions, and its quantified parameters."""
+    """A fairness assumption: ``weak`` or ``strong``, its actions, and its quantified parameters.
+    For an assumption on faults, ``strength`` is its kind and ``actions`` are its methods."""
 
     strength: str
     actions: list[str]
     each: list[str] = []
+    nodes: str = ""
+    down: int | None = None
 
 
 class TraceMetadata(msgspec.Struct, rename="kebab", omit_defaults=True, kw_only=True):
@@ -232,10 +236,7 @@ class ItfCodec:
             constants=constants,
             network=format_network(model.network),
             restarts=getattr(self.protocol, "max_crashes", model.restarts),
-            fairness=[
-                FairnessMeta(f.strength.value, list(f.actions), list(f.each))
-                for f in model.fairness
-            ],
+            fairness=[_encode_fairness(f) for f in model.fairness],
             engine=engine,
             seed=seed,
             tool=f"ballotproof {__version__}",
@@ -559,8 +560,17 @@ def model_from_meta(meta: TraceMetadata, protocol: type[Protocol]) -> Model:
     return model
 
 
+def _encode_fairness(assumed: Fairness) -> FairnessMeta:
+    if isinstance(assumed, FaultAssumption):
+        return FairnessMeta(assumed.kind.value, [*assumed.methods], [], assumed.nodes, assumed.down)
+    return FairnessMeta(assumed.strength.value, list(assumed.actions), list(assumed.each))
+
+
 def _decode_fairness(said: FairnessMeta) -> Fairness:
     """Decode a fairness assumption. **Errors** UsageError."""
+    if said.strength in [x.value for x in Kind]:
+        own = Kind(said.strength), tuple(said.actions), said.nodes, said.down
+        return FaultAssumption(Strength.WEAK, (), (), (), *own)
     known = {s.value: s for s in Strength}
     if said.strength not in known:
         raise UsageError(f"#meta.fairness: there is no {said.strength!r} fairness")

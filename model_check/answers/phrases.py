@@ -53,6 +53,8 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
             return "the solver gave up"
         case StopReason.CONSTRAINT:
             return "no behaviour within the constraints violates liveness; others were not explored"
+        case StopReason.RECOVERY:
+            return f"a goal was not reached within {evidence.stopped_by} after faults end"
         case StopReason.VIEW:
             return "liveness is undecided, because VIEW merges distinct states"
         case StopReason.NOTHING:

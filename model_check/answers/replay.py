@@ -9,14 +9,18 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache
+from typing import TYPE_CHECKING, cast
 
 from ...spec.lang import execute
 from ...spec.lang.classes import dataclass
 from ...spec.lang.execute import Execution, Snapshot
+from ...spec.lang.fault_assumptions import Kind
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Disabled
 from ..discovery.system_loading import Engine, build_transition_system
+from ..explore.environment import Environment, Events
+from ..explore.fair_loss import judge_lasso
 from ..explore.fairness import fairness_assumptions, fairness_statuses_of_lasso
 from ..explore.predicate_liveness import lasso_violates
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
@@ -26,6 +30,9 @@ from .ansi_colours import PLAIN, Colouriser
 from .counterexample import Behaviour, State, Step
 from .state_diff import differences
 from .value_formatting import render_call
+
+if TYPE_CHECKING:
+    from ..backends.plain_python import PlainPythonSystem
 
 __all__ = ["Replay", "ReplayedState", "replay"]
 
@@ -139,10 +146,7 @@ class _Replayer:
         pairs = zip(behaviour.steps, snapshots[1:], strict=True)
         steps = (Transition(s.action, tuple(s.arguments.values()), t) for s, t in pairs)
         path = Path(snapshots[0], tuple(steps))
-        accounts = fairness_statuses_of_lasso(
-            self.system, fairness_assumptions(self.model), path, loop
-        )
-        unfair = [a.demand.text for a in accounts if not a.is_fair]
+        unfair = self.find_unmet_assumptions(path, loop)
         broken = [
             ViolatedProperty(PropertyKind.LIVENESS, name)
             for name in ([] if unfair else self.claims.liveness)
@@ -152,6 +156,22 @@ class _Replayer:
             )
         ]
         return Replay(tuple(states), tuple(broken), tuple(dict.fromkeys(unfair)))
+
+    def find_unmet_assumptions(self, path: Path, loop: int) -> list[str]:
+        environment = Environment(self.model)
+        if environment.is_plain:
+            assumed = fairness_assumptions(self.model)
+            accounts = fairness_statuses_of_lasso(self.system, assumed, path, loop)
+            return [a.demand.text for a in accounts if not a.is_fair]
+        if environment.has(Kind.RANDOM_TIMING):
+            return ["random timing, under which no cycle is a counterexample"]
+        from ..backends.traffic import PlainTraffic  # noqa: PLC0415  # loads the interpreter
+
+        system = cast("PlainPythonSystem", self.system)
+        sorts = [*system.universe.elements.values()]
+        events = Events(system, PlainTraffic(system, environment), environment, sorts)
+        fairness, unmet = judge_lasso(events, path, loop)
+        return sorted(map(fairness.name_assumption, unmet))
 
     def to_snapshot(self, state: State, restarts: int) -> Snapshot:
         execution = self.execution

@@ -312,6 +312,7 @@ def exit_code_of_verdict(verdict: Verdict, *, strict: bool = False) -> ExitCode:
                     | StopReason.SAMPLED
                     | StopReason.SOLVER
                     | StopReason.CONSTRAINT
+                    | StopReason.RECOVERY
                     | StopReason.VIEW
                     | StopReason.NOTHING
                 ):

@@ -35,6 +35,7 @@ from ..explore.search import (
 )
 from ..explore.system import TemporalOperator
 from ..support.resources import NO_RESOURCES, Resources
+from .early_cycles import EarlyCycleSearch
 from .languages.base import ABORTED, LoadedModel, RuntimeErrorWithTrace, discard_checkpoint
 from .search_plan import Plan, SearchOrder, validate_plan_and_choose_engine
 
@@ -55,6 +56,7 @@ __all__ = [
 
 M = TypeVar("M", Model, TlaModel)
 Loaded = LoadedModel[Any]
+LIMITS = (StopReason.STATES, StopReason.TIME, StopReason.DEPTH)
 
 
 @caching_reflection()
@@ -199,9 +201,21 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
         path = loaded.restore_error_path(error).path
         behaviour = None if path is None else behaviour_from_path(loaded.system, path)
         raise RuntimeErrorWithTrace(error.error, behaviour) from error
+    if loaded.early is not None and found.stopped in LIMITS and not found.findings:
+        with_deep_stack(_add_early_cycles, loaded.early, found)
     if found.expanded and not found.halted and found.stopped not in ABORTED:
         with_deep_stack(loaded.cross_check_search, found)
     return _build_verdict(loaded, found)
+
+
+def _add_early_cycles(early: EarlyCycleSearch, found: Exploration) -> None:
+    try:
+        early.look_after_limit(found)
+    except KeyboardInterrupt:
+        found.stopped = StopReason.INTERRUPTED
+    if early.findings:
+        found.findings, found.halted, found.long_run = early.findings, True, True
+        found.stopped, found.stopped_by = None, ""
 
 
 def _load_model(model: AnyModel, plan: Plan) -> Loaded:
@@ -219,7 +233,15 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
 
 
 def _search_states_and_check_liveness(loaded: Loaded) -> Exploration:
-    found = loaded.search()
+    context, report = loaded.context, loaded.context.report
+    if loaded.claims.liveness:
+        loaded.early = early = EarlyCycleSearch(loaded.load_cycle_finder, context)
+        if loaded.may_stop_at_early_cycle and not context.keep_going:
+            context.report = early.report
+    try:
+        found = loaded.search()
+    finally:
+        context.report = report
     if found.complete and (loaded.plan.keep_going or not found.findings):
         found = loaded.check_liveness_after_search(found)
     discard_checkpoint(loaded.plan, found)

@@ -62,7 +62,9 @@ def run_linearize(
         except (ValueError, msgspec.DecodeError) as error:
             raise UsageError(f"--initial {initial}: {error}") from None
     verdict = judge_history(found.history, shared, model, budget)
-    answer = build_history_answer(found.history, shared, model, verdict)
+    answer = build_history_answer(
+        found.history, shared, model, verdict, lambda at: f"{file}:{found.lines.get(at, at)}"
+    )
     subject = [f"{file}: {answer.subject[0]}", *(f"  {x}" for x in found.warnings)]
     if drawing is not None and isinstance(verdict, NotLinearizable):
         write_text(Path(drawing), picture(verdict, shared))

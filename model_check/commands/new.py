@@ -18,7 +18,7 @@ import click
 from ...spec import lang
 from ...spec.lang.cluster import Cluster
 from ...spec.lang.errors import UsageError
-from ...spec.lang.model import Model
+from ...spec.lang.model import Holds, Model
 from ...spec.lang.node import HANDLERS, Node
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
@@ -156,7 +156,7 @@ class {name}({cluster}, Cluster[{roles}]):
 
 
 MODELS = [
-    replace(model, protocol={name}, expect=None)
+    replace(model, protocol={name}{expect})
     for model in KNOWN
     if model.protocol is {cluster}{quick}
 ]
@@ -320,6 +320,26 @@ def own_models_of(protocol: type[Protocol]) -> list[Model]:
     return own
 
 
+def models_to_copy(protocol: type[Protocol]) -> list[Model]:
+    """Return the models that hold, or all if the protocol is a known bug and has none."""
+    own = own_models_of(protocol)
+    return [x for x in own if isinstance(x.expect, Holds | None)] or own
+
+
+def exclude_failing_models(protocol: type[Protocol]) -> str:
+    """Return the condition that leaves out the models which are meant to fail."""
+    kept = models_to_copy(protocol)
+    names = [x.name for x in own_models_of(protocol) if x not in kept]
+    return f"\n    and model.name not in {json.dumps(names)}  # these are meant to fail" * bool(
+        names
+    )
+
+
+def reset_expectation(protocol: type[Protocol]) -> str:
+    """Return the argument that drops the counts of the base. A known bug keeps its violation."""
+    return ", expect=None" * isinstance(models_to_copy(protocol)[0].expect, Holds | None)
+
+
 def generate_node_variant(
     name: str, cluster: type[Any], change: str | None
 ) -> tuple[str, str, list[str]]:
@@ -340,7 +360,7 @@ def generate_node_variant(
     used += [*((x.__name__, x, x.__module__) for x in roles), ("Cluster", Cluster, "ballotproof")]
     if taken := {name, f"{name}Node"} & {cluster.__name__, *(x for x, _, _ in used)}:
         raise UsageError(f"the base has a {min(taken)} already; choose another name")
-    is_all_slow = all(model.slow for model in own_models_of(cluster))
+    is_all_slow = all(model.slow for model in models_to_copy(cluster))
     text = NODE_VARIANT.format(
         name=name,
         node=node.__name__,
@@ -349,7 +369,8 @@ def generate_node_variant(
         method=changed,
         imports="\n".join(import_lines(used, cluster)),
         source=textwrap.indent(source, "    "),
-        quick="" if is_all_slow else " and not model.slow",
+        quick=" and not model.slow" * (not is_all_slow) + exclude_failing_models(cluster),
+        expect=reset_expectation(cluster),
     )
     return text, changed, methods
 
@@ -362,7 +383,7 @@ def generate_variant_source(name: str, protocol: type[Protocol], action: str) ->
     """Generate a subclass with a copy of one action, and with the models of the protocol."""
     method = getattr(protocol, action)
     source, used = copy_method(method)
-    slow = [model.slow for model in own_models_of(protocol)]
+    slow = [model.slow for model in models_to_copy(protocol)]
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
     extensions = subclasses_needed_by_models(name, protocol)
     used += [(x.__name__, x, x.__module__) for x in extensions]
@@ -371,9 +392,11 @@ def generate_variant_source(name: str, protocol: type[Protocol], action: str) ->
     quick = f"\n    and (not model.slow{also})" if also else " and not model.slow"
     own_models = [
         "MODELS = [",
-        f"    replace(model, protocol={name}, expect=None{', slow=False' * bool(also)})",
+        f"    replace(model, protocol={name}{reset_expectation(protocol)}{', slow=False' * bool(also)})",
         "    for model in KNOWN",
-        f"    if model.protocol is {protocol.__name__}" + quick * (not all(slow)),
+        f"    if model.protocol is {protocol.__name__}"
+        + quick * (not all(slow))
+        + exclude_failing_models(protocol),
         "]",
     ]
     if needed:

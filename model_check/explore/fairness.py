@@ -7,11 +7,11 @@ changes nothing counts for neither.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.fairness import Strength
+from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.model import Model
 from .search import Path
 from .system import System, Transition
@@ -21,6 +21,7 @@ __all__ = [
     "FairnessAssumption",
     "LassoFairnessStatus",
     "fairness_assumptions",
+    "fairness_assumptions_of",
     "fairness_conditions_taken_by",
     "fairness_statuses_of_lasso",
 ]
@@ -40,14 +41,20 @@ class FairnessAssumption:
 
 
 def fairness_assumptions(model: Model) -> tuple[FairnessAssumption, ...]:
-    """Return the fairness assumptions of a model. **Errors** SpecError for an unknown action."""
+    """Return a model's weak and strong fairness. **Errors** SpecError for an unknown action."""
+    return fairness_assumptions_of([x for x in model.fairness if x.actions], model)
+
+
+def fairness_assumptions_of(
+    listed: Iterable[Fairness], model: Model
+) -> tuple[FairnessAssumption, ...]:
     return tuple(
         FairnessAssumption(
             f.strength is Strength.STRONG,
             f.places(model.protocol, model.at("fairness")),
             str(f),
         )
-        for f in model.fairness
+        for f in listed
     )
 
 

@@ -17,7 +17,7 @@ from typing import Any
 from .fairness import Concern, FairnessAssumption, fairness_conditions_taken_by
 from .system import State, System, SystemWithFastSuccessors, Transition, deduplication_key_function
 
-__all__ = ["Graph", "build_state_graph"]
+__all__ = ["Graph", "build_state_graph", "compute_depths"]
 
 NOT_YET = -1
 LOOK_EVERY = 256
@@ -169,11 +169,11 @@ class _GraphBuilder:
             self.numbers.get, map(deduplication_key_function(self.system), self.system.initial())
         )
         graph.initial = list(dict.fromkeys(v for v in initial if v is not None))
-        _compute_depths(graph, graph.initial)
+        compute_depths(graph, graph.initial)
         return graph
 
 
-def _compute_depths(graph: Graph, initial: Iterable[int]) -> None:
+def compute_depths(graph: Graph, initial: Iterable[int]) -> None:
     """Compute the depth and the parent of every state."""
     graph.depth = array("i", [NOT_YET]) * len(graph)
     graph.parent = array("i", [NOT_YET]) * len(graph)

@@ -15,13 +15,16 @@ from ...spec.lang.classes import dataclass
 from .graph import Concerns, Graph
 from .strongly_connected import fair_components
 
-__all__ = ["Lasso", "find_lasso"]
+__all__ = ["Lasso", "Length", "find_lasso"]
 
 COMPONENTS = 8
 ENTRIES = 32
 STEPS = 200_000
 """The search for a short cycle examines at most this many components, entry states of each
 component, and edges in all."""
+
+Length = tuple[int | None, int | None]
+"""The steps before the cycle of a lasso, and those in it. None stands for any number."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,14 +42,28 @@ class Lasso:
 
 
 def find_lasso(
-    graph: Graph, sources: Iterable[int], inside: bytearray, goal: bytearray | None = None
+    graph: Graph,
+    sources: Iterable[int],
+    inside: bytearray,
+    goal: bytearray | None = None,
+    *,
+    expected: Length | None = None,
 ) -> Lasso | None:
     """Return a fair behaviour that stays among the states marked ``inside`` from some state of
-    ``sources`` on, and passes ``goal`` infinitely often if that is given. None if there is none."""
+    ``sources`` on, and passes ``goal`` infinitely often if that is given. None if there is none.
+
+    A lasso that has the ``expected`` length is not shortened, so that a model which records the
+    length keeps passing.
+    """
     hunt = _LassoSearch(graph, inside, goal)
     hunt.compute_shortest_paths_from(sources)
     found = [*hunt.lassos_ending_in_stuttering(), *hunt.cyclic_lassos()]
-    return min(found, key=lambda lasso: (lasso.length, len(lasso.cycle)), default=None)
+    best = min(found, key=lambda lasso: (lasso.length, len(lasso.cycle)), default=None)
+    if best is None or not best.cycle:
+        return best
+    steps, cycle = expected or (None, None)
+    is_as_expected = steps in (None, len(best.path) - 1) and cycle in (None, len(best.cycle))
+    return best if is_as_expected and (steps, cycle) != (None, None) else hunt.shorten(best)
 
 
 class _LassoSearch:
@@ -57,6 +74,7 @@ class _LassoSearch:
         self.before: dict[int, int | None] = {}  # the state before, on the way from a source
         self.steps: dict[int, int] = {}  # from an initial state, by way of a source
         self.budget = STEPS
+        self.components: list[list[int]] = []  # the nearest fair ones, each nearest first
 
     def compute_shortest_paths_from(self, sources: Iterable[int]) -> None:
         """Search breadth first among the states inside, starting each source at its own depth."""
@@ -108,7 +126,37 @@ class _LassoSearch:
             key=itemgetter(0),
         )
         for _, states in nearest[:COMPONENTS]:
-            yield self.find_short_cycle(sorted(states, key=lambda v: (self.steps[v], v)))
+            self.components.append(sorted(states, key=lambda v: (self.steps[v], v)))
+            yield self.find_short_cycle(self.components[-1])
+
+    def shorten(self, best: Lasso) -> Lasso:
+        """Build fair cycles from further states, and cut needless detours out of each."""
+        self.budget = STEPS
+        entries = (
+            (v, members) for x in self.components for members in [set(x)] for v in x[:ENTRIES]
+        )
+        cycles = itertools.chain(
+            [list(best.cycle)],
+            (self.build_fair_cycle(v, x) for v, x in entries if self.steps[v] + 2 < best.length),
+        )
+        for cycle in map(self.remove_detours, cycles):
+            entry = min(range(len(cycle)), key=lambda i: self.steps[cycle[i]]) + 1  # used at once
+            lasso = Lasso(self.path_to(cycle[entry - 1]), (*cycle[entry:], *cycle[:entry]))
+            if lasso.length < best.length:
+                best = lasso
+            if self.budget <= 0:
+                break
+        return best
+
+    def remove_detours(self, cycle: list[int]) -> list[int]:
+        """Where a fair cycle passes a state twice, keep one of its two parts if that is fair."""
+        for i, j in itertools.combinations(range(len(cycle)), 2):
+            if cycle[i] == cycle[j] and self.budget > 0:
+                self.budget -= len(cycle)
+                for part in (cycle[i + 1 : j + 1], cycle[: i + 1] + cycle[j + 1 :]):
+                    if self.is_fair(part[-1], part):
+                        return self.remove_detours(part)
+        return cycle
 
     def find_short_cycle(self, states: list[int]) -> Lasso:
         """Return a fair cycle through some states of a component, which are given nearest first."""

@@ -23,7 +23,7 @@ from typing import NamedTuple, Protocol
 
 from ...spec.lang.errors import InternalError, SpecError
 from .graph import Graph
-from .lasso import Lasso, find_lasso
+from .lasso import Lasso, Length, find_lasso
 from .ltl_product import find_accepted_lasso
 from .ltl_tableau import Always, Atom, Conjunction, Eventually, Ltl
 from .property_checks import PropertyKind
@@ -41,7 +41,13 @@ from .search import (
 )
 from .system import LivenessInstance, State, System, TemporalOperator
 
-__all__ = ["LivenessObligation", "TemporalProperties", "check_liveness"]
+__all__ = [
+    "LivenessObligation",
+    "TemporalProperties",
+    "check_liveness",
+    "find_simple_violation",
+    "record_liveness_findings",
+]
 
 POLL_EVERY_STATES = 1024
 
@@ -89,25 +95,48 @@ def check_liveness(
     context: SearchContext | Limits,
     *,
     sift: NativeLivenessCheck | None = None,
+    expected: Length | None = None,
 ) -> None:
     """Check the named liveness properties, and add the results to ``found``.
 
-    **In** an exploration that has expanded every state, without symmetry reduction. A violation
-    that is found under a constraint is real, because enabledness is computed from all steps. If
-    none is found under a constraint that excluded something, the result is incomplete.
+    **In** an exploration without symmetry reduction. A violation that is found in only some states
+    is real, because enabledness is computed from all steps. If none is found under a constraint
+    that excluded something, the result is incomplete. For ``expected``, see :func:`.find_lasso`.
 
     **Errors** RuntimeErrorFound when the specification has a run-time error.
     """
-    context = SearchContext.of(context)
-    checker = _LivenessChecker(properties, found, context)
+    checker = _LivenessChecker(properties, found.expanded, sift, expected)
+    record_liveness_findings(checker.check_property, names, found, SearchContext.of(context))
+    found.vacuous = (*found.vacuous, *checker.vacuous)
+
+
+def record_liveness_findings(
+    check_property: Callable[[str, Callable[[], None]], Finding | None],
+    names: Sequence[str],
+    found: Exploration,
+    context: SearchContext,
+    *,
+    is_cut: bool = True,
+) -> None:
+    """Check each property, which is given a function to poll, and note the results in ``found``.
+    With ``is_cut``, a constraint that excluded something leaves the properties undecided."""
+    start_s = time.monotonic() - found.seconds
+
+    def poll() -> None:
+        found.seconds = time.monotonic() - start_s
+        if context.report is not None:
+            context.report(found.as_progress())
+        if context.deadline.left_s == 0:
+            raise LimitReached(StopReason.TIME)
+
     try:
         for name in names:
-            finding = checker.check_property(name, sift)
+            finding = check_property(name, poll)
             if finding is not None:
                 found.findings.append(finding)
                 if not context.keep_going:
                     break
-        if found.outside or found.cut:
+        if is_cut and (found.outside or found.cut):
             found.leave_liveness_undecided(names, StopReason.CONSTRAINT)
     except LimitReached as stop:
         found.stopped, found.stopped_by = stop.why, stop.by
@@ -116,8 +145,26 @@ def check_liveness(
     except MemoryError:
         found.stopped = StopReason.MEMORY
     found.long_run = found.stopped in (None, StopReason.CONSTRAINT) or bool(found.findings)
-    found.vacuous = (*found.vacuous, *checker.vacuous)
-    found.seconds = checker.elapsed_s()
+    found.seconds = time.monotonic() - start_s
+
+
+def find_simple_violation(
+    graph: Graph,
+    form: TemporalOperator,
+    bad: bytearray,
+    premise: bytearray | None = None,
+    expected: Length | None = None,
+) -> Lasso | None:
+    """Find a violation of a common shape; ``bad`` marks where the conclusion is false."""
+    match form:
+        case TemporalOperator.EVENTUALLY:
+            return find_lasso(graph, [v for v in graph.initial if bad[v]], bad, expected=expected)
+        case TemporalOperator.LEADS_TO | TemporalOperator.ALWAYS_EVENTUALLY:
+            sources = (v for v, marked in enumerate(premise or bad) if marked and bad[v])
+            return find_lasso(graph, sources, bad, expected=expected)
+        case TemporalOperator.EVENTUALLY_ALWAYS:
+            anywhere = bytearray(b"\x01") * len(graph)
+            return find_lasso(graph, graph.initial, anywhere, bad, expected=expected)
 
 
 class _SimpleLivenessPattern(NamedTuple):
@@ -147,29 +194,17 @@ class _LivenessChecker:
     def __init__(
         self,
         properties: TemporalProperties,
-        found: Exploration,
-        context: SearchContext,
+        states: Sequence[State],
+        sift: NativeLivenessCheck | None,
+        expected: Length | None,
     ) -> None:
         self.properties = properties
-        self.found = found
-        self.states: Sequence[State] = found.expanded
-        self._candidates = self.states
+        self.states = self._candidates = states
         self.vacuous: list[str] = []
+        self.poll: Callable[[], None] = lambda: None
+        self._sift, self._expected = sift, expected
         self._premise_seen = False
-        self._context = context
-        self._start_s = time.monotonic() - found.seconds
         self._graph: Graph | None = None
-
-    def elapsed_s(self) -> float:
-        return time.monotonic() - self._start_s
-
-    def poll(self) -> None:
-        """Report progress and enforce the time limit. **Errors** LimitReached."""
-        self.found.seconds = self.elapsed_s()
-        if self._context.report is not None:
-            self._context.report(self.found.as_progress())
-        if self._context.deadline.left_s == 0:
-            raise LimitReached(StopReason.TIME)
 
     @property
     def graph(self) -> Graph:
@@ -178,28 +213,29 @@ class _LivenessChecker:
             self._graph = self.properties.build_graph(self.states, self.poll)
         return self._graph
 
-    def check_property(self, name: str, sift: NativeLivenessCheck | None) -> Finding | None:
+    def check_property(self, name: str, poll: Callable[[], None]) -> Finding | None:
         """Return a behaviour that violates one of the property's obligations, or None."""
-        self._premise_seen = False
-        for obligation in self.properties.obligations(name):
+        self._premise_seen, self.poll = False, poll
+        for number, obligation in enumerate(self.properties.obligations(name)):
             self._premise_seen |= not obligation.may_be_vacuous
-            for states in self.candidate_state_sets_for_violation(name, obligation, sift):
+            for states in self.candidate_state_sets_for_violation(name, obligation):
                 if states is not self._candidates:  # native code decodes a state at each access
                     self._candidates, self.states, self._graph = states, list(states), None
                 lasso = self.find_violation(obligation)
                 if lasso is not None and (path := self.path_through([*lasso.path, *lasso.cycle])):
                     subject = obligation.subject
                     claim = subject if isinstance(subject, LivenessInstance) else None
-                    return Finding(PropertyKind.LIVENESS, name, path, len(lasso.path) - 1, claim)
+                    loop = len(lasso.path) - 1
+                    return Finding(PropertyKind.LIVENESS, name, path, loop, claim, None, number)
         if not self._premise_seen:
             self.vacuous.append(name)
         return None
 
     def candidate_state_sets_for_violation(
-        self, name: str, obligation: LivenessObligation, sift: NativeLivenessCheck | None
+        self, name: str, obligation: LivenessObligation
     ) -> Iterator[Sequence[State]]:
         """Yield the sets of states to search for a violation, until the caller finds one."""
-        if sift is None:
+        if (sift := self._sift) is None:
             yield self.states
             return
         suspects = sift(obligation.subject, self.poll)
@@ -221,7 +257,9 @@ class _LivenessChecker:
                 if self.properties.atoms_are_total or shape.form is not TemporalOperator.EVENTUALLY:
                     raise
             else:
-                return self.find_simple_pattern_violation(shape.form, *marks)
+                bad, premise = marks[0], marks[1] if len(marks) > 1 else None
+                self._premise_seen |= premise is None or any(premise)
+                return find_simple_violation(self.graph, shape.form, bad, premise, self._expected)
         states = self.states
 
         def evaluate(atom: int, v: int, w: int) -> bool:
@@ -250,21 +288,6 @@ class _LivenessChecker:
                 raise RuntimeErrorFound(error, self.path_through(self.graph.path_to(v))) from error
         columns = [values[i :: len(atoms)] for i in range(len(atoms))]
         return [c if a.true else c.translate(_NEGATE) for a, c in zip(atoms, columns, strict=True)]
-
-    def find_simple_pattern_violation(
-        self, form: TemporalOperator, bad: bytearray, premise: bytearray | None = None
-    ) -> Lasso | None:
-        """Find a violation of a common shape; ``bad`` marks where the conclusion is false."""
-        graph = self.graph
-        self._premise_seen |= premise is None or any(premise)
-        match form:
-            case TemporalOperator.EVENTUALLY:
-                return find_lasso(graph, [v for v in graph.initial if bad[v]], bad)
-            case TemporalOperator.LEADS_TO | TemporalOperator.ALWAYS_EVENTUALLY:
-                sources = (v for v, marked in enumerate(premise or bad) if marked and bad[v])
-                return find_lasso(graph, sources, bad)
-            case TemporalOperator.EVENTUALLY_ALWAYS:
-                return find_lasso(graph, graph.initial, bytearray(b"\x01") * len(graph), bad)
 
     def path_through(self, numbers: Sequence[int]) -> Path | None:
         """Return a behaviour through the states with these numbers, or through states with the

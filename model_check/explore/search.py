@@ -20,6 +20,7 @@ from .system import LivenessInstance, State, System, Transition
 
 __all__ = [
     "ActionCount",
+    "DeadEnd",
     "Exploration",
     "Finding",
     "LimitReached",
@@ -57,6 +58,7 @@ class StopReason(Enum):
     VIEW = "merged by a view"
     NOTHING = "nothing was explored"
     IMPORT = "left out by the import"
+    RECOVERY = "no recovery within the limit"
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +115,15 @@ class Path:
         return None
 
 
+class DeadEnd(NamedTuple):
+    """Why a goal is out of reach: without the nodes ``down``, only the states ``region`` are
+    reachable, and none is a goal. ``bound`` is the constraint that has cut further ones off."""
+
+    down: frozenset[Any]
+    region: Sequence[State]
+    bound: str
+
+
 @dataclass(frozen=True, slots=True)
 class Finding:
     """A violated property, with a behaviour that violates it in its last state or its last step.
@@ -120,7 +131,7 @@ class Finding:
     There is no behaviour when a ``@reachable`` state is never reached. A liveness counterexample is
     infinite: its last step leads back to the state with the number ``loop`` (the initial state is
     0). If ``loop`` is the number of the last state, the behaviour stops there. ``claim`` has the
-    arguments of a liveness property.
+    arguments of a liveness property. Under random timing, it is finite and has a ``dead_end``.
     """
 
     kind: PropertyKind
@@ -128,6 +139,9 @@ class Finding:
     path: Path | None
     loop: int | None = None
     claim: LivenessInstance | None = None
+    dead_end: DeadEnd | None = None
+    obligation: int | None = None
+    """The number of the false conjunct of a liveness property."""
 
 
 @dataclass(slots=True)

@@ -39,7 +39,7 @@ def shorten(
     dropped one are dropped with it. That shortens paths in which several exchanges of messages are
     interleaved, and takes about n * n steps.
     """
-    if finding.path is None or finding.loop is not None:
+    if finding.path is None or finding.kind is PropertyKind.LIVENESS:
         return finding
     claim = ViolatedProperty(finding.kind, finding.name)
     claims = PropertyChecker(

@@ -226,7 +226,7 @@ def _describe_proved_liveness(conditions: VerificationConditions, *, keeps_messa
     assumed = [
         f"{strength.value} fairness of {', '.join(subjects)}"
         for strength in Strength
-        if (subjects := [f.subject for f in proof.fairness if f.strength is strength])
+        if (subjects := [f.subject for f in proof.fairness if f.actions and f.strength is strength])
     ]
     names = ", ".join(x.goal.name for x in conditions.rankings)
     said = f"liveness ({names}) under {' and '.join(assumed) or 'no fairness'}"

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Callable
 from typing import assert_never
 
 from ..answers.phrases import pluralise
@@ -14,13 +16,17 @@ from ..observed.history.linearize import (
     Verdict,
     linearize,
 )
-from ..observed.history.objects import TRANSACTIONS, SharedObject
+from ..observed.history.objects import TRANSACTIONS, SharedObject, apply_register_operation
 from ..observed.history.operation import History
-from ..observed.history.values import format_value
+from ..observed.history.values import format_value, values_equal
 from ..observed.history.weak_consistency import ConsistencyVerdict, check_consistency
+from ..support.shell import quote_word
 from .observations import ObservationAnswer
 
 __all__ = ["build_history_answer", "judge_history"]
+
+MOST_SHOWN = 8
+"""The report has this many of the last operations in the order, and of those that are not in it."""
 
 
 def judge_history(
@@ -33,10 +39,18 @@ def judge_history(
 
 
 def build_history_answer(
-    history: History, shared: SharedObject, model: str, verdict: Verdict | ConsistencyVerdict
+    history: History,
+    shared: SharedObject,
+    model: str,
+    verdict: Verdict | ConsistencyVerdict,
+    locate: Callable[[int], str] | None = None,
 ) -> ObservationAnswer:
-    """Return the exit code and the report of a verdict."""
+    """Return the exit code and the report of a verdict. ``locate`` gives the place of an event in
+    the history's file."""
     code, reasons = _explain(verdict, shared, model)
+    if isinstance(verdict, NotLinearizable) and locate is not None:
+        reasons.insert(2, f"  that reply is at {locate(verdict.last.returned or 0)}")
+        reasons += _suggest_initial_value(verdict, shared)
     if all(op.pending for op in history):
         code = ExitCode.INCONCLUSIVE
         reasons = ["  inconclusive: no operation completed, so there is nothing to check"]
@@ -81,12 +95,37 @@ def _describe_violation(found: NotLinearizable, shared: SharedObject) -> list[st
         "",
         f"  the longest order that fits, and what the {shared.name} then holds",
     ]
-    width = min(max((len(str(op)) for op in found.longest), default=0), 200)
-    for i, (op, state) in enumerate(zip(found.longest, found.states, strict=True), 1):
+    first = max(0, len(found.longest) - MOST_SHOWN)
+    shown = list(zip(found.longest, found.states, strict=True))[first:]
+    width = min(max((len(str(op)) for op, _ in shown), default=0), 200)
+    lines += [f"        ... after {pluralise(first, 'operation')}"] * bool(first)
+    lines += ["        no operation"] * (not shown)
+    for i, (op, state) in enumerate(shown, first + 1):
         if state is not None:
             lines.append(f"  {i:>4}  {op!s:<{width}}  {shared.describe(state, op)}")
     ordered = {op.called for op in found.longest}
     left = [op for op in found.history if op.called not in ordered and not op.pending]
     lines.append("  answered, and not in it")
-    lines += [f"        {op}, client {format_value(op.client)}" for op in left]
+    lines += [f"        ... {len(left) - MOST_SHOWN:,} earlier ones"] * (len(left) > MOST_SHOWN)
+    lines += [f"        {op}, client {format_value(op.client)}" for op in left[-MOST_SHOWN:]]
     return lines
+
+
+def _suggest_initial_value(found: NotLinearizable, shared: SharedObject) -> list[str]:
+    """If the bad reply is a value that nobody has written, say how to start with it."""
+    value, before = found.last.result, (op for op in found.longest if op.name != "read")
+    if shared.step is not apply_register_operation or shared.initial != (None,) or any(before):
+        return []
+    if found.last.name != "read" or type(value) not in (int, float, str, bool):
+        return []
+    written = (
+        op.argument[-1] if isinstance(op.argument, tuple) and op.name == "cas" else op.argument
+        for op in found.history
+    )
+    if any(values_equal(x, value) for x in written):
+        return []
+    option = f"--initial {quote_word(json.dumps(value))}"
+    return [
+        "",
+        f"  nobody wrote {format_value(value)} before; if keys start with it, add `{option}`",
+    ]

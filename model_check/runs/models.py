@@ -94,10 +94,6 @@ class ModelRun:
                 for x in results
             ):
                 continue
-            if not all(
-                x.outcome.verdict.evidence.remarks.is_translated for x in results if x.outcome
-            ):
-                continue  # the test of a change compares the translations
             from .variant_checks.variants import VariantCheck  # noqa: PLC0415  # only for a variant
 
             variant = VariantCheck(
@@ -105,7 +101,7 @@ class ModelRun:
             )
             try:
                 with self.deadline.enforce():
-                    failures += filter(None, [variant.run(classes)])
+                    failures += filter(None, [variant.run(classes) or variant.check_progress()])
             except TimeoutError:
                 variant.lines.append("the time limit ended the test of the change; raise --time")
             self._annotate(results[0], variant.lines, variant.warning)

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from .choices import all_values, functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
+    from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
     from .proof import Proof
@@ -89,6 +90,10 @@ __all__ = [
     "terminal",
     "the",
     "weakly_fair",
+    "fair_loss",
+    "faults_end",
+    "no_loss",
+    "random_timing",
     "weighted",
 ]
 
@@ -100,6 +105,7 @@ if not TYPE_CHECKING:  # otherwise type checkers would accept any name
         "quorum",
         "network",
         "fairness",
+        "fault_assumptions",
         "choices",
         "recursion",
         "model",

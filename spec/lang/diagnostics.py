@@ -920,6 +920,11 @@ class Diagnostic(Enum):
         "{argument}={given} is not {wanted}",
         "write `{example}`",
     )
+    FAULT_ASSUMPTION = (
+        "BP624",
+        "the assumption of {assumption} {problem}",
+        "{advice}",
+    )
     # ------------------------------------------------------------------------- BP7xx files
     NO_MODELS = (
         "BP701",

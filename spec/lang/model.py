@@ -107,8 +107,8 @@ class Model:
     network, and ``integers`` is the least and the greatest int. They are not guards: a step that
     exceeds them is reported as an error. Engines with a fixed state layout need them.
 
-    ``fairness`` lists the fairness assumptions (see :func:`~.fairness.weakly_fair`). Only liveness
-    properties depend on them.
+    ``fairness`` lists the fairness assumptions (see :func:`~.fairness.weakly_fair` and
+    :func:`~.fault_assumptions.fair_loss`). Only liveness properties depend on them.
 
     ``forging`` names the actions by which faulty nodes send messages. If a further forged message
     can never disable a step or hide a violation, the search starts with all of them sent, and its

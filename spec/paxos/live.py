@@ -28,6 +28,7 @@ from ..lang import (
     eventually,
     eventually_always,
     leads_to,
+    no_loss,
     require,
     weakly_fair,
 )
@@ -119,10 +120,12 @@ LEADER_AND_QUORUM_RESPOND = [
     weakly_fair(UnrivalledPaxos.quorum_promises, each=("a", "m")),
     weakly_fair(UnrivalledPaxos.leader_proposes, each="b"),
     weakly_fair(UnrivalledPaxos.quorum_accepts, each=("a", "m")),
+    no_loss(),
 ]
 ACCEPTORS_ANSWER = [
     weakly_fair(SingleDecree.promise, each=("a", "m")),
     weakly_fair(SingleDecree.accept, each=("a", "m")),
+    no_loss(),
 ]
 PROPOSERS_GO_ON = [
     weakly_fair(SingleDecree.prepare, each="b"),

@@ -42,6 +42,7 @@ from ..lang import (
     action,
     eventually_always,
     leads_to,
+    no_loss,
     require,
     strongly_fair,
     weakly_fair,
@@ -221,6 +222,7 @@ LEADER_AND_QUORUM_RESPOND = [
     weakly_fair(SettledRaft.quorum_appends, each="m"),
     weakly_fair(SettledRaft.leader_hears, each="m"),
     weakly_fair(SettledRaft.leader_commits),
+    no_loss(),
 ]
 QUICKEST_AND_QUORUM_RESPOND = [
     weakly_fair(SettledElection.timeout),
@@ -228,6 +230,7 @@ QUICKEST_AND_QUORUM_RESPOND = [
     weakly_fair(SettledElection.quorum_answers, each="m"),
     weakly_fair(SettledElection.quickest_counts, each="m"),
     weakly_fair(SettledElection.quickest_leads),
+    no_loss(),
 ]
 SERVERS_GO_ON = [
     weakly_fair(LiveElection.timeout, each="s"),
@@ -276,6 +279,15 @@ MODELS = [
         sizes={Server: 2, Term: 3},
         fairness=QUICKEST_AND_QUORUM_RESPOND,
         expect=Holds(states=845, depth=15),
+    ),
+    Model(
+        name="the leader is left alone",
+        protocol=SettledRaft,
+        sizes={Server: 2, Term: 3, Value: 1},
+        constants={"max_log": 2},
+        network=BagNetwork(capacity=1),
+        fairness=LEADER_AND_QUORUM_RESPOND,
+        expect=Holds(states=1_323, depth=28),
     ),
     Model(
         name="the leader hears no reply",

@@ -49,6 +49,8 @@ if TYPE_CHECKING:
         eventually,
         eventually_always,
         explicit,
+        fair_loss,
+        faults_end,
         fill,
         functions,
         grid,
@@ -56,6 +58,8 @@ if TYPE_CHECKING:
         invariant,
         leads_to,
         majority,
+        no_loss,
+        random_timing,
         reachable,
         record,
         recursive,
@@ -144,6 +148,10 @@ __all__ = [
     "terminal",
     "the",
     "weakly_fair",
+    "fair_loss",
+    "faults_end",
+    "no_loss",
+    "random_timing",
     "weighted",
 ]
 

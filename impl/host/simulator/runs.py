@@ -20,7 +20,7 @@ from .raft import RaftProgram
 from .random_decisions import Decision, RandomDecisions, RecordedDecisions, ReplayedDecisions
 from .simulator import Observed, Program, Result, Simulator
 
-__all__ = ["CHANGING", "KINDS", "Kind", "Run", "calm", "run_of"]
+__all__ = ["CHANGING", "KINDS", "LASTING", "Kind", "Run", "calm", "lasting", "run_of"]
 
 
 class Kind(Struct, frozen=True):
@@ -190,6 +190,63 @@ def calm(seed: int, kind: Kind = CALM) -> Run:
     late = tuple(Call(LAST_FAULT + 500 + 20 * n, 99, "write", "z", n) for n in range(10))
     quiet = structs.replace(kind.dose, loss=20, copies=5)
     return Run(seed, structs.replace(kind, dose=quiet), (*kept, *calls, *late))
+
+
+LONG = FaultProfile(ticks=9000, longest=300, calls=10)
+LASTING: Sequence[Kind] = (
+    Kind("raft, 3 servers, lasting faults", lambda: RaftProgram(3, Config()), LONG),
+    Kind("raft, 5 servers, lasting faults", lambda: RaftProgram(5, SMALL, compact_every=5), LONG),
+    Kind("raft, leases, lasting faults", lambda: RaftProgram(5, LEASE, compact_every=20), LONG),
+    Kind("multi-paxos, 3 servers, lasting faults", MultiPaxosProgram, LONG),
+    Kind(
+        "multi-paxos, 5 servers, lasting faults",
+        lambda: MultiPaxosProgram(5, TIGHT, compact_every=7),
+        LONG,
+    ),
+)
+TOLERATED = 3
+"""The cores of the first kinds tolerate any broken links. Multi-Paxos has no pre-vote and no check
+of its quorum, so one server that sends but does not receive can stall it."""
+RECOVERY_TICKS = 2000
+"""The time that a healthy majority gets to settle, after the last fault has begun."""
+
+
+def lasting(seed: int, kind: Kind | None = None) -> Run:
+    """Return a run in which a healthy majority must commit while faults last.
+
+    After the faults of a calm run, a majority stays up and connected. Each other server is down for
+    good, or each of its links is broken in one direction, in both, or not at all.
+
+    **Source** The liveness mode of TigerBeetle's simulator.
+    """
+    kind = kind or LASTING[seed % TOLERATED]
+    run, random = calm(seed, kind), Random(f"lasting {seed}")
+    nodes, never = kind.program().nodes, 2 * kind.dose.ticks
+    broken = random.sample(nodes, (len(nodes) - 1) // 2)
+    items: list[Item] = [  # a fault that waits for a write could strike the majority at any time
+        structs.replace(x, effects=None) if isinstance(x, Crash) else x
+        for x in run.plan
+        if not isinstance(x, SyncFails) and not (isinstance(x, Call) and x.at >= LAST_FAULT)
+    ]
+    for node in broken:
+        at, share = random.randint(0, LAST_FAULT), random.choice((0.25, 0.5, 0.75))
+        others = tuple(x for x in nodes if x != node)
+        match random.randrange(6):
+            case 0:
+                items.append(Crash(LAST_FAULT + 1, node, never))
+            case 1:
+                items.append(Cut(at, never, others, (node,)))
+            case 2:
+                items.append(Cut(at, never, (node,), others))
+            case 3:
+                some = tuple(x for x in others if random.random() < share)
+                items += Cut(at, never, some, (node,)), Cut(at, never, (node,), some)
+            case _:
+                links = [x for other in others for x in ((node, other), (other, node))]
+                items += [Cut(at, never, (a,), (b,)) for a, b in links if random.random() < share]
+    late = LAST_FAULT + RECOVERY_TICKS
+    items += [Call(late + 20 * n, 99, "write", "z", n) for n in range(10)]
+    return structs.replace(run, plan=tuple(items))
 
 
 def _fault_end_time(x: Item) -> int:

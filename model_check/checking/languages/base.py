@@ -27,6 +27,7 @@ from ...explore.search import (
 from ...explore.system import State, System
 from ...support.resources import describe_address_space_limit
 from ...support.time_limit import stop_long_evaluation
+from ..early_cycles import CycleFinder, EarlyCycleSearch
 from ..search_plan import Plan, SearchOrder
 
 __all__ = [
@@ -83,6 +84,7 @@ class LoadedModel(ABC, Generic[S]):
         self.engine_note = ""
         """Why another engine has not."""
         self.report: Report | None = plan.report
+        self.early: EarlyCycleSearch | None = None
         self.search_name: str = plan.order.value if plan.walks is None else "random walks"
 
     @cached_property
@@ -118,6 +120,15 @@ class LoadedModel(ABC, Generic[S]):
     @abstractmethod
     def check_liveness_after_search(self, found: Exploration) -> Exploration:
         """Check liveness, and whatever else needs the complete search that ``found`` reports."""
+
+    @abstractmethod
+    def load_cycle_finder(self) -> CycleFinder | None:
+        """Return what checks liveness on a part of the states; None if that is impossible."""
+
+    @property
+    def may_stop_at_early_cycle(self) -> bool:
+        """Whether any counterexample to liveness will do."""
+        return True
 
     @abstractmethod
     def walk_natively(self) -> Exploration:

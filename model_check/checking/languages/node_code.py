@@ -322,8 +322,8 @@ class LoadedCluster(LoadedProtocol):
     def build_search_evidence(self, found: Exploration) -> Evidence:
         if self._tables is None or (self._reduced is None and self._refusal is None):
             return super().build_search_evidence(found)
+        warnings: list[UnusedCodeWarning] = list(self.report_on_liveness(found))
         graph, notes = self._tables.graph, list(self.remarks.notes)
-        warnings: list[UnusedCodeWarning] = []
         remarks = self.remarks
         if self._refusal is None:
             warnings += warn_of_unused_code(self.model)

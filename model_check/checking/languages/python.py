@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
 from functools import partial
+from itertools import takewhile
 from typing import TYPE_CHECKING, cast
 
 from ....spec.lang.diagnostics import Diagnostic
@@ -31,7 +32,9 @@ from ...explore.search import (
     Exploration,
     Finding,
     LimitReached,
+    Limits,
     RuntimeErrorFound,
+    SearchContext,
     SearchProgress,
     StopReason,
 )
@@ -60,6 +63,9 @@ LOOK_S = 3.0
 
 LOOK_DEPTH = 20
 """So does a search that a limit has ended, if it has reached this depth."""
+
+STATES_OF_WALKS, CYCLES_IN_WALKS_S = 10_000, 3.0
+"""Fair cycles are sought among about this many states of random walks, and for about this long."""
 
 LAW_OF_QUORUMS = "Any two quorums have a node in common."
 
@@ -103,6 +109,8 @@ class LoadedProtocol(SearchableProtocolModel):
 
     # ---------------------------------------------------------------------------------- search
     def search(self) -> Exploration:
+        if self.claims.liveness:
+            _ = self.liveness  # which refuses assumptions that do not fit
         if actions := find_forging_actions(self.model):
             self._send_forged_messages(actions)
         return super().search()
@@ -187,7 +195,7 @@ class LoadedProtocol(SearchableProtocolModel):
         from ..coverage import measure_coverage_of_run  # noqa: PLC0415  # loads the interpreter
 
         if self._coverage is None:
-            whole = self.plan.coverage and found.complete and found.states > 0
+            whole = self.plan.coverage and _has_seen_all_states(found)
             try:
                 with self._deadline.enforce() if whole else nullcontext():
                     self._coverage = measure_coverage_of_run(
@@ -216,7 +224,7 @@ class LoadedProtocol(SearchableProtocolModel):
         if finding.claim is not None:
             from .python_lasso import explain_lasso  # noqa: PLC0415  # only for liveness
 
-            claim = explain_lasso(self.model, system, finding, claim)
+            claim = explain_lasso(self.liveness, finding, claim)
         if finding.kind is PropertyKind.REFINEMENT and finding.path is not None:
             images = [
                 system.abstract_state(finding.name, state) for state in finding.path.states()[-2:]
@@ -253,6 +261,7 @@ class LoadedProtocol(SearchableProtocolModel):
             dead = tuple(a for a in dead if a.name not in self._forged.taken)
         written = methods_of(self.model.protocol, "action")
         dead_faults = [a for a in dead if found.complete and a.name not in written]
+        of_liveness = list(self.report_on_liveness(found))
         return replace(
             super().build_search_evidence(found),
             cross_checked=self._cross_checked,
@@ -260,6 +269,7 @@ class LoadedProtocol(SearchableProtocolModel):
             not_seen=not_seen,
             warnings=(
                 *warn_of_unused_code(self.model),
+                *of_liveness,
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
                 *self._warn_of_unchecked_behaviour(found),
@@ -268,6 +278,41 @@ class LoadedProtocol(SearchableProtocolModel):
             cut_off=any(self.warn_of_blocking_constraints(found)),
             growing=self._find_unbounded_growth(found),
         )
+
+    def report_on_liveness(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
+        """Add the notes of the liveness check to the remarks, and yield its warnings."""
+        if not self.claims.liveness or found.findings:
+            return
+        notes = self.liveness.notes
+        if found.stopped is StopReason.RECOVERY:
+            notes = [
+                "bound the way to the goal with a wider @constraint: `random_timing(within=...)`"
+            ]
+        self.remarks = replace(self.remarks, notes=(*self.remarks.notes, *notes))
+        if found.long_run and found.complete:
+            yield from self.liveness.warn_of_reliable_network()
+            yield from self.liveness.warn_of_goals_never_awaited(found)
+
+    def check_after_walks(self, found: Exploration) -> Exploration:
+        """Look for fair cycles among the states of the first walks."""
+        walks = self.plan.walks
+        if not self.claims.liveness or found.findings or found.stopped in ABORTED:
+            return found
+        from ...explore.random_walk import generate_walk  # noqa: PLC0415  # only on request
+
+        assert walks is not None
+        context = SearchContext(Limits(seconds=max(CYCLES_IN_WALKS_S, found.seconds / 4)))
+        states: dict[State, None] = {}
+        for number in range(walks.first, walks.first + min(walks.number, found.walks)):
+            if len(states) > STATES_OF_WALKS or context.deadline.left_s == 0:
+                break
+            path = generate_walk(self.system, seed=walks.seed, number=number, steps=walks.steps)
+            inside = takewhile(self.system.is_within_constraints, path.states() if path else ())
+            states.update(dict.fromkeys(inside))
+        context.keep_going = self.plan.keep_going
+        self.liveness.check(part := Exploration(expanded=[*states]), context)
+        found.findings, found.long_run = part.findings, part.long_run
+        return found
 
     def _find_unbounded_growth(self, found: Exploration) -> tuple[str, ...]:
         """Say what seems to grow without bound, if a limit has ended a deep search."""
@@ -314,7 +359,7 @@ class LoadedProtocol(SearchableProtocolModel):
     def _find_unreached_lines(self, found: Exploration) -> tuple[int, list[UnusedCodeWarning]]:
         """Return a warning for each block that is never reached. If only a sample of the states was
         examined, return the number of blocks that it did not reach, and no warnings."""
-        if not self.plan.coverage or not found.complete or not found.states:
+        if not self.plan.coverage or not _has_seen_all_states(found):
             return 0, []
         from ..coverage import uncovered_locations_in_protocol_file, unreached_line_warnings  # noqa: PLC0415  # loads the interpreter
 
@@ -327,13 +372,14 @@ class LoadedProtocol(SearchableProtocolModel):
         return len(uncovered_locations_in_protocol_file(self.model, coverage)), []
 
 
+def _has_seen_all_states(found: Exploration) -> bool:
+    is_undecided = found.stopped in (StopReason.CONSTRAINT, StopReason.RECOVERY)
+    return found.states > 0 and (found.complete or is_undecided)
+
+
 def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:
     liveness = liveness_property_names(model)
-    if plan.walks is not None:
-        if model.properties and set(model.properties) <= set(liveness):
-            names = ", ".join(model.properties)
-            raise Unsupported(f"{names}: a finite walk cannot check liveness; use `check`")
-    elif liveness and model.symmetry and plan.checks_liveness:
+    if liveness and model.symmetry and plan.checks_liveness and plan.walks is None:
         raise Diagnostic.LIVENESS_SYMMETRY.error(model.at("symmetry"), name=liveness[0])
     refuse_fingerprints_for_liveness(plan, liveness)
 

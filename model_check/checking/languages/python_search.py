@@ -2,33 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import InternalError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model
 from ....spec.lang.model import Violated as ExpectViolated
+from ....spec.lang.values import Universe
 from ...answers.instance_bounds import liveness_property_names
 from ...discovery.system_loading import Engine
 from ...explore.breadth_first import breadth_first
 from ...explore.engine_takeover import search_switching_to_faster_engine
 from ...explore.property_checks import PropertyChecker
-from ...explore.search import Exploration, SearchContext
+from ...explore.search import Exploration, Finding, SearchContext, StopReason
 from ...explore.system import PythonSystem, State, System
 from ...support.resources import Resources
+from ..early_cycles import CycleFinder
 from ..search_plan import SearchOrder
 from .base import LoadedModel, search_interpreted
 
 if TYPE_CHECKING:
     from ...backends.symmetry import SymmetryGroup
+    from .python_liveness import PythonLiveness
 
 __all__ = ["SearchableProtocolModel", "search_natively", "uses_symmetry"]
 
 WORTH_SIFTING = 10_000
 """From this many transitions on, native code checks liveness too, if it did the search."""
+
+MOST_REPEATED = 500_000
+"""Up to this many states, the interpreter finds out which steps leave the constraints."""
 
 MOST_EXCHANGED = 200
 """With more elements in a sort, AUTO uses no symmetry reduction: sorting them costs too much."""
@@ -38,6 +44,7 @@ class SearchableProtocolModel(LoadedModel[PythonSystem]):
     """The search stage of :class:`.python.LoadedProtocol`."""
 
     model: Model
+    universe: Universe
     permutations: int | None = None
     """The order of the symmetry group, if the search explores one state of each orbit."""
 
@@ -46,6 +53,23 @@ class SearchableProtocolModel(LoadedModel[PythonSystem]):
 
     def check_liveness_after_search(self, found: Exploration) -> Exploration:
         return _check_liveness(self, found) if self.claims.liveness else found
+
+    @cached_property
+    def liveness(self) -> PythonLiveness:
+        from .python_liveness import PythonLiveness  # noqa: PLC0415  # only for liveness
+
+        return PythonLiveness(self.model, self.universe, self.system, self.claims.liveness)
+
+    def load_cycle_finder(self) -> CycleFinder | None:
+        def find(states: Sequence[State], context: SearchContext) -> list[Finding]:
+            self.liveness.check(part := Exploration(expanded=states), context)
+            return part.findings
+
+        return self.system, find
+
+    @property
+    def may_stop_at_early_cycle(self) -> bool:
+        return not expects_lasso_of_given_length(self.model)
 
 
 def _search_protocol(loaded: SearchableProtocolModel) -> Exploration:
@@ -140,10 +164,6 @@ def _restart_natively(
 
 def _check_liveness(loaded: SearchableProtocolModel, found: Exploration) -> Exploration:
     """Check the liveness properties after a complete search. **Errors** RuntimeErrorFound."""
-    from ...explore.fairness import fairness_assumptions  # noqa: PLC0415  # only for liveness
-    from ...explore.liveness import check_liveness  # noqa: PLC0415  # likewise
-    from ...explore.predicate_liveness import PredicateLivenessProperties  # noqa: PLC0415  # likewise
-
     plan, names, context = loaded.plan, loaded.claims.liveness, loaded.context
     if found.sifter:
         from ...native.search.memory_budget import add_memory_check_to_progress_callback  # noqa: PLC0415  # loaded by now
@@ -153,24 +173,31 @@ def _check_liveness(loaded: SearchableProtocolModel, found: Exploration) -> Expl
                 plan.resources.memory_bytes, context.report, found
             )
         )
-    properties = PredicateLivenessProperties(loaded.system, fairness_assumptions(loaded.model))
-    check = partial(check_liveness, properties, names)
+    liveness = loaded.liveness
     find_order_errors = _make_set_order_error_check(loaded)
     is_worth_sifting = found.transitions >= WORTH_SIFTING and find_order_errors is None
+    is_worth_sifting &= liveness.environment.is_plain
     if found.sifter and is_worth_sifting and not expects_lasso_of_given_length(loaded.model):
         checked = replace(found, findings=list(found.findings))
         try:
-            check(checked, context, sift=found.sifter(found, names))
+            liveness.check(checked, context, found.sifter(found, names))
         except Unsupported as reason:
             loaded.engine_note = f"native cannot check liveness: {reason}"
         else:
+            if checked.stopped is StopReason.CONSTRAINT and checked.states <= MOST_REPEATED:
+                again = _repeat_search_in_interpreter(loaded.system, found, context)
+                if again.stopped is None:
+                    checked.expanded = again.expanded
+                    liveness.decide_within_constraints(checked, context)
             return replace(checked, memory_bytes=max(checked.memory_bytes, found.memory_bytes))
     if found.sifter or plan.engine is Engine.NATIVE:
         again = _repeat_search_in_interpreter(loaded.system, found, context)
         if again.stopped is not None:  # liveness cannot be checked on a part of the graph
             return replace(found, stopped=again.stopped, stopped_by=again.stopped_by)
         found.expanded = again.expanded
-    check(found, context)
+    liveness.check(found, context)
+    if found.stopped is StopReason.CONSTRAINT:
+        liveness.decide_within_constraints(found, context)
     if find_order_errors is not None and found.long_run and not found.findings:
         find_order_errors(found.expanded)
     return found

@@ -20,8 +20,17 @@ from ...answers.verdict import Holds, Unknown, Verdict, Violation
 from ...discovery.system_loading import Engine
 from ...discovery.tla_model import TlaModel
 from ...explore.property_checks import PropertyChecker, PropertyKind
-from ...explore.search import Exploration, Finding, LimitReached, Path, StopReason
-from ...explore.system import State
+from ...explore.search import (
+    Exploration,
+    Finding,
+    LimitReached,
+    Path,
+    RuntimeErrorFound,
+    SearchContext,
+    StopReason,
+)
+from ...explore.system import State, UnusedCodeWarning
+from ...support.time_limit import Deadline
 from ...tla.assumptions import (
     Assumption,
     find_false_assumption,
@@ -40,6 +49,7 @@ from ...tla.postconditions import (
     check_postconditions_of_walks,
 )
 from ...tla.system import TlaSystem
+from ..early_cycles import CycleFinder
 from ..search_plan import Plan, SearchOrder, refuse_fingerprints_for_liveness
 from .base import LoadedModel
 from .tla_instance_bounds import describe_constants_and_constraints
@@ -54,6 +64,9 @@ from .tla_violations import describe_violated_formula, list_invariants_and_prope
 from .tla_warnings import advise_on_resources, warn_of_blocking_constraints, warn_of_unused_config
 
 __all__ = ["LoadedModule"]
+
+VACUITY_S = 2.0
+"""The time for the vacuity checks of liveness, or a tenth of the search's if that is more."""
 
 NOTHING_CACHED = "--no-cache has no effect: only the kernel that all modules share is ever cached"
 
@@ -77,6 +90,7 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self._output = PrintOutput(self.machine, plan, deadlock=self.deadlock)
         self._searched: ReducedSearch | None = None
         self._witnesses: PossibleFormulaWitnessFinder | None = None
+        self._warnings: list[UnusedCodeWarning] = []
         self._ends_of_walks: dict[State, None] = {}
         self._lists_postconditions = plan.walks is None
         self._start_s = time.monotonic()
@@ -163,6 +177,30 @@ class LoadedModule(LoadedModel[TlaSystem]):
         self.system, self.engine = outcome.system, outcome.engine
         self.engine_note = outcome.note or self.engine_note
         return outcome.found
+
+    def load_cycle_finder(self) -> CycleFinder | None:
+        from ...tla.liveness import TlaLivenessProperties, find_liveness_violations_in_states  # noqa: PLC0415  # only for liveness
+
+        if not self._can_repeat_steps:
+            return None
+        system = self.searcher.build_system(symmetry=False, view=False)
+        with self.machine.translating_errors():
+            properties = TlaLivenessProperties(system, Exploration(), {})
+
+        def find(states: Sequence[State], context: SearchContext) -> list[Finding]:
+            names = self.claims.liveness
+            with self.machine.translating_errors():
+                found = find_liveness_violations_in_states(
+                    properties, states, names, context.limits
+                )
+            return found if self.plan.keep_going else found[:1]
+
+        return system, find
+
+    @property
+    def _can_repeat_steps(self) -> bool:
+        """Whether liveness can be examined again, apart from the search and its order."""
+        return self.system.can_check_liveness_in_walks and not self.machine.x.asks_level
 
     def walk_natively(self) -> Exploration:
         plan = self.plan
@@ -254,7 +292,21 @@ class LoadedModule(LoadedModel[TlaSystem]):
         from .tla_liveness import check_module_liveness  # noqa: PLC0415  # only for liveness
 
         assert self._searched is not None
-        return self._adopt(check_module_liveness(self.searcher, self._searched))
+        found = self._adopt(check_module_liveness(self.searcher, self._searched))
+        if found.complete and found.states and not found.findings and self._can_repeat_steps:
+            self._look_for_vacuous_liveness(found)
+        return found
+
+    def _look_for_vacuous_liveness(self, found: Exploration) -> None:
+        from . import tla_vacuity as vacuity  # noqa: PLC0415  # only for liveness
+
+        deadline = Deadline(self.context.deadline.cap(max(VACUITY_S, found.seconds / 10)))
+        errors = SpecError, RuntimeErrorFound, LimitReached  # of formulas that were not needed
+        with suppress(*errors), self.machine.translating_errors():
+            system = self.searcher.build_system(symmetry=False, view=False)
+            self._warnings += vacuity.warn_of_assumed_properties(system)
+            found.vacuous += tuple(vacuity.find_unmet_premises(system, found, deadline))
+            self._warnings += vacuity.warn_of_no_fair_behaviour(system, deadline)
 
     def _check_postconditions(self, found: Exploration) -> list[Finding]:
         assert self._searched is not None
@@ -280,6 +332,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
     def build_violation(self, finding: Finding) -> Violation:
         self._output.emit_prints_of_last_state(finding.path if finding.loop is None else None)
         claim = describe_violated_formula(self.model, finding, walks=self.plan.walks is not None)
+        if finding.loop is not None:
+            from .tla_lasso import explain_tla_lasso  # noqa: PLC0415  # only for liveness
+
+            with suppress(SpecError), self.machine.translating_errors():
+                claim = claim.with_reasons(*explain_tla_lasso(self.system, finding))
         behaviour = (
             None
             if finding.path is None
@@ -325,7 +382,11 @@ class LoadedModule(LoadedModel[TlaSystem]):
             evidence,
             levels=evidence.levels if self.plan.walks is None else (found.initial,),
             dead=() if found.halted else tuple(dead),
-            warnings=(*evidence.warnings, *warn_of_blocking_constraints(self.model, found)),
+            warnings=(
+                *evidence.warnings,
+                *self._warnings,
+                *warn_of_blocking_constraints(self.model, found),
+            ),
             remarks=replace(
                 evidence.remarks, notes=notes + self._output.notes, steps_cut=found.cut
             ),

@@ -246,7 +246,7 @@ class _Exporter:
 
     def write_fairness(self) -> Iterator[str]:
         actions = {a.name: a for a in self.spec.actions}
-        for assumed in self.model.fairness:
+        for assumed in (x for x in self.model.fairness if x.actions):
             sign = "SF" if assumed.strength is Strength.STRONG else "WF"
             parts = [
                 self.write_action_call(actions[name], assumed.each) for name in assumed.actions

@@ -10,6 +10,7 @@ from typing import Any
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
+from ....spec.lang.fault_assumptions import FaultAssumption, Kind
 from ....spec.lang.proof import Proof
 from ....spec.lang.ranking import Ranking
 from ...frontend.analysis.tie_restrictions import refuse_tie_breaks_that_decide_enabledness
@@ -30,6 +31,13 @@ def read_rankings(proof: Proof, spec: n.Spec) -> tuple[RankingArgument, ...]:
     """Read the rankings of a proof whose class has the IR ``spec``. **Errors** SpecError."""
     for fairness in proof.fairness:
         fairness.places(proof.of, proof.at("fairness"))
+        if isinstance(fairness, FaultAssumption) and fairness.kind is not Kind.NO_LOSS:
+            raise Diagnostic.FAULT_ASSUMPTION.error(
+                proof.at("fairness"),
+                assumption=fairness.kind.value,
+                problem="is for models, and not for proofs",
+                advice="give the proof weak fairness of the actions that lower its rank",
+            )
     refuse_tie_breaks_that_decide_enabledness(proof.protocol, spec, proof.fairness, deadlock=False)
     found: dict[str, RankingArgument] = {}
     for ranking in proof.rankings:

@@ -17,7 +17,7 @@ from .values import Symbol, Value
 __all__ = ["JepsenTextReader", "is_jepsen_text_format"]
 
 KIND = r"\s+:(invoke|ok|fail|info)(?:\s+|$)"
-LOGGER = r".*?\bjepsen\.(?:util|print)(?:\s+-|:)?"
+LOGGER = r".*?\bjepsen\.(?:util|print)(?:\s+-|:)?(?:\s+\[[^\]]*\])?"  # perhaps with a time stamp
 EVENT = re.compile(rf"\s*(-?\d+|:[\w-]+){KIND}(\S*)\s*(.*)")
 LOGGED = re.compile(rf"{LOGGER}(?=\s+\S+{KIND})")
 LOG_START = re.compile(r"(?:[\d:,. T-]+(?:\{\w+\})?\s*)?(?:INFO|WARN|DEBUG)\b")

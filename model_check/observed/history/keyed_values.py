@@ -18,7 +18,7 @@ from .events import Event, to_hashable_value
 from .operation import GIVE_BACK, RETURN_NOTHING
 from .values import equality_key, format_value
 
-__all__ = ["AmbiguousKeysError", "detect_keyed_values", "is_pair"]
+__all__ = ["LOOKAHEAD_EVENTS", "AmbiguousKeysError", "detect_keyed_values", "is_pair"]
 
 LOOKAHEAD_EVENTS = 100_000
 """The first read is sought within this many events, and further while all values are pairs."""

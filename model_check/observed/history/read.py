@@ -41,7 +41,7 @@ import msgspec
 from ....spec.lang.errors import UsageError
 from .events import Event, EventReader, to_hashable_value
 from .ignored_input import IgnoredInputWarnings
-from .keyed_values import AmbiguousKeysError, detect_keyed_values, is_pair
+from .keyed_values import LOOKAHEAD_EVENTS, AmbiguousKeysError, detect_keyed_values, is_pair
 from .objects import KEY_VALUE, REGISTER, SharedObject, UnknownOperation, detect_object_type
 from .operation import GIVE_BACK, RETURN_NOTHING, History, Operation, Value
 from .transactions import parse_transaction
@@ -80,6 +80,8 @@ class HistoryFile:
     cut: int | None
     names: dict[str, int] = field(default_factory=dict)
     warnings: tuple[str, ...] = ()
+    lines: dict[int, int] = field(default_factory=dict)
+    """The line of each response whose position is another number."""
 
     def detect_object_type(self, path: Path, *, has_initial: bool = False) -> SharedObject:
         """Return the object that the history uses. With ``has_initial``, reads may return a value
@@ -155,7 +157,7 @@ def build_history(
             else:
                 yield line, event
 
-    events = resolve_aliases()
+    events = resolve_aliases() if custom else _rename_transactions(resolve_aliases())
     try:
         ahead, paired = detect_keyed_values(events, MOST_EVENTS)
     except AmbiguousKeysError as error:
@@ -173,7 +175,32 @@ def build_history(
         None,
         reader.names,
         tuple(reader.warnings.found.values()),
+        reader.lines,
     )
+
+
+def _rename_transactions(events: Iterator[tuple[int, Event]]) -> Iterator[tuple[int, Event]]:
+    """Some workloads call a transaction ``read`` or ``write`` if it does nothing else. The first
+    call that is no such write tells whether this one does."""
+    ahead: list[tuple[int, Event]] = []
+    has_transactions = False
+    for line, event in events:
+        ahead.append((line, event))
+        if event.type == "invoke":
+            has_steps = _lists_micro_operations(event.value)
+            has_transactions = has_steps and event.f in ("txn", "read")
+            if event.f != "write" or not has_steps or len(ahead) > LOOKAHEAD_EVENTS:
+                break
+    for line, event in itertools.chain(ahead, events):
+        is_renamed = has_transactions and event.f in ("read", "write")
+        yield line, msgspec.structs.replace(event, f="txn") if is_renamed else event
+
+
+def _lists_micro_operations(value: object) -> bool:
+    try:
+        return bool(parse_transaction(to_hashable_value(value))[0])
+    except ValueError:
+        return False
 
 
 def _treat_empty_string_as_absent(history: History) -> History:
@@ -221,6 +248,7 @@ class _HistoryBuilder:
     clients: set[Hashable] = field(default_factory=set)
     silent: dict[Hashable, int] = field(default_factory=dict)
     operations: list[Operation | None] = field(default_factory=list)
+    lines: dict[int, int] = field(default_factory=dict)
     events: int = 0
     place: int = 0  # position of the last event; its line, if there is one event per line
 
@@ -264,6 +292,8 @@ class _HistoryBuilder:
             found = Operation(process, call.f, argument, call.place, self.place, result, call.key)
             self.check_operation(line, found)
             self.operations[call.number] = found
+            if line != self.place:
+                self.lines[self.place] = line
 
     def add_call(self, line: int, event: Event, process: Hashable) -> None:
         f = event.f
@@ -321,7 +351,7 @@ class _HistoryBuilder:
             raise self.error_at(
                 line,
                 "the value is not a key-value pair, but clients call with such pairs "
-                "(jepsen.independent)",
+                "(jepsen.independent)" + "; write `[key [old new]]`" * (event.f == "cas"),
             )
         key, value = map(to_hashable_value, event.value)
         named = to_hashable_value(event.key)

@@ -32,6 +32,7 @@ from ...sweep.variant_search import VariantSearch
 from ..auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
 from ..options import Options
 from ..settings import apply_options_to_model
+from .progress import ProgressCheck
 from .unaltered_variant_warning import (
     alters_a_step,
     changed_base_of,
@@ -67,6 +68,7 @@ class VariantCheck:
         self._stands_for_file = stands_for_file
         self._models = [x.found for x in results if isinstance(x.found, FoundModel)]
         self._verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
+        self._wants_progress = False
         self.lines: list[str] = []
         self.warning: UnusedCodeWarning | None = None
 
@@ -84,6 +86,12 @@ class VariantCheck:
                 return None
             self._models = listed
         models = [f.model for f in self._models]
+        is_whole = bool(listed) and all(f.model in models for f in listed)
+        self._wants_progress = (
+            is_whole and self._options.grow and not self._options.selected_properties
+        )
+        if not all(x.evidence.remarks.is_translated for x in self._verdicts):
+            return None  # the test of a change compares the translations
         classes = {f.model.protocol for f in (*self._models, *every)}
         bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}
 
@@ -93,8 +101,7 @@ class VariantCheck:
         if not all(map(should_hold, models)):
             return None
         base = bases[models[0].protocol]
-        may_grow = self._options.grow and bool(listed) and all(f.model in models for f in listed)
-        may_grow = may_grow and not is_copy_of_base(models[0], base)
+        may_grow = self._options.grow and is_whole and not is_copy_of_base(models[0], base)
         if may_grow and _has_models_of_base(models):
             slow = [f for f in every if f.model.slow and should_hold(f.model)]
             instances = list(inherited_instances(self._models, base, slow))
@@ -113,6 +120,16 @@ class VariantCheck:
                 self.warning = None
             return result
         return None
+
+    def check_progress(self) -> ModelResult | None:
+        """After :meth:`run` has found the variant safe, return a progress model that it fails."""
+        if not self._wants_progress:
+            return None
+        progress = ProgressCheck(self._models, self._deadline)
+        try:
+            return progress.run()
+        finally:
+            self.lines += progress.lines
 
     def _listed_models(self, related: Sequence[type[Protocol]]) -> Iterator[FoundModel]:
         """Yield the models that the file has for these classes."""

@@ -6,11 +6,13 @@ predicates and actions.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import field
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span
+from ....spec.lang.source import text_of
 from ...explore.ltl_tableau import (
     Always,
     Atom,
@@ -31,6 +33,7 @@ from .names import Constant, Scope
 
 __all__ = ["PropertyParts", "TemporalDecomposer", "tautology_error"]
 
+MOST_SHOWN = 70
 MOST_NESTED_DEFINITIONS = 100
 """Both branches of a temporal IF are translated, so a recursion through one never ends."""
 
@@ -43,6 +46,7 @@ class PropertyParts:
     invariants: list[Formula] = field(default_factory=list)
     steps: list[Formula] = field(default_factory=list)
     long_run: list[Ltl] = field(default_factory=list)
+    long_run_names: list[str] = field(default_factory=list)
 
 
 def tautology_error(why: str, at: Span) -> TlaError:
@@ -65,7 +69,9 @@ class TemporalDecomposer:
         self.classify_conjuncts_into_parts(claim.formula, claim.scope, found)
         return found
 
-    def classify_conjuncts_into_parts(self, e: s.Expr, scope: Scope, found: PropertyParts) -> None:
+    def classify_conjuncts_into_parts(
+        self, e: s.Expr, scope: Scope, found: PropertyParts, name: str = ""
+    ) -> None:
         level = self.levels.level_of(e, scope)
         if not level & (NEXT | TEMPORAL):
             found.initial.append((e, scope))
@@ -87,11 +93,23 @@ class TemporalDecomposer:
                 return
         opened = self.unfold_definition(e, scope)
         if opened is not None:
-            self.classify_conjuncts_into_parts(*opened, found)
+            self.classify_conjuncts_into_parts(*opened, found, self.describe(e, scope))
         elif not level & TEMPORAL:
             raise bare_action_error("PROPERTY", e)
         else:
             found.long_run.append(self.to_ltl(e, scope))
+            found.long_run_names.append(name or self.describe(e, scope))
+
+    def describe(self, e: s.Expr, scope: Scope) -> str:
+        """Return the text of a formula, with the values of its quantified names."""
+        text = " ".join(text_of(e.at).split())
+        words = dict.fromkeys(re.findall(r"\w+", text))
+        bound = (scope.find(x) for x in words)
+        values = [
+            f"{x.name} = {show(x.value)}" for x in bound if isinstance(x, Constant) and x.bound
+        ]
+        text = text if len(text) <= MOST_SHOWN else f"{text[: MOST_SHOWN - 3]}..."
+        return text + f" for {', '.join(values)}" * bool(values)
 
     def try_add_as_safety_property(self, e: s.Expr, scope: Scope, found: PropertyParts) -> bool:
         """Add ``[]e`` to the parts and return True, unless ``e`` is a temporal formula other than a
@@ -99,6 +117,7 @@ class TemporalDecomposer:
         if isinstance(e, s.Apply) and e.name == "/\\":
             rest = [a for a in e.args if not self.try_add_as_safety_property(a, scope, found)]
             found.long_run += [Always(self.to_ltl(a, scope)) for a in rest]
+            found.long_run_names += [f"[]({self.describe(a, scope)})" for a in rest]
             return True
         level = self.levels.level_of(e, scope)
         if level & TEMPORAL:

@@ -1,0 +1,239 @@
+"""Check the liveness properties of a model in Python on some of its states, whatever it assumes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from functools import cached_property
+
+from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.errors import SpecError
+from ....spec.lang.fault_assumptions import Kind
+from ....spec.lang.model import Model
+from ....spec.lang.model import Violated as ExpectViolated
+from ....spec.lang.protocol import methods_of
+from ....spec.lang.source import span_of
+from ....spec.lang.values import Universe
+from ...backends.interpret import Interpreter
+from ...backends.plain_python import PlainPythonSystem
+from ...backends.traffic import (
+    InterpretedTraffic,
+    PlainTraffic,
+    find_network_readers,
+    find_other_network_read,
+)
+from ...explore.environment import Environment, Events, Traffic
+from ...explore.fair_loss import EventGraph, StepFairness
+from ...explore.fairness import fairness_assumptions
+from ...explore.liveness import check_liveness, find_simple_violation, record_liveness_findings
+from ...explore.predicate_liveness import PredicateLivenessProperties
+from ...explore.property_checks import PropertyKind
+from ...explore.recovery import DeadEndSearch
+from ...explore.search import (
+    Exploration,
+    Finding,
+    NativeLivenessCheck,
+    RuntimeErrorFound,
+    SearchContext,
+    StopReason,
+)
+from ...explore.system import (
+    LivenessInstance,
+    PythonSystem,
+    State,
+    TemporalOperator,
+    UnusedCodeWarning,
+)
+from ...nodes.system import TabulatedSystem
+from ...nodes.traffic import TabulatedTraffic
+
+__all__ = ["PythonLiveness"]
+
+Poll = Callable[[], None]
+
+
+class PythonLiveness:
+    """The liveness properties ``names`` of one model. **Errors** BP624."""
+
+    def __init__(
+        self, model: Model, universe: Universe, system: PythonSystem, names: Sequence[str]
+    ) -> None:
+        self.model, self.universe, self.system, self.names = model, universe, system, names
+        self.environment = environment = Environment(model)
+        self.notes: list[str] = []
+        """What the report says about the constraints."""
+        self._claims = {name: system.liveness_instances(name) for name in names}
+        self._graph: EventGraph | None = None
+        self._dead_ends: dict[LivenessInstance, DeadEndSearch] = {}
+        if environment.has(Kind.RANDOM_TIMING):
+            self._refuse_what_recovery_cannot_decide()
+        elif environment.has(Kind.FAIR_LOSS) and environment.keeps_messages:
+            self._refuse_other_reads_of_network()
+
+    def _refuse_what_recovery_cannot_decide(self) -> None:
+        protocol, error = self.model.protocol, self.environment.error
+        for name in set(self.names) & methods_of(protocol, "eventually_always").keys():
+            problem = f"cannot decide {name}, which is @eventually_always"
+            raise error("random timing", problem, "state it with @always_eventually or @leads_to")
+        functions = reachable_functions(protocol) if self.environment.is_cluster else ()
+        used = list(self.names)
+        for name in used:  # grows while it is read
+            codes = (f.__code__ for f in functions if f.__name__ == name)
+            used += {x for code in codes for x in names_in(code)}.difference(used)
+        if "sent" in used:
+            problem = "removes messages, and a liveness property reads `sent`"
+            raise error("random timing", problem, "read the nodes or their outputs instead")
+
+    def _refuse_other_reads_of_network(self) -> None:
+        if self.environment.is_cluster or isinstance(self.system, TabulatedSystem):
+            return
+        if (name := find_other_network_read(self.model, self.environment)) is not None:
+            raise self.environment.error(
+                "fair loss",
+                f"cannot tell which messages {name} relies on, since it looks into the network",
+                "make the message a parameter, or give the model a `BagNetwork(loses=True)`",
+            )
+
+    @cached_property
+    def events(self) -> Events:
+        system = self.system
+        traffic: Traffic
+        if isinstance(system, TabulatedSystem):
+            traffic = TabulatedTraffic(system)
+        elif isinstance(system, Interpreter):
+            traffic = InterpretedTraffic(system, self.environment)
+        else:
+            assert isinstance(system, PlainPythonSystem)
+            traffic = PlainTraffic(system, self.environment)
+        return Events(system, traffic, self.environment, [*self.universe.elements.values()])
+
+    # ---------------------------------------------------------------------------------- search
+    def check(
+        self, found: Exploration, context: SearchContext, sift: NativeLivenessCheck | None = None
+    ) -> None:
+        """Look for violations among the expanded states, and add the results to ``found``.
+
+        Only plain fairness can be sifted. **Errors** RuntimeErrorFound.
+        """
+        expect = self.model.expect
+        length = (expect.steps, expect.cycle) if isinstance(expect, ExpectViolated) else None
+        if self.environment.is_plain:
+            properties = PredicateLivenessProperties(self.system, fairness_assumptions(self.model))
+            check_liveness(properties, self.names, found, context, sift=sift, expected=length)
+            return
+        self._graph, states, vacuous = None, list(found.expanded), list[str]()
+        is_random = self.environment.has(Kind.RANDOM_TIMING)
+        find = self._find_dead_end if is_random else self._find_lasso
+
+        def check_property(name: str, poll: Poll) -> Finding | None:
+            findings = (find(claim, states, poll) for claim in self._claims[name])
+            finding = next(filter(None, findings), None)
+            if not (finding or any(p for p, _ in self._values(name, states))):
+                vacuous.append(name)
+            return finding
+
+        record_liveness_findings(check_property, self.names, found, context, is_cut=not is_random)
+        found.vacuous = (*found.vacuous, *vacuous)
+
+    def _values(self, name: str, states: Sequence[State]) -> Iterator[tuple[bool, bool]]:
+        evaluate = self.system.evaluate_premise_and_conclusion
+        return (evaluate(claim, state) for claim in self._claims[name] for state in states)
+
+    def _find_dead_end(
+        self, claim: LivenessInstance, states: Sequence[State], poll: Poll
+    ) -> Finding | None:
+        if claim not in self._dead_ends:
+            self._dead_ends[claim] = DeadEndSearch(self.system, self.events, claim)
+        return self._dead_ends[claim].run(set(states), poll)
+
+    def _event_graph(self, states: Sequence[State], poll: Poll) -> EventGraph:
+        if self._graph is None:
+            self._graph = EventGraph(StepFairness(self.events, frozenset()), states, poll)
+        return self._graph
+
+    def _mark(self, claim: LivenessInstance, graph: EventGraph) -> tuple[bytearray, bytearray]:
+        """Return where the conclusion is false, and where the premise is true."""
+        bad, premise = bytearray(), bytearray()
+        for v, state in enumerate(graph.states):
+            try:
+                values = self.system.evaluate_premise_and_conclusion(claim, state)
+            except SpecError as error:
+                raise RuntimeErrorFound(error, graph.path_to(v)) from error
+            premise.append(bool(values[0]))
+            bad.append(not values[1])
+        return bad, premise
+
+    def _find_lasso(
+        self, claim: LivenessInstance, states: Sequence[State], poll: Poll
+    ) -> Finding | None:
+        graph = self._event_graph(states, poll)
+        bad, premise = self._mark(claim, graph)
+        bad = bytearray(bad[v] for v in graph.sources())
+        for down in self.events.choices_of_down():
+            subdivided = graph.subdivided(StepFairness(self.events, down))
+            if (lasso := find_simple_violation(subdivided, claim.form, bad, premise)) is not None:
+                return Finding(PropertyKind.LIVENESS, claim.name, *graph.path_of(lasso), claim)
+        return None
+
+    # ----------------------------------------------------------------------------- constraints
+    def decide_within_constraints(self, found: Exploration, context: SearchContext) -> None:
+        """Turn "unknown" into "holds" if no fair step leaves the constraints while a property waits
+        for its goal. They then only limit what need not happen, as guards would."""
+        fairness, fair, unfair = StepFairness(self.events, frozenset()), set[str](), set[str]()
+
+        def collect_leaving_actions(name: str, poll: Poll) -> None:
+            graph = self._event_graph(list(found.expanded), poll)
+            for claim in self._claims[name]:
+                bad, premise = self._mark(claim, graph)
+                for event in {
+                    x for v in graph.waiting(claim.form, bad, premise) for x in graph.leaving[v]
+                }:
+                    (fair if fairness.is_owed(event) else unfair).add(
+                        self.events.listed[event].action
+                    )
+            if not any(goal for _, goal in self._values(name, graph.states)):
+                self.notes.append(f"the goal of {name} is true in none of these states")
+
+        found.stopped = None
+        record_liveness_findings(collect_leaving_actions, self.names, found, context, is_cut=False)
+        constraints = ", ".join(methods_of(self.model.protocol, "constraint"))
+        if fair or found.stopped is not None or not found.states:
+            found.stopped, found.long_run = StopReason.CONSTRAINT, True
+        if fair:
+            self.notes += [
+                f"fair steps of {', '.join(sorted(fair))} leave {constraints} before the goal",
+                "to follow them beyond it, add `random_timing()` to the model's fairness",
+            ]
+        elif unfair and found.stopped is None:
+            names = ", ".join(sorted(unfair))
+            self.notes.append(f"only {names}, which no fairness asks for, leaves {constraints}")
+
+    # -------------------------------------------------------------------------------- warnings
+    def warn_of_reliable_network(self) -> Iterator[UnusedCodeWarning]:
+        """Warn if fairness delivers every message of a network that the verdict calls lossy."""
+        environment = self.environment
+        if not (environment.networks and environment.keeps_messages):
+            return
+        if any(map(environment.has, (Kind.FAIR_LOSS, Kind.NO_LOSS, Kind.RANDOM_TIMING))):
+            return
+        fair = {name for x in environment.fairness for name in x.actions}
+        if names := [x for x in find_network_readers(self.model, environment) if x in fair]:
+            yield UnusedCodeWarning(
+                f"fairness of {', '.join(names)} means that no message is ever lost",
+                self.model.at("fairness"),
+                "add `fair_loss()` to the fairness to allow loss, or `no_loss()` if this is meant",
+            )
+
+    def warn_of_goals_never_awaited(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
+        """Warn of a property that is true of every behaviour, whether or not it takes a step."""
+        for name in self.names:
+            is_once = self._claims[name][0].form is TemporalOperator.EVENTUALLY
+            states = self.system.initial() if is_once else found.expanded
+            if name in found.vacuous or (not is_once and len(states) < found.states):
+                continue
+            if not any(premise and not goal for premise, goal in self._values(name, states)):
+                where = "in every initial state" if is_once else "wherever it is due"
+                yield UnusedCodeWarning(
+                    f"{name} asks for no step: its goal is already true {where}",
+                    span_of(getattr(self.model.protocol, name)),
+                    "correct the goal, or state it as an invariant",
+                )

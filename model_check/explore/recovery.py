@@ -1,0 +1,260 @@
+"""Check liveness under random timing: from every state, the goal can be reached once faults end.
+
+If steps come in a random order, a finite system reaches a goal with probability 1 exactly if the
+goal stays reachable (``AG EF``). So a counterexample is a path to a *dead end*, and has no cycle.
+The constraints bound only that path. A *recovery* starts with no message in flight, takes no fault
+and no step of a node that is down, and may leave the constraints.
+
+Recoveries share one graph, in which all that leads to a goal is marked. Most are found by a short
+random walk to a marked state. Only where walks fail is the graph searched exhaustively.
+
+**Source** S. Hart, M. Sharir, A. Pnueli, "Termination of Probabilistic Concurrent Programs"
+(ACM TOPLAS 5(3), 1983). Dead states: C. Killian et al., "Life, Death, and the Critical
+Transition" (NSDI 2007).
+"""
+
+from __future__ import annotations
+
+import random
+from collections import deque
+from collections.abc import Callable, Container, Iterator
+from functools import cache, partial
+from typing import Any
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import SpecError
+from ...spec.lang.fault_assumptions import Kind
+from .environment import Events, Nodes, ends_of
+from .property_checks import PropertyKind
+from .search import (
+    DeadEnd,
+    Finding,
+    LimitReached,
+    RuntimeErrorFound,
+    StopReason,
+    path_through_states,
+)
+from .system import LivenessInstance, State, SystemWithPredicateLiveness, TemporalOperator
+
+__all__ = ["DeadEndSearch"]
+
+MOST_STATES, MOST_UNBOUNDED_STATES = 300_000, 30_000
+"""One recovery is given up after this many states, with a bound and without one."""
+STATES_BEYOND = 3_000
+"""Before a state is called a dead end, this many states beyond the bound are tried too."""
+WALKS, WALK_STEPS = 40, 200
+POLL_EVERY_STATES = 256
+BOUNDS_OF_MODEL = (Diagnostic.SEQUENCE_BOUND.code, Diagnostic.INTEGER_BOUND.code)
+
+
+class DeadEndSearch:
+    """Searches for dead ends of one property. **Errors** RuntimeErrorFound, LimitReached."""
+
+    def __init__(
+        self,
+        system: SystemWithPredicateLiveness,
+        events: Events,
+        claim: LivenessInstance,
+    ) -> None:
+        self._system, self._claim = system, claim
+        self._recoveries = [_Recovery(events, x, self._is_goal) for x in events.choices_of_down()]
+
+    def _is_goal(self, state: State) -> bool:
+        return self._system.evaluate_premise_and_conclusion(self._claim, state)[1]
+
+    def run(self, states: Container[State], poll: Callable[[], None]) -> Finding | None:
+        """Return a shortest path within ``states`` to a dead end, if there is one."""
+        before: dict[tuple[State, bool], tuple[State, bool] | None] = {}
+        for number, (state, is_pending) in enumerate(self._reachable(states, before)):
+            if number % POLL_EVERY_STATES == 0:
+                poll()
+            for recovery in self._recoveries if is_pending else ():
+                try:
+                    dead_end = recovery.find_dead_end(state, poll)
+                except SpecError as error:
+                    raise RuntimeErrorFound(error, None) from error
+                if dead_end is not None:
+                    way = [(state, is_pending)]
+                    while (earlier := before[way[-1]]) is not None:
+                        way.append(earlier)
+                    path = path_through_states(self._system, [x for x, _ in reversed(way)])
+                    claim = self._claim
+                    return Finding(PropertyKind.LIVENESS, claim.name, path, None, claim, dead_end)
+        return None
+
+    def _reachable(
+        self, states: Container[State], before: dict[tuple[State, bool], Any]
+    ) -> Iterator[tuple[State, bool]]:
+        """Yield the states breadth first, each with whether the property waits for its goal."""
+        system, is_once = self._system, self._claim.form is TemporalOperator.EVENTUALLY
+        successors = getattr(system, "successor_tuples", system.successors)
+        truth = cache(lambda state: system.evaluate_premise_and_conclusion(self._claim, state))
+        waiting = deque[tuple[State, bool]]()
+
+        def visit(state: State, source: tuple[State, bool] | None) -> None:
+            try:
+                premise, goal = truth(state)
+            except SpecError as error:
+                raise RuntimeErrorFound(error, None) from error
+            pair = state, not goal and (premise or (source is not None and source[1]))
+            if pair not in before and not (goal and is_once):
+                before[pair] = source
+                waiting.append(pair)
+
+        for state in system.initial():
+            if state in states:
+                visit(state, None)
+        while waiting:
+            yield (pair := waiting.popleft())
+            for _, _, target in successors(pair[0]):
+                if target in states:
+                    visit(target, pair)
+
+
+class _Recovery:
+    """The steps after faults have ended, while the nodes ``down`` do nothing."""
+
+    def __init__(self, events: Events, down: Nodes, is_goal: Callable[[State], bool]) -> None:
+        self._events, self._down, self._is_goal = events, down, is_goal
+        self._environment = events.environment
+        self._within = self._environment.given(Kind.RANDOM_TIMING).methods
+        self._random = random.Random(0)
+        self._weights: dict[str, float] = {}  # of the actions; kept as long as walks succeed
+        self._successors: dict[State, dict[State, str]] = {}  # each with an action
+        self._predecessors: dict[State, list[State]] = {}
+        self._recovers: set[State] = set()
+        self._busy: set[State] = set()  # the states in which timers wait for messages
+        self._restless: set[State] = set()  # and those from which they would wait for ever
+        self._is_cut = False
+
+    def find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
+        if self._environment.may_lose:
+            state = self._events.traffic.drop(state, _always)
+        for attempt in range(WALKS):
+            if state in self._recovers:
+                return None
+            poll()
+            if self._walk(state, is_orderly=attempt < WALKS // 2):
+                return None
+            self._weights.clear()
+        while state not in self._recovers:
+            region = self._search(state, poll)
+            if state not in self._recovers and not self._let_timers_interrupt(region):
+                return DeadEnd(self._down, region, self._within[0] if self._is_cut else "")
+        return None
+
+    def _walk(self, start: State, *, is_orderly: bool) -> bool:
+        """Walk without repeating a state, and return whether that has marked the start. Actions get
+        very unequal weights, since one that undoes progress must be rare (swarm testing).
+        Walks that deliver messages in order meet each other sooner."""
+        state, seen, weights, satisfies = (
+            start,
+            {start},
+            self._weights,
+            self._events.traffic.satisfies,
+        )
+        for _ in range(WALK_STEPS):
+            steps = [x for x in self._expand(state).items() if x[0] not in seen]
+            if start in self._recovers:
+                return True
+            steps = [x for x in steps if all(satisfies(x[0], name) for name in self._within)]
+            if not steps:
+                break
+            steps = steps[:1] if is_orderly and state in self._busy else steps
+            for _, action in steps:
+                if action not in weights:
+                    weights[action] = 1000 ** self._random.random()
+            ((state, _),) = self._random.choices(steps, [weights[x] for _, x in steps])
+            seen.add(state)
+        return False
+
+    def _search(self, start: State, poll: Callable[[], None]) -> list[State]:
+        """Search until ``start`` is marked. Return the states that were met within the bound."""
+        traffic, seen, region, beyond = self._events.traffic, {start}, [start], list[State]()
+        most = MOST_STATES if self._within else MOST_UNBOUNDED_STATES
+        for number, state in enumerate(region):  # grows while it is read
+            if number % POLL_EVERY_STATES == POLL_EVERY_STATES - 1:
+                poll()
+            if number > most:
+                raise LimitReached(StopReason.RECOVERY, f"{most:,} states")
+            for target in self._expand(state):
+                if target not in seen:
+                    seen.add(target)
+                    is_within = all(traffic.satisfies(target, x) for x in self._within)
+                    (region if is_within else beyond).append(target)
+            if start in self._recovers:
+                return region
+        self._is_cut = bool(beyond)
+        for number, state in enumerate(beyond):  # likewise
+            if number > STATES_BEYOND or start in self._recovers:
+                break
+            new = [x for x in self._expand(state) if x not in seen]
+            seen.update(new)
+            beyond += new
+        return region
+
+    def _expand(self, state: State) -> dict[State, str]:
+        if (targets := self._successors.get(state)) is None:
+            targets = self._successors[state] = dict(self._take_steps(state))
+            for target in targets:
+                self._predecessors.setdefault(target, []).append(state)
+            if any(x in self._recovers or self._is_goal(x) for x in targets):
+                _mark_backwards([state], self._predecessors, self._recovers)
+        return targets
+
+    def _take_steps(self, state: State) -> Iterator[tuple[State, str]]:
+        environment, listed, down = self._environment, self._events.listed, self._down
+        try:
+            steps = [(listed[number], target) for number, target in self._events.of(state)]
+        except SpecError as error:
+            if error.code in BOUNDS_OF_MODEL:
+                raise LimitReached(StopReason.RECOVERY, "`lengths` and `integers`") from error
+            raise
+        steps = [x for x in steps if not x[0].is_fault and x[0].node not in down]
+        receipts = [x for x in steps if x[0].received and not x[0].is_loss]
+        is_timely = environment.is_cluster and (
+            environment.may_lose or not environment.keeps_messages
+        )
+        if receipts and is_timely and state not in self._restless:
+            self._busy.add(state)
+            steps = receipts
+        elif receipts:
+            steps = [x for x in steps if not x[0].is_loss]
+        for event, target in steps:
+            gone = event.received - event.sent if is_timely and environment.keeps_messages else ()
+            may_address_down = event.sent or not environment.keeps_messages
+            if gone or (down and environment.may_lose and may_address_down):
+                yield self._events.traffic.drop(target, partial(self._is_gone, gone)), event.action
+            else:
+                yield target, event.action
+
+    def _is_gone(self, received: Container[Any], message: Any) -> bool:
+        return message in received or ends_of(message)[1] in self._down
+
+    def _let_timers_interrupt(self, region: list[State]) -> bool:
+        """Let timers expire where messages answer each other for ever. Return whether any do."""
+        calm = set[State]()
+        _mark_backwards(
+            [x for x in self._predecessors if x not in self._busy], self._predecessors, calm
+        )
+        restless = [x for x in region if x in self._busy and x not in calm]
+        for state in restless:
+            self._busy.remove(state)
+            del self._successors[state]
+        self._restless.update(restless)
+        return bool(restless)
+
+
+def _always(_: Any) -> bool:
+    return True
+
+
+def _mark_backwards(
+    states: list[State], predecessors: dict[State, list[State]], marked: set[State]
+) -> None:
+    marked.update(states)
+    for state in states:  # grows while it is read
+        for earlier in predecessors.get(state, ()):
+            if earlier not in marked:
+                marked.add(earlier)
+                states.append(earlier)

@@ -1,0 +1,154 @@
+"""Check a variant for progress, in the progress models of its base.
+
+Such a model's class adds only bounds and liveness properties to the base, so it can be mixed with
+any variant. A variant's file opts out with ``PROGRESS = False``.
+"""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cache
+from importlib import import_module
+from typing import Any
+
+from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
+from ....spec.lang.model import Holds as ExpectHolds
+from ....spec.lang.model import Model, constants_of, sorts_of
+from ....spec.lang.protocol import field_names
+from ....spec.lang.values import SubsetOf
+from ...answers.expectation import outcome_of
+from ...answers.instance_bounds import liveness_property_names
+from ...answers.text_report import ModelResult
+from ...answers.verdict import Holds, Verdict, Violated, headline
+from ...checking.check import check, raise_if_interrupted
+from ...discovery.discover import SPEC, FoundModel
+from ...discovery.system_loading import Engine
+from ...explore.search import Limits
+from ...support.time_limit import Deadline
+
+__all__ = ["ProgressCheck", "progress_models_of"]
+
+MODULES = {
+    "raft.election": "raft.progress",
+    "raft.replication": "raft.progress",
+    "paxos.single_decree": "paxos.progress",
+    "nodes.paxos": "nodes.progress",
+    "nodes.raft": "nodes.progress",
+}
+"""The module with the progress models of each base."""
+
+MOST_STATES = 60_000
+"""A variant may have far more states than its base. Only this many are examined in each model."""
+
+OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
+
+
+def progress_models_of(models: Sequence[Model]) -> Iterator[Model]:
+    """Yield the progress models for a variant, with the further sizes and constants of its own
+    ``models``. A base whose rules a shipped class has changed gives it none."""
+    variant = models[0].protocol
+    shipped = [x for x in variant.__mro__ if x.__module__.startswith(f"{SPEC}.")]
+    base = next((x for x in shipped if ".lang." not in x.__module__), None)
+    if base is None or (module := MODULES.get(base.__module__.removeprefix(f"{SPEC}."))) is None:
+        return
+    for known in import_module(f"{SPEC}.{module}").MODELS:
+        if _base_of(known.protocol) is base:
+            adapted = (_adapt(known, own, base) for own in models if own.protocol is variant)
+            yield from [x for x in adapted if x is not None][:1]
+
+
+def _base_of(progress: type[Any]) -> type[Any]:
+    return next(x for x in progress.__mro__ if x.__module__ != progress.__module__)
+
+
+def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
+    """Return a progress model for the protocol of ``own``; None if that has constants or quorums
+    which may be meant for another number of nodes."""
+    nodes, count = next(iter(known.sizes.items()))
+    subsets = [x for x in sorts_of(own.protocol) if issubclass(x, SubsetOf)]
+    has_quorums = bool(own.quorums or set(subsets).difference(sorts_of(base)))
+    has_constants = bool(constants_of(own.protocol).keys() - constants_of(base).keys())
+    if (has_quorums or has_constants) and own.sizes.get(nodes) != count:
+        return None
+    fairness = list(known.fairness)
+    if has_quorums:  # which may need more than a majority on purpose
+        kept = (
+            x
+            for x in fairness
+            if not isinstance(x, FaultAssumption) or x.kind is not Kind.FAULTS_END
+        )
+        fairness = [faults_end(nodes, down=0), *kept]
+    return replace(
+        known,
+        name=f"progress: {known.name}",
+        protocol=_mix(known.protocol, own.protocol),
+        sizes={**own.sizes, **known.sizes},
+        quorums=own.quorums,
+        constants={**own.constants, **known.constants},
+        fairness=fairness,
+        slow=False,
+        expect=None,
+    )
+
+
+@cache
+def _mix(progress: type[Any], variant: type[Any]) -> type[Any]:
+    members = {"__module__": variant.__module__, "__qualname__": variant.__qualname__}
+    return type(variant.__name__, (progress, variant), members | {"__doc__": variant.__doc__})
+
+
+class ProgressCheck:
+    """Checks the variant of these models. ``lines`` are for the summary of the run."""
+
+    def __init__(self, found: Sequence[FoundModel], deadline: Deadline) -> None:
+        self._found, self._deadline = found, deadline
+        self.lines: list[str] = []
+
+    def run(self) -> ModelResult | None:
+        """Return the result of the first progress model that is violated, if there is one."""
+        own = [x.model for x in self._found]
+        variant = own[0].protocol
+        if getattr(sys.modules.get(variant.__module__), "PROGRESS", True) is False:
+            return None
+        if any(
+            liveness_property_names(x) or not isinstance(x.expect, ExpectHolds | None) for x in own
+        ):
+            return None
+        held = list[str]()
+        for model in progress_models_of(own):
+            name = model.name.removeprefix("progress: ")
+            progress = model.protocol.__bases__[0]
+            added = {x for x in dir(progress) if x[0] != "_"}.difference(dir(_base_of(progress)))
+            if clashes := sorted(added & {*dir(variant), *field_names(variant)}):
+                self.lines.append(f"progress was not checked: rename {clashes[0]}, which it needs")
+                return None
+            try:
+                verdict = self._check(model)
+            except (SpecError, Unsupported) as error:
+                reason = getattr(error, "message", error)
+                self.lines.append(f"progress was not checked ({name}): {reason}")
+                continue
+            if isinstance(verdict, Violated):
+                evidence = verdict.evidence
+                remarks = replace(evidence.remarks, notes=(*evidence.remarks.notes, OPT_OUT))
+                verdict = verdict.with_evidence(replace(evidence, remarks=remarks))
+                return ModelResult(replace(self._found[0], model=model), outcome_of(verdict, None))
+            if isinstance(verdict, Holds):
+                held.append(name)
+            else:
+                self.lines.append(f"progress is {headline(verdict)} ({name})")
+        if held:
+            self.lines.append(f"progress holds once faults end: {', '.join(held)}")
+        return None
+
+    def _check(self, model: Model) -> Verdict:
+        limits = Limits(states=MOST_STATES, seconds=self._deadline.left_s)
+        try:
+            return raise_if_interrupted(check(model, engine=Engine.INTERPRET, limits=limits))
+        except SpecError:  # node code that only the tables can run
+            if not hasattr(model.protocol, "node_class"):
+                raise
+            return raise_if_interrupted(check(model, limits=limits))
