@@ -16,11 +16,11 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import parameter_names
 from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.fault_assumptions import FaultAssumption, Kind
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.network import Network, SetNetwork
 from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.source import hints_of
-from ...spec.lang.values import Sort
+from ...spec.lang.values import QuorumOf, Sort
 from .system import State, System, Transition
 
 __all__ = [
@@ -35,7 +35,7 @@ __all__ = [
     "network_fields",
 ]
 
-HOST_FAIRNESS = {"start": ("node",), "timeout": ("node", "timer")}
+HOST_FAIRNESS = {"start": ("node",), "timeout": ("node", "timer"), "tick": ()}
 RECEIPT = ("sender", "node", "message")
 """The parameters of a cluster's ``receive``, in the order of an element of ``sent``."""
 
@@ -92,11 +92,18 @@ class Environment:
         self._assume(Kind.FAULTS_END)
         faults = self._given[Kind.FAULTS_END]
         fair = {name for x in self.fairness for name in x.actions}
-        all_run = not is_listed and not fair.isdisjoint({*HOST_FAIRNESS, "receive"})
-        ids = get_args(fields_of(protocol)["nodes"])[0]
+        all_run = not is_listed and not fair.isdisjoint({"start", "timeout", "receive"})
         self._given[Kind.FAULTS_END] = replace(
-            faults, nodes=faults.nodes or ids.__name__, down=0 if all_run else faults.down
+            faults, nodes=faults.nodes or self._voting_sort(), down=0 if all_run else faults.down
         )
+
+    def _voting_sort(self) -> str:
+        """Return the sort of a cluster's nodes; of several roles, the one that has quorums."""
+        protocol = self.model.protocol
+        if "nodes" in (fields := fields_of(protocol)):
+            return str(get_args(fields["nodes"])[0].__name__)
+        voting = {x.base().__name__ for x in sorts_of(protocol) if issubclass(x, QuorumOf)}
+        return voting.pop() if len(voting) == 1 else ""
 
     def error(self, assumption: str, problem: str, advice: str) -> SpecError:
         return Diagnostic.FAULT_ASSUMPTION.error(
@@ -226,6 +233,8 @@ class Events:
         elif self.environment.is_cluster and action == "timeout":
             expired = given.get("node"), hashable(given.get("timer"))
         takers = (*given.values(), *(ends_of(m)[1] for m in received if not is_loss))
+        if self.environment.is_cluster and "node" in given:
+            takers = (given["node"],)
         node = next((x for x in takers if isinstance(x, Sort) and x in self.nodes), None)
         facts = frozenset(received), sent, timers, expired, action in self._faults, is_loss
         return Event(action, step.arguments, node, *facts)

@@ -9,7 +9,7 @@ itself. And a Raft leader that nobody deposes needs no further command to commit
 **Source** L. Lamport, "Paxos Made Simple" (2001), section 2.4. D. Ongaro and J. Ousterhout, "In
 Search of an Understandable Consensus Algorithm" (2014), sections 2 and 5.6.
 
-**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets further
+**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets more
 ballots, terms and entries. A node in `absent` has missed all of that past. These classes add no
 state and no step, so ``ballotproof check`` combines them with each variant of their base.
 
@@ -52,6 +52,26 @@ class PaxosProgress(paxos.PaxosCluster):
     def majority_learns(self) -> bool:
         """A majority of the nodes learns the chosen value, each by proposing."""
         return 2 * len({n for n, _ in self.outputs}) > len(paxos.Id)
+
+
+class PaxosRivalsProgress(PaxosProgress):
+    """The same, after two proposers have each accepted their own value. That takes a third
+    acceptor, which only promises."""
+
+    witness = Const[paxos.Id]()
+
+    @constraint
+    def split_votes(self) -> bool:
+        witness = self.nodes[self.witness]
+        return (
+            witness.round == 0
+            and witness.accepted is None
+            and all(self.keeps_to_itself(n) for n in paxos.Id if n != self.witness)
+        )
+
+    def keeps_to_itself(self, n: paxos.Id) -> bool:
+        promised = self.nodes[n].promised
+        return self.nodes[n].round <= 1 and (promised is None or promised.proposer == n)
 
 
 class RaftProgress(raft.RaftCluster):
@@ -141,6 +161,16 @@ MODELS = [
         expect=Holds(states=2_995),
     ),
     Model(
+        name="conflicting votes are resolved",
+        protocol=PaxosRivalsProgress,
+        sizes={paxos.Id: 3, paxos.Value: 2},
+        constants={"max_ballots": 99, "past_ballots": 2, "absent": set(), "witness": 1},
+        properties=["majority_learns"],
+        fairness=[random_timing(within=PaxosProgress.room_to_recover)],
+        slow=True,
+        expect=Holds(states=961),
+    ),
+    Model(
         name="a majority commits",
         protocol=RaftProgress,
         sizes={raft.Id: 3, raft.Command: 1},
@@ -165,14 +195,14 @@ MODELS = [
         constants={
             **UNBOUNDED,
             "past_term": 2,
-            "past_log": 1,
+            "past_log": 2,
             "absent": set(),
             "old_leader": 1,
             "new_leader": 2,
         },
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
-        expect=Holds(states=140),
+        expect=Holds(states=200),
     ),
     Model(
         name="a stable leader commits",

@@ -8,7 +8,7 @@ acceptors can get a value chosen by itself.
 
 **Source** L. Lamport, "Paxos Made Simple" (2001), section 2.4.
 
-**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets further
+**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets more
 ballots. The class adds no state and no step, so ``ballotproof check`` combines it with each variant
 of its base.
 

@@ -9,7 +9,7 @@ by itself. And a leader that nobody deposes needs no further command to commit t
 **Source** D. Ongaro and J. Ousterhout, "In Search of an Understandable Consensus Algorithm" (USENIX
 ATC 2014), section 2 on availability, and section 5.2 on random time-outs.
 
-**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets further
+**Modelled** The constraint `before_faults_end` bounds the faulty past, and the recovery gets more
 terms and entries. A server in `absent` has missed all of that past. These classes add no state and
 no step, so ``ballotproof check`` combines them with each variant of their base.
 
@@ -75,7 +75,7 @@ class RaftProgress(Raft):
 
     @leads_to
     def leader_finishes(self) -> tuple[bool, bool]:
-        """All learn that the last leader's log is committed, with no further election or command."""
+        """All learn that the last leader's log is committed, with no new election or command."""
         has_proposed = any(
             self.role[s] == Role.LEADER and self.holds(self.log[s], self.past_log, self.past_term)
             for s in Server
@@ -158,10 +158,11 @@ MODELS = [
             "new_leader": 2,
         },
         network=ONE_MESSAGE,
+        restarts=1,
         properties=["commits_new_command"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=888),
+        expect=Holds(states=2_681),
     ),
     Model(
         name="a stable leader commits",

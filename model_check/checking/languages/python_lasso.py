@@ -114,7 +114,9 @@ class _Explainer:
         steps = [(state, x) for state in cycle for x in self.system.successors(state)]
         moving = [step for state, step in steps if step.target != state]
         if self.environment.is_cluster:  # whose host's actions are explained above
-            fair = [x for x in fair if x not in OF_HOST]
+            fair = [x for x in fair if x not in OF_HOST] + ["tick"] * (
+                "tick" in self.system.actions
+            )
             moving = [x for x in moving if x.action not in OF_HOST]
         taken = {step.action for step in (*moving, *self.path.steps[loop:])}
         enabled = {step.action for _, step in steps}
@@ -212,7 +214,7 @@ class _Explainer:
         yield from self._explain_guards([x for x in stuck if x not in enabled], states)
         if idle := [x for x in stuck if x in enabled]:
             yield f"without effect at the nodes that are up: {', '.join(idle)}"
-        if self.environment.is_cluster:
+        if self.environment.is_cluster and "nodes" in self.system.show(region[0]):
             yield from self._describe_nodes(states, [x for x, _ in offered if x.node not in down])
         yield from self._explain_full_network(states, stuck)
 

@@ -40,7 +40,7 @@ def _premises(formula: Ltl) -> Iterator[Atom]:
 
 
 def find_unmet_premises(system: TlaSystem, found: Exploration, deadline: Deadline) -> Iterator[str]:
-    """Yield the properties with a premise that is true in no state, for no value of a quantifier."""
+    """Yield the properties of which no premise is true in any state."""
     if len(found.expanded) < found.states:
         return
     properties = TlaLivenessProperties(system, found, {})

@@ -16,6 +16,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.values import Sort as LangSort
 from ....spec.lang.values import SubsetOf, TotalOrder
 from ...backends.interpret import Interpreter
+from ...explore.environment import Environment
 from ...explore.reachable import ReachableStates
 from ...frontend.read import read
 from ...ir import nodes as n
@@ -246,6 +247,9 @@ class _Exporter:
 
     def write_fairness(self) -> Iterator[str]:
         actions = {a.name: a for a in self.spec.actions}
+        has_liveness = any(p.kind in n.LIVENESS for p in self.spec.properties)
+        if has_liveness and not Environment(self.model).is_plain:
+            raise Unsupported("TLA+ has no fair loss, end of faults or random timing")
         for assumed in (x for x in self.model.fairness if x.actions):
             sign = "SF" if assumed.strength is Strength.STRONG else "WF"
             parts = [

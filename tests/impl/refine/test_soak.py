@@ -4,9 +4,10 @@ clients saw is linearizable. ``ballotproof impl soak --runs 100000`` goes on."""
 from __future__ import annotations
 
 import pytest
+from click.testing import CliRunner
 
-from ballotproof.impl.host.simulator.runs import CHANGING, KINDS, calm, run_of
-from ballotproof.impl.refine.soak import judged, stuck, unsettled
+from ballotproof.impl.host.simulator.runs import CHANGING, KINDS, calm, lasting, run_of
+from ballotproof.impl.refine.soak import judged, main, stalled, stuck, unsettled
 
 
 @pytest.mark.parametrize("kind", range(len(KINDS)), ids=lambda k: KINDS[k].name)
@@ -24,3 +25,14 @@ def test_runs(kind: int, sample: bool) -> None:
 def test_once_faults_have_ended_clients_are_answered_and_changes_come_to_an_end(seed: int) -> None:
     assert stuck(calm(seed)) is None
     assert unsettled(calm(seed, CHANGING)) is None
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_a_healthy_majority_of_raft_commits_under_lasting_faults(seed: int) -> None:
+    assert stalled(lasting(seed))[1] is None
+
+
+def test_a_server_that_sends_but_does_not_receive_stalls_multi_paxos() -> None:
+    result = CliRunner().invoke(main, ["--lasting", "--kind", "3", "--first", "13", "--runs", "1"])
+    assert result.exit_code == 13
+    assert "[0, 1] cannot send to [2]" in result.output

@@ -26,7 +26,7 @@ from ballotproof.model_check.ir.show import show
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
-from ballotproof.spec.lang import Model, constraint
+from ballotproof.spec.lang import Model, constraint, weakly_fair
 
 from ..fair_lock import MODELS, STRONG, WEAK, Client, FairLock
 
@@ -168,9 +168,10 @@ class OneWaits(FairLock):
         return any(not self.waits[c] for c in Client)
 
 
-def test_a_constraint_leaves_open_what_it_does_not_break() -> None:
+def test_a_constraint_leaves_open_only_what_fair_steps_lead_out_of_it() -> None:
     held = replace(STRONGLY, protocol=OneWaits, expect=None)
-    verdict = check(held)
+    assert isinstance(check(held), Holds)
+    verdict = check(replace(held, fairness=[*held.fairness, weakly_fair(OneWaits.ask, each="c")]))
     assert isinstance(verdict, Unknown)
     assert (verdict.why, exit_code_of_verdict(verdict)) == (
         StopReason.CONSTRAINT,
@@ -190,6 +191,9 @@ WEAK_OUTPUT = """\
      waits = {every key: False}
   1  ask(c1)
      waits[c1]: False -> True
+     the cycle starts in this state:
+       holder = None
+       waits = {c1: True, c2: False}
   2  ask(c2)
      waits[c2]: False -> True
   3  acquire(c2)
@@ -350,7 +354,6 @@ def test_a_loop_that_is_none_is_refused(tmp_path: Path) -> None:
 def test_what_cannot_judge_the_long_run_says_so() -> None:
     for arguments, code, said in (
         (("check", f"{LOCK}/weak", "--symmetry"), 65, "BP619"),
-        (("simulate", f"{LOCK}/weak", "--property", "served"), 64, "finite walk"),
         (("bound", f"{LOCK}/weak", "--property", "served"), 64, "cannot be checked by `bound`"),
     ):
         result = run(*arguments)
@@ -377,7 +380,7 @@ def test_what_was_not_judged_is_not_said_to_be() -> None:
     assert model["unjudged"] == ["served", "comes_free"]
     chosen = ("--property", "served", "--property", "holder_is_done_waiting")
     (model,) = answer_of("simulate", f"{LOCK}/strong", "--seed", "1", *chosen)["models"]
-    assert (model["exit_code"], model["unjudged"]) == (14, ["served"])
+    assert (model["exit_code"], model["unjudged"]) == (14, [])
 
 
 def test_symmetry_is_allowed_where_only_states_are_judged() -> None:

@@ -43,7 +43,7 @@ def interrupt(*_):
 
 def test_an_interrupted_judgement_is_resumed_elsewhere_with_new_time(monkeypatch, tmp_path):
     with monkeypatch.context() as patch:
-        patch.setattr(liveness._LivenessChecker, "poll", interrupt)
+        patch.setattr(liveness._LivenessChecker, "check_property", interrupt)
         patch.setattr(Search, "elapsed_s", lambda _: 7200.0)
         assert "resume c" in run("check own_lock.py/strong --checkpoint c --threads 2", 130)
     monkeypatch.chdir("c")
