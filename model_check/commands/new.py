@@ -330,9 +330,8 @@ def exclude_failing_models(protocol: type[Protocol]) -> str:
     """Return the condition that leaves out the models which are meant to fail."""
     kept = models_to_copy(protocol)
     names = [x.name for x in own_models_of(protocol) if x not in kept]
-    return f"\n    and model.name not in {json.dumps(names)}  # these are meant to fail" * bool(
-        names
-    )
+    condition = f"\n    and model.name not in {json.dumps(names)}  # these are meant to fail"
+    return condition if names else ""
 
 
 def reset_expectation(protocol: type[Protocol]) -> str:

@@ -244,6 +244,6 @@ def compare_random_timing(seed):
 
 @pytest.mark.parametrize("compare", [compare_fair_loss, compare_random_timing])
 def test_the_checker_agrees_with_the_definition(compare):
-    results = [x for x in map(compare, range(25)) if x is not None]
-    assert len(results) > 15
+    results = [x for x in map(compare, range(40)) if x is not None]
+    assert len(results) >= 20
     assert 0 < sum("often" in x for x in results) < len(results)
