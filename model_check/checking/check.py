@@ -234,9 +234,9 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
 
 def _search_states_and_check_liveness(loaded: Loaded) -> Exploration:
     context, report = loaded.context, loaded.context.report
-    if loaded.claims.liveness:
+    if loaded.claims.liveness and loaded.may_stop_at_early_cycle:
         loaded.early = early = EarlyCycleSearch(loaded.load_cycle_finder, context)
-        if loaded.may_stop_at_early_cycle and not context.keep_going:
+        if not context.keep_going:
             context.report = early.report
     try:
         found = loaded.search()

@@ -389,9 +389,10 @@ def generate_variant_source(name: str, protocol: type[Protocol], action: str) ->
     lines = import_lines(used, protocol)
     also = "".join(f' or model.name == "{x}"' for x in needed)
     quick = f"\n    and (not model.slow{also})" if also else " and not model.slow"
+    changes = reset_expectation(protocol) + ", slow=False" * bool(also)
     own_models = [
         "MODELS = [",
-        f"    replace(model, protocol={name}{reset_expectation(protocol)}{', slow=False' * bool(also)})",
+        f"    replace(model, protocol={name}{changes})",
         "    for model in KNOWN",
         f"    if model.protocol is {protocol.__name__}"
         + quick * (not all(slow))

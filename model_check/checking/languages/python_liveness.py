@@ -193,17 +193,20 @@ class PythonLiveness:
             if not any(goal for _, goal in self._values(name, graph.states)):
                 self.notes.append(f"the goal of {name} is true in none of these states")
 
-        found.stopped = None
-        record_liveness_findings(collect_leaving_actions, self.names, found, context, is_cut=False)
+        run = Exploration(seconds=found.seconds)
+        quiet = context.with_report(None)
+        record_liveness_findings(collect_leaving_actions, self.names, run, quiet, is_cut=False)
+        found.seconds = run.seconds
+        if run.raise_if_interrupted().stopped is not None or not found.states:
+            return
         constraints = ", ".join(methods_of(self.model.protocol, "constraint"))
-        if fair or found.stopped is not None or not found.states:
-            found.stopped, found.long_run = StopReason.CONSTRAINT, True
+        found.stopped = StopReason.CONSTRAINT if fair else None
         if fair:
             self.notes += [
                 f"fair steps of {', '.join(sorted(fair))} leave {constraints} before the goal",
                 "to follow them beyond it, add `random_timing()` to the model's fairness",
             ]
-        elif unfair and found.stopped is None:
+        elif unfair:
             names = ", ".join(sorted(unfair))
             self.notes.append(f"only {names}, which no fairness asks for, leaves {constraints}")
 

@@ -74,6 +74,7 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
     if (has_quorums or has_constants) and own.sizes.get(nodes) != count:
         return None
     fairness = list(known.fairness)
+    classes: Any = known.protocol, own.protocol
     if has_quorums:  # which may need more than a majority on purpose
         kept = (
             x
@@ -84,7 +85,7 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
     return replace(
         known,
         name=f"progress: {known.name}",
-        protocol=_mix(known.protocol, own.protocol),
+        protocol=_mix(*classes),
         sizes={**own.sizes, **known.sizes},
         quorums=own.quorums,
         constants={**own.constants, **known.constants},

@@ -194,6 +194,7 @@ def test_the_command_tells_a_violation_and_draws_it(written: Written, tmp_path: 
     assert run.output == (
         "not linearizable: key x: client 1 gets read(x) = 1,\n"
         "  and no order of the 3 operations so far explains that\n"
+        f"  that reply is at {path}:7\n"
         "\n"
         "  the longest order that fits, and what the key-value store then holds\n"
         "     1  write(x, 1)  1\n"
