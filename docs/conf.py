@@ -49,6 +49,7 @@ redirects = {
     "how_to/index": "../index.html",
     "how_to/invariant": "prove.html#find-an-inductive-invariant",
     "how_to/large": "slow.html#search-a-large-model",
+    "how_to/live": "cluster.html#the-minimal-servers",
     "how_to/smaller": "slow.html#make-the-model-smaller",
     "reference/benchmarks": "evidence.html",
     "reference/counts": "testing.html#counts",
@@ -73,6 +74,7 @@ html_theme = "furo"
 html_title = f"ballotproof {release}"
 html_static_path = ["_static"]
 html_css_files = ["ballotproof.css"]
+html_js_files = [("copy.js", {"defer": "defer"})]
 html_search_scorer = str(Path(__file__).parent / "_ext" / "search_scorer.js")
 html_show_copyright = False
 html_show_sphinx = False

@@ -13,7 +13,8 @@ from dataclasses import dataclass
 
 from formula import Formulas
 from library import ROLE, Library, instance, library_of_specs, rank
-from markup import code, fold, literal, one_line, put, sentence, table, toctree, wanted
+from markup import code, fold, literal, one_line, plural, put, sentence, table, toctree, wanted
+from proof_map import MOST_STEPS, Lemma, build_steps
 from sides import claim_sides, supports
 from spec_text import ROOT, Method, ProtocolText, SpecModule, read_module
 from sphinx.application import Sphinx
@@ -29,6 +30,8 @@ from ballotproof.model_check.induction.lemma_graph import render_svg, render_tex
 OUTPUT = ROOT / "docs" / "proofs"
 
 PACKAGE = "ballotproof.proofs."
+
+CORES = ("impl.raft", "impl.paxos.multi", "impl.paxos.single_decree")
 
 
 @dataclass(frozen=True)
@@ -48,16 +51,30 @@ class ProofModule:
         ]
 
     @property
+    def core(self) -> str | None:
+        """The proof of a core to which the file belongs, unless it is that proof's own file."""
+        if not self.name.startswith("impl.") or self.name in CORES:
+            return None
+        return next((x for x in CORES if self.name.startswith(x)), CORES[0])
+
+    @property
+    def headline(self) -> tuple[str, str]:
+        """The title, and a sentence. A part of a core's proof may have only the sentence."""
+        if self.core is None or self.text.claim:
+            return self.text.headline
+        return self.text.file.removeprefix("proofs/impl/"), f"{self.text.title}."
+
+    @property
     def page(self) -> str:
         return f"/proofs/{self.name.replace('.', '/')}.md"
 
     @property
-    def place(self) -> tuple[tuple[bool, int, str], int, str]:
-        """Families in order; in each, what speaks of elections or one decision first."""
+    def place(self) -> tuple[int, tuple[bool, int, str], int, str]:
+        """The cores, and then the families; in each, elections or one decision come first."""
         family, _, name = self.name.rpartition(".")
         first = ("consensus", "voting", "single_decree", "election", "transaction_commit")
         early = first.index(name) if name in first else len(first)
-        return rank(family), early, name
+        return [*CORES, self.name].index(self.name), rank(family), early, name
 
 
 def proof_modules() -> list[ProofModule]:
@@ -84,9 +101,10 @@ class ProofPage:
         module: ProofModule,
     ) -> None:
         self.library = library
-        self.titles = {m.name: (m.text.title, m.page) for m in modules}
+        self.titles = {m.name: (m.headline[0], m.page) for m in modules}
         self.module = module
-        homes = {p.cls: (m, p) for m in modules for p in m.text.protocols}
+        self.files = [m for m in modules if m.core == module.name]
+        homes = self.homes = {p.cls: (m, p) for m in modules for p in m.text.protocols}
         classes = dict.fromkeys(c for p in module.text.protocols[::-1] for c in p.cls.__mro__)
         self.bases = [homes[c] for c in classes if c in homes and homes[c][0] is not module]
         self.methods = [m for p in module.text.protocols for m in p.methods]
@@ -109,8 +127,9 @@ class ProofPage:
 
     def parts(self) -> Iterator[str]:
         text = self.module.text
-        yield f"# {text.title}"
-        yield f"{{.lead}}\n{self.prose(text.claim)}"
+        title, claim = self.module.headline
+        yield f"# {title}"
+        yield f"{{.lead}}\n{self.prose(claim)}"
         of = " and ".join(self.library.link(f.proof.of) for f in self.module.users)
         names = " ".join(dict.fromkeys(f.module for f in self.module.users))
         file = f"{{download}}`{text.file} </../{text.file}>`"
@@ -118,6 +137,7 @@ class ProofPage:
         yield f"{{.facts}}\n{file}{proved}"
         yield self.prose(text.abstract)
         yield from self.inherited_definitions()
+        yield from self.maps()
         for protocol in text.protocols:
             yield from self.ghosts(protocol)
             yield from self.claims(protocol)
@@ -126,6 +146,57 @@ class ProofPage:
         yield from self.support()
         yield from self.from_the_specification()
         yield from self.instances()
+        yield from self.list_files()
+
+    def maps(self) -> Iterator[str]:
+        """The main steps of each proof that has too many lemmas to take in at once."""
+        proofs = [(f, self.list_lemmas(f)) for f in self.module.proofs]
+        long = [(found, lemmas) for found, lemmas in proofs if len(lemmas) > MOST_STEPS]
+        if long:
+            yield "## Map of the proof"
+        for found, lemmas in long:
+            graph = supports().get(found.identity)
+            steps = build_steps(lemmas, () if graph is None else graph.edges)
+            if len(long) > 1:
+                yield f"{{.section}}\n{sentence(found.proof.name)}: `{found.proof.of.__name__}`"
+            if steps[0].title:
+                yield f"The {len(lemmas)} lemmas form these steps. Each is shown by its last lemma."
+            else:
+                yield f"Of the {len(lemmas)} lemmas, these are the ones that the proof uses most."
+            items = []
+            for number, (title, members) in enumerate(steps, 1):
+                last = members[-1]
+                heading = title and f"**{sentence(title)}** ({plural(len(members), 'lemma')}). "
+                items.append(f"{number}. {heading}{self.link_lemma(last)}: {last.statement}")
+            yield "\n".join(items)
+
+    def link_lemma(self, lemma: Lemma) -> str:
+        address = "../" * self.module.name.count(".") + lemma.page.replace(".", "/")
+        return f'<a href="{address}.html#{lemma.name}"><code>{lemma.name}</code></a>'
+
+    def list_lemmas(self, found: FoundProof) -> list[Lemma]:
+        """The lemmas of a proof, those of its base classes first, but none of another proof."""
+        classes = (c for c in found.proof.protocol.__mro__[::-1] if c in self.homes)
+        lemmas = {
+            m.name: Lemma(
+                m.name,
+                module.name,
+                m.section or one_line(protocol.doc).rstrip(".") or module.text.title,
+                self.prose(re.split(r" (?:Holds because|This uses)", one_line(m.doc))[0]),
+            )
+            for module, protocol in map(self.homes.__getitem__, classes)
+            if not issubclass(found.proof.of, protocol.cls)
+            if module is self.module or module.core or not module.proofs
+            for m in protocol.of_kind("invariant", "step_invariant")
+        }
+        return list(lemmas.values())
+
+    def list_files(self) -> Iterator[str]:
+        if self.files:
+            rows = ([f"[{m.headline[0]}]({m.page})", self.prose(m.headline[1])] for m in self.files)
+            yield "## The files of this proof"
+            yield table(["file", "content"], rows)
+            yield toctree(m.page.removesuffix(".md") for m in self.files)
 
     def inherited_definitions(self) -> Iterator[str]:
         """Repeat the definitions of the proofs that this one extends, if it uses their terms."""
@@ -194,9 +265,11 @@ class ProofPage:
                 section = method.section
                 yield f"{{.section}}\n{sentence(section)}"
             kind = "" if method.kind == "invariant" else " *(step invariant)*"
-            yield f"**{method.name}**{kind} &ensp; {self.prose(method.doc)}"
+            anchor = f'<span id="{method.name}"></span>'
+            yield f"{anchor}**{method.name}**{kind} &ensp; {self.prose(method.doc)}"
             source = "\n\n".join([method.source, *used(method, helpers)])
-            yield claim_sides(formulas.of(protocol.cls, method.name), source)
+            sides = claim_sides(formulas.of(protocol.cls, method.name), source)
+            yield fold("Python and mathematics", sides)
 
     def rankings(self, protocol: ProtocolText) -> Iterator[str]:
         """The rank of each liveness property, and when each fair action lowers it."""
@@ -232,11 +305,10 @@ class ProofPage:
         for found, s in graphs:
             if len(graphs) > 1:
                 yield f"### Proof of {found.proof.of.__name__}"
-            yield (
-                "```{raw} html\n"
-                + in_a_frame("\n".join(render_svg(s)), slug_of(found.proof.name))
-                + "\n```"
-            )
+            frame = in_a_frame("\n".join(render_svg(s)), slug_of(found.proof.name))
+            drawing = f"```{{raw}} html\n{frame}\n```"
+            is_small = len(s.claims) <= MOST_STEPS
+            yield drawing if is_small else fold(f"The graph of {len(s.claims)} claims", drawing)
             yield fold("As text", "```text\n" + "\n".join(render_text(s)) + "\n```")
 
     def from_the_specification(self) -> Iterator[str]:
@@ -301,8 +373,8 @@ def used(method: Method, helpers: dict[str, Method]) -> list[str]:
 
 def overview(library: Library, modules: list[ProofModule]) -> str:
     """The list of all proofs."""
-    rows = []
-    for module in modules:
+    rows, listed = [], [m for m in modules if m.core is None]
+    for module in listed:
         of = ", ".join(library.link(f.proof.of) for f in module.users)
         claim = ProofPage(library, modules, module).prose(module.text.claim)
         rows.append([f"[{module.text.title}]({module.page})", claim, of])
@@ -315,8 +387,13 @@ def overview(library: Library, modules: list[ProofModule]) -> str:
                 "Induction and ghost fields are explained in "
                 "[the guide](/how_to/prove.md). `ballotproof prove` checks each proof, "
                 "and names its assumptions.",
-                table(["proof", "in a sentence", "of"], rows),
-                toctree(m.name.replace(".", "/") for m in modules),
+                "## The code that runs",
+                "These proofs read the files in `impl/`. [What is proved](/reference/core.md) "
+                "states their theorems, and [the book](/book/index.md) explains the code.",
+                table(["proof", "in a sentence"], (row[:2] for row in rows[: len(CORES)])),
+                "## The specifications",
+                table(["proof", "in a sentence", "of"], rows[len(CORES) :]),
+                toctree(m.name.replace(".", "/") for m in listed),
             ]
         )
         + "\n"

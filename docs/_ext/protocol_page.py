@@ -96,7 +96,7 @@ class ProtocolPage(Page):
 
     def record_row(self, d: Definition) -> list[str]:
         fields = ", ".join(f"{f.name}: {f.type}" for f in d.fields)
-        return [f"`{d.name}({fields})`", self.prose(one_line(d.doc))]
+        return [f"`{d.name}({fields})`{{.signature}}", self.prose(one_line(d.doc))]
 
     def is_message(self, d: Definition) -> bool:
         """Whether records of the class are put into a field that holds messages."""

@@ -3,11 +3,19 @@
 // Sphinx scores a page by its best word alone, and orders equal scores by name. Every page with
 // "model" in a heading then ties with the one that has the whole term. Here a page gets the mean
 // score of the words, and a bonus for a heading that has them all. Among equals, a page of the
-// manual comes before one of the generated catalogue.
+// manual comes before one of the generated catalogue. A query that is another name for one of our
+// terms is replaced by that term.
 
 if (typeof Search !== "undefined") {
   const HEADING_BONUS = 20, CATALOGUE_PENALTY = 3;
-  const { performTermsSearch, performObjectSearch } = Search;
+  const SYNONYMS = [
+    [/\bmultipaxos\b/i, "Multi-Paxos"],
+    [/\b(exactly|at.most).once( semantics)?\b|\bduplicate (requests?|commands?)\b|\bdeduplication\b/i, "sessions"],
+    [/\bread.only quer(y|ies)\b/i, "reads"],
+  ];
+  const { performTermsSearch, performObjectSearch, _parseQuery } = Search;
+
+  Search._parseQuery = (query) => _parseQuery(SYNONYMS.reduce((text, [other, ours]) => text.replace(other, ours), query));
 
   Search.performTermsSearch = (stems, excluded) => {
     const { alltitles, docnames, titleterms } = Search._index, words = [...stems], stemmer = new Stemmer();

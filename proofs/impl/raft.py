@@ -11,29 +11,35 @@ that send entries before they sync.
 the other properties need no clock. ``raft_core/instance.py`` has the contracts that replace data
 structures, and ``raft_core/cluster.py`` the model of the host.
 
-**The argument** The ghost `leader_log` records the log of each term's leader. Every log is a prefix
-of the leader's log of its last term, which gives Log Matching. An entry is *lost* if a later leader
-lacks it. A server that has acknowledged an entry keeps it unless it is lost, and votes only for a
-candidate that has it.
+**Definitions**
 
-A *decision* is one advance of a leader's commit index. The entry there is *chosen*, and the voters
-that were counted are its *backers*. Those counted in an election are its *electors*. A *change* is
-a configuration entry, and its *anchor* is the entry that its leader had last chosen. Configurations
-are *adjacent* if they are equal or one followed the other, and then their quorums intersect. Take
-the first leader that lacks a decision, and the lowest decision that it lacks. Anchors are decisions
-too, so each of the two logs contains the anchor of the other's latest change, which makes their
-configurations adjacent. So some elector was a backer, and would have refused its vote.
+- A *decision* is one advance of a leader's commit index. The entry there is *chosen*, and the
+  voters whose copies were counted are its *backers*.
+- The *electors* of a term are the voters whose votes its winner counted.
+- An entry is *lost* if a later leader lacks it.
+- A *change* is a configuration entry. Its *anchor* is the entry that its leader had last chosen.
+- Two configurations are *adjacent* if they are equal, or one followed the other. Their quorums
+  then intersect.
+- A read is *stale* if its index is below one that was applied before it arrived.
+- A leader's *successor* is the winner of a later term whose log had no entry of a later term.
 
-A read is *stale* if its index is below one that was applied before it arrived. Its leader then has
-a *successor*: the winner of a later term, whose log had no entry of a later term. The successor's
-electors answer no new round of confirmation, and every quorum of the old leader includes one of
-them. Under a lease, such an elector has promised to wait, so there is no successor yet.
+**The argument**
 
-**The lemmas** are in :mod:`ballotproof.proofs.impl.raft_core.history`,
-:mod:`ballotproof.proofs.impl.raft_core.servers`,
-:mod:`ballotproof.proofs.impl.raft_core.snapshots`,
-:mod:`ballotproof.proofs.impl.raft_core.reads` and
-:mod:`ballotproof.proofs.impl.raft_core.leases`.
+1. *Logs match.* The ghost `leader_log` records the log of each term's leader. Every log is a prefix
+   of the one that is recorded for its last term (`log_backed`).
+2. *A backer defends its entry.* It keeps the entry unless that is lost, and votes only for a
+   candidate that has it (`acknowledged_voted`).
+3. *No leader lacks a decision* (`chosen_kept`). Otherwise take the first leader that lacks one, and
+   the lowest decision that it lacks. If the election and the decision had adjacent configurations,
+   some elector was a backer, which contradicts step 2.
+4. *Those configurations are adjacent.* An anchor is itself a decision. The winner has the anchor of
+   the deciding leader's latest change, because that is a lower decision. The deciding leader has
+   the winner's anchor, because it lacks no decision of its own or an earlier term. So neither is
+   two changes ahead of the other (`anchors_adjacent`).
+5. *No stale read is answered.* Its leader has a successor, whose electors confirm no new round, and
+   every quorum of the old leader includes one of them (`stale_blocked`).
+6. *A lease excludes a successor*, because one of its electors has promised to wait
+   (`lease_exclusive`).
 """
 
 from __future__ import annotations

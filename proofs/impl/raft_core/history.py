@@ -375,7 +375,7 @@ class HistoryLemmas(RaftCoreWithHistory):
             for d in self.decisions
         )
 
-    # ------------------------------------------------------------- what follows in any state
+    # ----------------------------------------------- Leader Completeness and Election Safety
     @invariant
     def anchors_adjacent(self) -> bool:
         """If a log contains the anchor of a change that is newer than its own latest one, the two

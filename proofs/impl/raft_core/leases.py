@@ -360,7 +360,7 @@ class LeaseLemmas(ReadLemmas):
             if t == x.term and i > x.last_index
         )
 
-    # ------------------------------------------------------------- what follows in any state
+    # -------------------------------------------------------- a lease excludes later leaders
     @invariant
     def electors_meet_confirmers(self) -> bool:
         """An election and a confirmation in adjacent configurations share a voter.

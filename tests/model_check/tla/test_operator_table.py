@@ -110,7 +110,7 @@ def stored(forms):
     ids=["plain", "lazy sets", "community"],
 )
 def test_a_value_is_that_of_tlc(forms, tlc_stops, we_stop, tmp_path):
-    """Where only one side stops, docs/reference/tla.md says why. Those counts must not grow."""
+    """Where only one side stops, DIFFERENCES.md says why. Those counts must not grow."""
     counts = count_differences(tmp_path, [(f, f, tlc) for f, tlc in stored(forms).items()])
     assert (counts["only TLC stops"], counts["only we stop"]) == (tlc_stops, we_stop)
     assert counts["native"] > (1_000 if forms is community.FORMS else 10_000)

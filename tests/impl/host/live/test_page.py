@@ -1,4 +1,4 @@
-"""The commands of docs/how_to/live.md, as they stand there but for the ports."""
+"""The commands of the minimal servers in docs/how_to/cluster.md, with other ports."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .cluster import free
 
 
 def test_the_commands_of_the_page(tmp_path: Path) -> None:
-    script = "\n".join(x.text for x in blocks(DOCS / "how_to" / "live.md") if x.language == "sh")
+    (script,) = (x.text for x in blocks(DOCS / "how_to" / "cluster.md") if "$live" in x.text)
     ports = {str(n): str(port) for n, port in enumerate(free(3), 7101)}
     script = re.sub("|".join(ports), lambda found: ports[found[0]], script)
     sh = shutil.which("sh")
