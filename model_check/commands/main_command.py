@@ -60,6 +60,17 @@ OPTION_SECTIONS = {
 FEW_OPTIONS = 20
 
 
+def _handle_unraisable(failure: Any) -> None:
+    """Ctrl-C often meets one of Z3's finalisers, where Python would print it and carry on."""
+    if failure.exc_type is KeyboardInterrupt:
+        from _thread import interrupt_main  # noqa: PLC0415  # only after Ctrl-C
+        from threading import Timer  # noqa: PLC0415  # likewise
+
+        Timer(0.01, interrupt_main).start()  # at once, it would meet this hook
+    elif not getattr(failure.object, "__module__", "").startswith("z3"):  # one that is half built
+        sys.__unraisablehook__(failure)
+
+
 class SectionedCommand(click.Command):
     """A command whose help lists the common options first, if it has many."""
 
@@ -93,6 +104,9 @@ class CommandGroup(click.Group):
             if isinstance(stream, io.TextIOWrapper):
                 stream.reconfigure(errors="replace")  # do not fail on an unencodable character
         thresholds = gc.get_threshold()
+        is_program = not args and settings.get("args") is None
+        if is_program:
+            sys.unraisablehook = _handle_unraisable
         gc.set_threshold(YOUNG)
         try:
             run: Callable[..., Any] = super().main
@@ -114,7 +128,7 @@ class CommandGroup(click.Group):
         except Exception as error:
             code = self.report_error(error)
         finally:
-            if not args and settings.get("args") is None:  # run as a program, which now exits
+            if is_program:  # it exits now
                 gc.freeze()  # or Python frees every module and state before it exits
             gc.set_threshold(*thresholds)
         code = code if isinstance(code, int) else 0
@@ -189,6 +203,9 @@ class CommandGroup(click.Group):
 
         if self.debug:
             traceback.print_exception(error)
+        if type(error).__module__ == "ctypes" and "KeyboardInterrupt" in str(error):
+            click.echo("interrupted", err=True)  # while it converted an argument of the solver
+            return INTERRUPTED
         if isinstance(error, BallotproofError):
             return print_error(error)
         INVOCATION.errors.append(error)

@@ -13,14 +13,10 @@ from ..answers.verdict import ExitCode
 from ..checking.check import sample_random_behaviours
 from ..discovery.system_loading import Engine
 from ..runs.options import Options
+from ..runs.settings import apply_options_to_model, simulation_settings_from_options
 from ..support.text_files import write_text
 from .common import default_to_project, echo_json
-from .run_models import (
-    apply_options_to_model,
-    format_sample_as_itf,
-    select_models,
-    simulation_settings_from_options,
-)
+from .run_models import format_sample_as_itf, select_models
 
 __all__ = ["write_traces"]
 

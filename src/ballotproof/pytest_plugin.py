@@ -99,7 +99,7 @@ def _is_slow(item: pytest.Item) -> bool:
 
 def _identify(item: pytest.Item, holder: Any) -> tuple[Path, str, str] | None:
     """Name the model of an item. The plugin and a test may each have imported its file."""
-    model = getattr(holder, "model", None) or getattr(holder, "params", {}).get("model")
+    model: Any = getattr(holder, "model", None) or getattr(holder, "params", {}).get("model")
     if not hasattr(model, "protocol"):
         return None
     file = item.path.with_name(item.path.name.removeprefix("test_"))

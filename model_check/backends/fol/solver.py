@@ -102,6 +102,11 @@ def disable_malloc_trimming() -> None:
     bytes(30 << 20)
 
 
+SHORT_QUERY = 50_000_000
+"""With at most these resources, Ctrl-C waits for the end of a query. Z3's own handler would end it
+sooner, but loses the signal if the query still finds its answer."""
+
+
 def _run_z3(
     text: str, problem: Problem, resources: int, seed: int, models: bool, by_activity: bool
 ) -> SolverResult:
@@ -111,6 +116,8 @@ def _run_z3(
     solver.set(
         mbqi=models, random_seed=seed, rlimit=resources, **({} if by_activity else BY_RELEVANCE)
     )
+    if resources <= SHORT_QUERY:
+        solver.set(ctrl_c=False)
     names: dict[str, str] = {}
     parsed: Any = z3.parse_smt2_string(text, ctx=context)
     for (name, _), formula in zip(problem, parsed, strict=True):

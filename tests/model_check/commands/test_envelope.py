@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import shutil
+import subprocess
+import sys
 from contextlib import chdir
 from pathlib import Path
 
@@ -159,3 +161,25 @@ def test_simulate_writes_many_traces_that_replay(target):
     sample = CliRunner().invoke(main, [*line.split(), "--first", "4", "--sample", "--json"])
     assert json.loads(sample.stdout)["states"] == runs[4]
     assert "has traces already" in document_of(f"{line} --traces out")["diagnostics"][0]["message"]
+
+
+def test_an_interruption_in_a_finaliser_is_not_lost():
+    program = """
+import time
+from ballotproof.model_check.cli import main
+
+class Term:
+    def __del__(self):
+        raise KeyboardInterrupt
+
+@main.command()
+def wait():
+    Term()
+    for _ in range(3000):
+        time.sleep(0.01)
+
+main()
+"""
+    command = [sys.executable, "-c", program, "wait"]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr.strip()) == (130, "interrupted")
