@@ -22,7 +22,7 @@ from . import terms as t
 from .signature import Signature
 from .terms import Function, Pattern, Term
 
-__all__ = ["ReadTriggers"]
+__all__ = ["ReadTriggers", "branches_of", "mention_tag"]
 
 MAX_PATTERNS = 32
 
@@ -46,7 +46,7 @@ class ReadTriggers:
         for x in t.subterms(f):
             is_parameter = x.op == "app" and not x.args and "!" in x.name
             if is_parameter or (x.function in self._extrema and not x.free):
-                yield _tag(x)
+                yield mention_tag(x)
         for g in t.function_symbols_in(f):
             if self._lookup(g) is not None:
                 xs = tuple(t.variable(f"x{i}", s) for i, s in enumerate(g.domain))
@@ -84,11 +84,11 @@ class ReadTriggers:
             if self._signature.style.integers == "all":
                 keys = (x for x in inside if x.sort == t.BOOL and self._as_lookup(x) is x)
                 tagged += (y for x in keys for y in x.args if y.sort == t.INT)
-            guard = t.conjunction((*map(_tag, tagged), *lookups))
+            guard = t.conjunction((*map(mention_tag, tagged), *lookups))
             return quantifier(f.binders, guard, body)
         if f.patterns:
             return quantifier(f.binders, t.TRUE, body, f.patterns)
-        quorums = (_tag(x) for x in f.binders if x.sort in self._signature.subsets)
+        quorums = (mention_tag(x) for x in f.binders if x.sort in self._signature.subsets)
         own = (_mention(x) for x in extrema if x.sort == t.INT and not x.free <= f.free)
         return quantifier(f.binders, t.conjunction((*quorums, *own)), body, self._patterns(f))
 
@@ -100,7 +100,7 @@ class ReadTriggers:
         keys = [x for x in f.binders if x.sort not in self._signature.subsets]
         whole = [y for y in reads if all(x in keys and x in y.args for x in f.binders)]
         choices = [
-            [_tag(x), *(y for y in reads if x in keys and x in y.args and y not in whole)]
+            [mention_tag(x), *(y for y in reads if x in keys and x in y.args and y not in whole)]
             for x in f.binders
         ]
         combined = (tuple(dict.fromkeys(p)) for p in islice(product(*choices), MAX_PATTERNS))
@@ -112,20 +112,20 @@ class ReadTriggers:
         for y in (looked, x) if len(looked.args) < len(x.args) else (looked,):
             is_flat = all(a in f.binders or a.free.isdisjoint(f.binders) for a in y.args)
             if is_flat and y.free <= f.free.union(f.binders) and not y.name.endswith(".<="):
-                for args in islice(product(*map(_alternatives, y.args)), MAX_PATTERNS // 4):
+                for args in islice(product(*map(branches_of, y.args)), MAX_PATTERNS // 4):
                     assert y.function is not None
                     yield t.apply_function(y.function, args)
 
 
 @cache
-def _alternatives(x: Term) -> tuple[Term, ...]:
+def branches_of(x: Term) -> tuple[Term, ...]:
     """Return the branches of a conditional, which a pattern cannot contain."""
     if x.op != "ite":
         return (x,)
-    return tuple(dict.fromkeys((*_alternatives(x.args[2]), *_alternatives(x.args[1]))))
+    return tuple(dict.fromkeys((*branches_of(x.args[2]), *branches_of(x.args[1]))))
 
 
-def _tag(x: Term) -> Term:
+def mention_tag(x: Term) -> Term:
     return t.apply_function(Function(f"mentioned.tag.{x.sort}", (x.sort,), t.BOOL), (x,))
 
 

@@ -118,11 +118,21 @@ class FormulaTranslator:
         self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
         self._parameters: dict[Function, Function] = {}
         self._done: dict[Term, int] = {}
+        self._renaming: dict[str, str] = {}
+        self._renamed: dict[int, int] = {}
 
     def with_other_hints(self, style: EncodingOptions) -> FormulaTranslator:
         """Return the translator for another style with read triggers, which has these formulas."""
         other = copy(self)
         other.lowering = self.lowering.with_other_hints(style)
+        return other
+
+    def with_renaming(self, renaming: Mapping[Function, Function]) -> FormulaTranslator:
+        """Return a translator that substitutes into renamed terms. It renames as the checker does,
+        after translation, when subterms that become equal are already separate parameters."""
+        other, symbol = copy(self), self.vocabulary.declare_function
+        other._renaming = {symbol(f): symbol(g) for f, g in renaming.items()}
+        other._renamed = {}
         return other
 
     def action_cases(self, cell: ProofObligation) -> list[SymbolicActionResult]:
@@ -155,7 +165,10 @@ class FormulaTranslator:
         """Translate a term, substituting values for its free variables."""
         variable = self.vocabulary.term_for_free_variable
         replaced = {variable(x): values[x] for x in term.free}
-        return self.vocabulary.terms.substitute(self(term), replaced)
+        terms, made = self.vocabulary.terms, self(term)
+        if self._renaming:
+            made = terms.rename(made, self._renaming, self._renamed)
+        return terms.substitute(made, replaced)
 
     def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
         """Translate the application of a function of this style."""

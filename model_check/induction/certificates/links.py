@@ -7,6 +7,7 @@ result. The checker only primes symbols. A *link* is the proof that leads from o
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -19,12 +20,21 @@ from .transition_system import CertificateTransitionSystem
 __all__ = ["add_links"]
 
 ATTEMPTS = (
-    (False, False, 500_000),
-    (False, True, 1_000_000),
-    (True, False, 3_000_000),
-    (True, True, 3_000_000),
+    (False, False, False, 500_000),
+    (False, True, False, 1_000_000),
+    (True, False, False, 3_000_000),
+    (True, True, False, 3_000_000),
 )
-"""Whether Z3 is given the guard, whether it builds models, and its limit in resource units."""
+"""Whether Z3 is given the guard, whether it builds models, whether it gets fewer facts and triggers
+for sets of wide records, and its limit in resource units."""
+
+ATTEMPTS_BY_READS = (
+    ATTEMPTS[0],
+    (False, False, True, 3_000_000),
+    (True, False, False, 3_000_000),
+    (False, True, False, 1_000_000),
+)
+"""On the large formulas of a core, building models can take minutes within a higher limit."""
 
 MOST_LINKS_WITH_MODELS = 300
 """In a larger proof of code, Z3 may not return from building a model, whatever its limit."""
@@ -42,20 +52,29 @@ def add_links(
     system.terms = statement.vocabulary.terms
     numbers = statement.numbering.numbers.items()
     system.known = {sign * number: sign * term for term, number in numbers for sign in (1, -1)}
-    instantiator = QuantifierInstantiator(statement.translate)
+    shared = QuantifierInstantiator(statement.translate)
 
-    # On the large formulas of a core, building models can take minutes within that limit.
-    attempts = ATTEMPTS[:-1] if statement.style.by_reads else ATTEMPTS
+    attempts = ATTEMPTS_BY_READS if statement.style.by_reads else ATTEMPTS
     needed = needed_links(entries)
     may_build_models = not statement.style.by_reads or len(needed) <= MOST_LINKS_WITH_MODELS
 
     def prove(place: str, name: str, converse: bool, premises: Premises) -> dict[str, Any] | None:
-        for seed, (guarded, models, resources) in enumerate(attempts):
+        renaming = statement.link_renaming(place, name)
+        for seed, (guarded, models, lean, resources) in enumerate(attempts):
             if models and not may_build_models:
                 continue
-            query = statement.link_query(place, name, converse=converse, guarded=guarded)
+            query = statement.link_query(place, name, converse=converse, guarded=guarded, lean=lean)
+            instantiator = shared
+            if renaming or lean:
+                instantiator = QuantifierInstantiator(
+                    statement.translate, renaming, by_lookups=lean
+                )
             instances = instantiator.find_refuting_instantiations(
-                query, statement.style, resources=resources, seed=seed, models=models
+                query,
+                replace(statement.style, shallow=True) if lean else statement.style,
+                resources=resources,
+                seed=seed,
+                models=models,
             )
             if instances is not None and (steps := refute(system.terms, premises, instances)):
                 return statement.numbering.encode_refutation(steps)

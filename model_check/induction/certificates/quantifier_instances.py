@@ -28,6 +28,7 @@ from ..solving.queries import Query
 from .checker import TRUE
 from .formula_translation import FormulaTranslator
 from .ground_prover import Instance
+from .link_triggers import without_tags_on_records
 
 __all__ = ["QuantifierInstantiator"]
 
@@ -55,10 +56,21 @@ class _InstantiationRule:
 
 
 class QuantifierInstantiator:
-    """Finds quantifier instances for the queries of one encoding style."""
+    """Finds quantifier instances for the queries of one encoding style.
 
-    def __init__(self, translate: FormulaTranslator) -> None:
-        self.translate = translate
+    With ``renaming``, Z3 and the checker get the formulas with those symbols replaced. With
+    ``by_lookups``, a quantifier over wide records is instantiated only where their set is read.
+    """
+
+    def __init__(
+        self,
+        translate: FormulaTranslator,
+        renaming: Mapping[Function, Function] | None = None,
+        *,
+        by_lookups: bool = False,
+    ) -> None:
+        self.translate = translate.with_renaming(renaming) if renaming else translate
+        self._renaming, self._by_lookups = renaming or {}, by_lookups
         self.terms = translate.vocabulary.terms
         self._atoms: dict[Term, Term] = {}
         self._flat: dict[tuple[Term, Polarity], Term] = {}
@@ -82,7 +94,7 @@ class QuantifierInstantiator:
             ):
                 rules[rule.name] = rule
                 work += _quantifier_occurrences(q.args[0], positive)
-        flat = [self._replace_quantifiers_by_atoms(f, True) for f in formulas]
+        flat = [self._rename(self._replace_quantifiers_by_atoms(f, True)) for f in formulas]
         mentioned = [*flat, *(x for rule in rules.values() for x in rule.mentioned)]
         if style.seeded:
             flat.append(seed_facts(mentioned))
@@ -138,7 +150,10 @@ class QuantifierInstantiator:
                     t.negate(mark_goal_lookups_as_triggers(part, names.lookups)), keep=True
                 )
                 self._origins[t.negate(looked), False] = part
-        return [f for _, f in problem]
+        return [without_tags_on_records(f) if self._by_lookups else f for _, f in problem]
+
+    def _rename(self, f: Term) -> Term:
+        return t.rename_functions(f, self._renaming) if self._renaming else f
 
     def _replace_quantifiers_by_atoms(self, f: Term, polarity: Polarity) -> Term:
         if (f, polarity) not in self._flat:
@@ -190,6 +205,7 @@ class QuantifierInstantiator:
                 patterns = [(atom, *p) if q.free else p for p in own]
             else:
                 body, patterns = self._skolemise(q, positive), [(atom,)]
+            body, patterns = self._rename(body), [tuple(map(self._rename, p)) for p in patterns]
             premise, body = (atom, body) if positive else (t.negate(atom), t.negate(body))
             if q.free:
                 text = _format_forall(variables, t.implies(premise, body), patterns, name)

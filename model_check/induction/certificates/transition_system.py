@@ -26,6 +26,7 @@ from ..obligations.proof_obligations import (
 from ..solving.queries import Query, QueryEncoder
 from .checker import TRUE, Obligation, place_of
 from .formula_translation import FormulaTranslator, SymbolTable
+from .link_triggers import match_witnesses, tag_witnesses
 from .numbering import CertificateTermNumbering
 from .transition_relation import TransitionEncoder, primed, unprimed
 
@@ -150,24 +151,38 @@ class CertificateTransitionSystem:
             "terms": self.numbering.rows,
         }
 
-    def link_query(self, place: str, name: str, *, converse: bool, guarded: bool) -> Query:
-        """Return the solver's form of a link. Few links need to be ``guarded``."""
+    def link_query(
+        self, place: str, name: str, *, converse: bool, guarded: bool, lean: bool = False
+    ) -> Query:
+        """Return the solver's form of a link. Few links need to be ``guarded``. A ``lean`` one does
+        not list the new elements of a relation, since each would get new witnesses."""
         case, signature = self._cases[place], self.lowering.signature
         facts = [x for x in t.conjuncts(case.guard) if guarded or x.op == "app"]
         if name in self._steps:
-            stated = self._steps[name]
-            renaming = {primed(f): f for f in self._state if f not in case.transition}
-            laws = signature.relevant_axioms([stated])
-            facts += [y for x in laws if (y := t.rename_functions(x, renaming)) is not x]
+            stated = derived = self._steps[name]
         else:
             stated = self.lowering.encode_pre_state_invariant(name)
-            renaming = {f: primed(f) for f in case.transition}
-        derived = t.rename_functions(stated, renaming)
+            derived = t.rename_functions(stated, {f: primed(f) for f in case.transition})
         formulas = (stated, *signature.relevant_axioms([stated]))
         read = {unprimed(f) for x in formulas for f in t.function_symbols_in(x)}
-        facts += [definition for f, definition in case.transition.items() if f in read]
+        for f in (f for f in case.transition if f in read):
+            definition = case.transition[f]
+            if self.style.by_reads and f.range == t.BOOL:
+                tagged = tag_witnesses(definition, jointly=lean)
+                has_objects = any(x.endswith("/object") for x in f.domain)
+                is_short = lean and tagged is not definition and not has_objects
+                definition = t.conjuncts(tagged)[0] if is_short else tagged
+            facts.append(definition)
         given, goal = (derived, case.after[name]) if converse else (case.after[name], derived)
+        if lean:
+            tags = {f for x in facts for f in t.function_symbols_in(x)}
+            given, *facts = (match_witnesses(x, tags) for x in (given, *facts))
         return Query(name, {}, (given, *facts), goal)
+
+    def link_renaming(self, place: str, name: str) -> dict[Function, Function]:
+        """Return the primed symbols in a link's query that stand for the unprimed ones."""
+        changed = self._cases[place].transition
+        return {primed(f): f for f in self._state if name in self._steps and f not in changed}
 
     def _translate_and_number_formula(self, formula: t.Term) -> int:
         return self.numbering(self.translate(formula))
