@@ -43,9 +43,10 @@ def tag_witnesses(definition: Term, *, jointly: bool) -> Term:
 def match_witnesses(f: Term, tags: Collection[Function]) -> Term:
     """Instantiate the quantifiers over positions only with witnesses that have a joint tag."""
     if f.op == "forall":
+        if any(x.sort.endswith("/object") for x in f.binders):
+            return f  # over earlier messages
         if all(x.name.startswith("i?") for x in f.binders) and _joint_tag(f).function in tags:
-            alone = [(mention_tag(x),) for x in f.binders if len(f.binders) == 1]  # as of an entry
-            return t.forall(f.binders, t.TRUE, f.args[0], [(_joint_tag(f),), *alone])
+            return t.forall(f.binders, t.TRUE, f.args[0], [(_joint_tag(f),)])
         return t.forall(f.binders, t.TRUE, match_witnesses(f.args[0], tags), f.patterns)
     if f.binders or not f.args:
         return f
