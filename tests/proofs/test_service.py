@@ -16,7 +16,7 @@ from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.impl import raft
 from ballotproof.proofs.impl.paxos import multi
 from ballotproof.proofs.impl.service import hosts, instance, lemmas, specification
-from ballotproof.proofs.impl.service.contract_tests import same_outcomes
+from ballotproof.proofs.impl.service.contract_tests import forgets_in_order, same_outcomes
 from ballotproof.proofs.impl.service.replicated_log import ReplicatedLog
 from ballotproof.proofs.impl.service.sorts import Call, Command, Host, Query, Response, State
 from ballotproof.spec.lang.instantiation import instantiate
@@ -123,3 +123,10 @@ def test_a_bug_in_unread_code_fails_the_contract_test(name, wrong, monkeypatch):
     monkeypatch.setattr(sessions, name, wrong)
     with pytest.raises(AssertionError, match=r"not restored|in the proved model"):
         list(map(same_outcomes, map(Random, range(20))))
+
+
+def test_the_order_of_eviction_is_tested(monkeypatch):
+    list(map(forgets_in_order, map(Random, range(forgets_in_order.seeds))))
+    monkeypatch.setattr(sessions.Sessions, "least_recently_used", lambda x: x.open[0].name)
+    with pytest.raises(AssertionError, match="another session is closed"):
+        list(map(forgets_in_order, map(Random, range(forgets_in_order.seeds))))

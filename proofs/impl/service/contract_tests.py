@@ -10,7 +10,7 @@ from random import Random
 from typing import Any, get_args
 
 from ....impl.raft import sessions as real
-from ..side_by_side import Abstraction, require_same
+from ..side_by_side import Abstraction, require_same, seeds
 from .instance import sessions
 
 __all__ = ["CONTRACT_TESTS"]
@@ -51,8 +51,26 @@ def same_outcomes(chance: Random) -> None:
             require_same(expected, abstract((table, len(ran), outcome)), "the result", operation)
 
 
+@seeds(50)
+def forgets_in_order(chance: Random) -> None:
+    """The service may close any session, and keeps all responses. The code closes the least
+    recently used one, and keeps no acknowledged response."""
+    table = real.Sessions(chance.choice((1, 2, 5)))
+    recent: list[int] = []
+    for index in range(1, 30):
+        operation = draw_operation(chance, table, index)
+        table = real.apply(table, None, index, operation, lambda x, _: (x, b""))[0]
+        if isinstance(operation, real.Open):
+            recent = [*recent, index][-table.most :]
+        elif operation.session in recent:
+            recent.remove(operation.session)
+            recent += [operation.session] if isinstance(operation, real.Perform) else []
+        assert sorted(recent) == [x.name for x in table.open], "another session is closed"
+        assert all(n >= x.answered for x in table.open for n, _ in x.responses)
+
+
 def respond(count: int, command: bytes) -> bytes:
     return command and b"%d %b" % (count, command)
 
 
-CONTRACT_TESTS = (same_outcomes,)
+CONTRACT_TESTS = (same_outcomes, forgets_in_order)

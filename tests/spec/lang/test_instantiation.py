@@ -81,11 +81,22 @@ def test_a_substitution_that_matches_nothing_is_refused(package):
         {"replacing": {home: {"size": len}}},
         {"without": ("y",)},
         {"without": ("C.x",)},
+        {"adding": {"C.y": 0}},
     ):
         with pytest.raises(SpecError, match="neither defines nor imports"):
             instantiate(user, **arguments)
     with pytest.raises(SpecError, match="has 2 definitions"):
         instantiate(user, without=("x",))
+
+
+def test_a_field_is_added_unless_the_code_could_read_it(package):
+    text = "from msgspec import Struct\n\n\nclass A(Struct):\n    x: int\n\n\nf = lambda a: a.z\n"
+    (user,) = package(user=text)
+    (made,) = instantiate(user, adding={"A.y": 7})
+    assert (made.A(1).y, made.A(1, 2).y, hasattr(user.A(1), "y")) == (7, 2, False)
+    for name in ("A.x", "A.z"):
+        with pytest.raises(SpecError, match="the code uses that name itself"):
+            instantiate(user, adding={name: 0})
 
 
 CORE = """
