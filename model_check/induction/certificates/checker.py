@@ -37,7 +37,8 @@ formula without primes that says it holds ``after`` the step (its weakest precon
 that. ``proof``, ``theorem``, ``goals`` and ``scope`` say what is claimed of the specification.
 ``liveness`` lists the premises of the ranking rule for each liveness property. They are step
 invariants, or are under ``ranking``: in an action if about its steps, else about the state.
-``refinement`` lists in the same way the premises of each refinement mapping.
+``refinement`` lists in the same way the premises of each refinement mapping. A case may state such
+a premise under ``steps``, over both states and its parameters; it then needs a link.
 ``inherits`` has the ``proof`` of a refined protocol, the SHA-256 of its ``system``, which must be
 verified before, and ``invariants`` that are the same in both. They have no obligations here. Then
 no obligation assumes an invariant after its step, nor for the initial premise of a refinement.
@@ -63,7 +64,7 @@ A LINK justifies an ``after`` formula. The checker derives the property in the n
 priming the symbols that the case changes. Given the axioms, the guard and the transition, that must
 follow from the ``after`` formula; conversely, if an implied invariant is assumed after a step.
 The report names each formula that is trusted instead: those that the system lists as ``unlinked``,
-the premises of rankings and refinements, and all of format 1, which has no transitions.
+other premises of rankings and refinements, and all of format 1, which has no transitions.
 
 A REFUTATION proves a link or a case of an obligation. It has further ``terms``, numbered on from
 the system's, and ``steps``. Each step derives a clause (a disjunction); clauses are numbered from
@@ -533,14 +534,15 @@ class System:
     def link(self, place: str, name: str, converse: bool) -> Premises | None:
         """The premises of the link of a property in a case; None if there is nothing to prove."""
         data, case, rename = self.data, self.case(place), self.terms.rename
-        if name in self.rule_premises and name not in (*self.invariants, *data["goals"]):
+        steps = {**case.get("steps", {}), **data["steps"]}
+        if name in self.rule_premises and name not in (*self.invariants, *data["goals"], *steps):
             return None
         changed = {f: data["state"][f] for f in case["transition"]}
         kept = {g: f for f, g in data["state"].items() if f not in changed}
         if name in self.invariants:
             derived = rename(self.closed_formula(self.invariants[name]), changed, {})
         else:
-            derived = rename(self.closed_formula(data["steps"][name]), kept, {})
+            derived = rename(self.closed_formula(steps[name]), kept, {})
         proposed = self.closed_formula(case["after"][name])
         if proposed == derived:
             return None

@@ -7,19 +7,21 @@ weakest precondition with a *link*: a proof that relates it to the property and 
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import SymbolicEnvironment
+from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.signature import EncodingOptions, strip_name_prefixes
 from ...backends.fol.terms import Function
 from ..obligations.proof_obligations import (
     ANY_STATE,
     ObligationKind,
     ProofObligation,
+    RefinementPremise,
     VerificationConditions,
     refinement_premise_names,
 )
@@ -40,6 +42,8 @@ class _Case:
     guard: t.Term
     transition: dict[Function, t.Term]
     after: dict[str, t.Term]
+    steps: dict[str, t.Term]
+    """The formulas over both states: step invariants, and premises of refinements."""
 
 
 class CertificateTransitionSystem:
@@ -92,7 +96,7 @@ class CertificateTransitionSystem:
             for cell in resting
             for case in lowering.action_cases(still)
         }
-        self._cases = {"stuttering": _Case(t.TRUE, {}, unchanged)}
+        self._cases = {"stuttering": _Case(t.TRUE, {}, unchanged, self._steps)}
         stated = {
             "invariants": {
                 x: {
@@ -130,7 +134,7 @@ class CertificateTransitionSystem:
         if self.arithmetic:
             number = self._translate_and_number_formula
             stated["arithmetic"] = {x: number(f) for x, f in self.arithmetic.items()}
-        steps = list(self._steps.values())
+        steps = list(dict.fromkeys(f for x in self._cases.values() for f in x.steps.values()))
         self._state = [f for case in self._cases.values() for f in case.transition] + [
             unprimed(f)
             for formula in (*steps, *lowering.signature.relevant_axioms(steps))
@@ -158,8 +162,8 @@ class CertificateTransitionSystem:
         not list the new elements of a relation, since each would get new witnesses."""
         case, signature = self._cases[place], self.lowering.signature
         facts = [x for x in t.conjuncts(case.guard) if guarded or x.op == "app"]
-        if name in self._steps:
-            stated = derived = self._steps[name]
+        if name in case.steps:
+            stated = derived = case.steps[name]
         else:
             stated = self.lowering.encode_pre_state_invariant(name)
             derived = t.rename_functions(stated, {f: primed(f) for f in case.transition})
@@ -181,8 +185,10 @@ class CertificateTransitionSystem:
 
     def link_renaming(self, place: str, name: str) -> dict[Function, Function]:
         """Return the primed symbols in a link's query that stand for the unprimed ones."""
-        changed = self._cases[place].transition
-        return {primed(f): f for f in self._state if name in self._steps and f not in changed}
+        case = self._cases[place]
+        return {
+            primed(f): f for f in self._state if name in case.steps and f not in case.transition
+        }
 
     def _translate_and_number_formula(self, formula: t.Term) -> int:
         return self.numbering(self.translate(formula))
@@ -224,7 +230,7 @@ class CertificateTransitionSystem:
             for key, cell in self.cells.items()
             if key[0] in ("step", "ranking") and cell.action is definedness.action
         }
-        cases = []
+        cases: list[dict[str, Any]] = []
         kind = "initiation" if definedness is self.cells[INITIAL] else "consecution"
         invariants = [*map(lowering.encode_pre_state_invariant, self.conditions.invariants_by_name)]
         number, symbol = self._translate_and_number_formula, self.vocabulary.declare_function
@@ -237,7 +243,8 @@ class CertificateTransitionSystem:
             guard = t.conjunction((*case.facts, case.guard))
             transition = self._transitions.encode(case.fields, invariants)
             place = place_of((kind, definedness.action_name, ""), i)
-            self._cases[place] = _Case(guard, transition, after)
+            own_steps = self._encode_refinement_steps(steps.values(), case)
+            self._cases[place] = _Case(guard, transition, after, self._steps | own_steps)
             cases.append(
                 {
                     "guard": number(guard),
@@ -245,9 +252,24 @@ class CertificateTransitionSystem:
                     "after": {x: number(f) for x, f in after.items()},
                 }
             )
+            if own_steps:
+                cases[-1]["steps"] = {x: number(f) for x, f in own_steps.items()}
         encoded = {"defined": self._encode_definedness_condition(definedness), "cases": cases}
         own = [name for kind, _, name in steps if kind == "ranking"]
         return {**encoded, "ranking": own} if own else encoded
+
+    def _encode_refinement_steps(
+        self, cells: Iterable[ProofObligation], case: SymbolicActionResult
+    ) -> dict[str, t.Term]:
+        """State over both states that a step refines, in a proof of code. Other proofs leave such a
+        premise trusted."""
+        lowering, found = self.lowering, {}
+        for goal in (x.goal for x in cells if x.goal is not None and self.style.by_reads):
+            if isinstance(self.conditions.premises.get(goal.name), RefinementPremise):
+                arguments = {p.name: case.parameters[p.name] for p in goal.parameters}
+                both = SymbolicEnvironment(arguments, lowering.before, self._transitions.next_state)
+                found[goal.name] = t.conjunction(lowering.encode_with_definedness(goal, both))
+        return found
 
     def _encode_axioms(self) -> dict[str, int]:
         """Encode the protocol's assumptions, and the axioms of the symbols that the formulas
