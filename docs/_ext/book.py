@@ -179,7 +179,11 @@ class ExperimentDirective(RunDirective):
             "models": [],
         }
         data = {"scenario": experiment.scenario, "function": experiment.function}
-        return wrap_code("ballotproof-edit", source, experiment=data, broken=experiment.broken)
+        scenario = SCENARIOS[experiment.scenario]
+        start = f"after step {len(scenario.opening)}" if scenario.opening else "at the beginning"
+        scope = f"The search starts {start} of the run below: {scenario.summary}."
+        editor = wrap_code("ballotproof-edit", source, experiment=data, broken=experiment.broken)
+        return [unindexed(f'<p class="facts">{escape(scope)}</p>'), *editor]
 
 
 def add_captions(_: Sphinx, page: str, source: list[str]) -> None:
