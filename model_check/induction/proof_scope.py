@@ -123,7 +123,7 @@ def _derived_intersections(conditions: VerificationConditions, *, cache: bool) -
     spec, parent = conditions.spec, conditions.proof.inherits
     actions = list(filter(has_counts, (spec.init, *spec.actions)))
     store = JsonCache("scopes", Derived, enabled=cache)
-    parts = (*actions, *conditions.invariants, *conditions.steps)
+    parts: list[n.Action | n.Property] = [*actions, *conditions.invariants, *conditions.steps]
     key = hash_encoder_inputs(conditions, parts) if cache else ""
     if (found := store.get(key)) is None:
         store.put(key, found := _derive_intersections(conditions, actions))

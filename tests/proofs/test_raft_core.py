@@ -11,7 +11,7 @@ from ballotproof.impl.raft import placed, step
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.induction.validation.contracts import run_contract_tests
-from ballotproof.model_check.runs.proving.proof_failures import find_handler
+from ballotproof.model_check.runs.proving.core_failures import find_handler
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.impl import raft as proof
 from ballotproof.proofs.impl.raft_core import instance, stages

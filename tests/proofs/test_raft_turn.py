@@ -2,19 +2,26 @@
 host's use of them."""
 
 import inspect
+from itertools import product
 from random import Random
+from unittest.mock import MagicMock
 
 import pytest
+from msgspec.structs import astuple, replace
 
 from ballotproof.impl.cluster import node, replica
 from ballotproof.impl.raft import turn
+from ballotproof.impl.raft.server import Role
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.impl import raft
+from ballotproof.proofs.impl.raft_core import instance
+from ballotproof.proofs.impl.raft_core.cluster import RaftCore
 from ballotproof.proofs.impl.raft_turn import host, lemmas
 from ballotproof.spec.lang.instantiation import instantiate
+from ballotproof.spec.lang.protocol import Disabled
 
 from .changed_files import edit
 
@@ -25,6 +32,42 @@ def test_the_turn_is_proved_with_the_core():
     result = prove(lemmas.TURN_PROOF, ProverSettings(), cache=False)
     assert result.code is ExitCode.HOLDS
     assert result.validated.states
+
+
+class Restarted(Exception):
+    """Carries the disk from which the core's model recovers."""
+
+
+def disk_after_restart(s, synced):
+    """Return the log's terms on the disk after the core's ``restart``; None if it is disabled."""
+    log = instance.Log(s.log.base, tuple(instance.Entry(x.term, None) for x in s.log.slots))
+    model = MagicMock()
+    model.running = None
+    model.configs.__contains__.return_value = True
+    model.servers = {1: MagicMock(log=log, term=s.term, commit=s.commit)}
+    model.disks = {1: instance.core.Durable(s.term, None, log)}
+    model.leads.return_value = s.role is Role.LEADER
+    model.recover.side_effect = Restarted
+    try:
+        RaftCore.restart(model, 1, False, synced, astuple(instance.core.Config()))
+    except Disabled:
+        return None
+    except Restarted:
+        return tuple(x.term for x in model.disks[1].log.slots)
+    raise AssertionError("the model has not recovered")
+
+
+def test_both_models_allow_the_same_restarts():
+    allowed = 0
+    for terms, role, commit, synced in product(
+        product((1, 2), repeat=3), (Role.LEADER, Role.FOLLOWER), range(4), range(4)
+    ):
+        slots = tuple(host.Entry(term, 0) for term in (0, *terms))
+        s = host.Server(2, None, host.Log(0, slots), role=role, commit=commit)
+        may = host.may_restart(s, replace(s, log=host.Log(0, slots[: synced + 1])))
+        assert disk_after_restart(s, synced) == ((0, *terms[:synced]) if may else None)
+        allowed += may and synced < 3
+    assert allowed == 24
 
 
 SEND, APPLY = "may_send/crash_is_a_restart", "may_apply/crash_is_a_restart"

@@ -134,7 +134,10 @@ def hash_encoder_inputs(
     spec, known = conditions.spec, conditions.ir_serialisation_cache
     if id(spec) not in known:
         shared = [encoder_source_hash(), z3_version()]
-        shared += map(_serialise_node, (*spec.fields, *conditions.assumptions))
+        shared += [
+            *map(_serialise_node, spec.fields),
+            *map(_serialise_node, conditions.assumptions),
+        ]
         shared += [repr((name, sort, astuple(sort))) for name, sort in spec.constants]
         known[id(spec)] = spec, hash_key_parts(shared)
     made = (_serialise_node_memoised(conditions, x) for x in parts)

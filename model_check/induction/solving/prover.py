@@ -175,12 +175,14 @@ class Prover:
         self,
         cells: Sequence[ProofObligation],
         report: Callable[[ObligationResult], None] | None = None,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
     ) -> dict[str, ObligationResult]:
         """Prove these obligations and return the results in their order.
 
         ``report`` is called with each result as it arrives. The first round tries only the likely
         strategies. An invariant that remains unproved may still follow from others; after that
-        check, the second round tries all strategies on the remaining obligations.
+        check, the second round tries all strategies on the remaining obligations. Before that,
+        ``is_refuted`` gets their names; if it finds the theorem false, the costly ones are skipped.
         """
         found: dict[str, ObligationResult] = {}
         implied: dict[str, ObligationResult] = {}
@@ -207,6 +209,8 @@ class Prover:
                     if report is not None:
                         report(result)
             left = [cell for cell in cells if cell.name not in found]
+            if in_haste and left and is_refuted and is_refuted([cell.name for cell in left]):
+                self.settings = replace(self.settings, thorough=False)
         order = [*(r.name for r in implied.values()), *(cell.name for cell in cells)]
         return {name: found[name] for name in order}
 

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import ast
-import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -18,12 +16,10 @@ from ...answers.terminal import width
 from ...answers.text_report import wrap_with_hanging_indent
 from ...answers.value_formatting import is_record, record_fields
 from ...answers.verdict import ExitCode
-from ...frontend.read import read
 from ...induction.bounded.cores import NOT_INDUCTIVE
 from ...induction.obligations.proof_obligations import (
     RefinementPremise,
     VerificationConditions,
-    model_without_sort_sizes,
 )
 from ...induction.solving.prover import ProofStatus
 from ...induction.vacuity_witnesses import InvariantViolation
@@ -31,11 +27,14 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import RecordSort
 from ...support.shell import quote_word
+from .core_failures import find_handler, format_candidate_model, format_core_run
+from .core_search import CoreRun
 from .infer import UnresolvedCti
 from .proofs import ProofAnswer
 
 __all__ = ["format_open_obligations", "format_violation", "suggest_next_step"]
 
+CORE_ADVICE = "correct the code, or make the lemmas and ghost fields describe it again"
 MOST_OBLIGATIONS = 3
 STATE_LINES, CHANGE_LINES, BEHAVIOUR_LINES = 9, 4, 22
 
@@ -53,15 +52,20 @@ def format_open_obligations(
     reasons = [x for x in refused if not x.startswith("<")] or list(refused)
     groups = [(refused[x], x) for x in reasons]
     asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
-    asked.sort(key=lambda r: cti is None or r.name != cti.obligation)
+    explained = cti or answer.candidate
+    asked.sort(key=lambda r: explained is None or r.name != explained.obligation)
     groups += [([r.name], r.reason) for r in asked]
     shown = groups if details else groups[:MOST_OBLIGATIONS]
     for (first, *others), reason in shown:
         said = NOT_INDUCTIVE if cti and reason.startswith(NOT_INDUCTIVE) and not details else reason
+        if p.run is not None and not details and not others:  # the run is the reason
+            said = "open" + "".join(reason.partition("\n")[1:])
         yield f"  {paint('open', first)}{f' and {len(others)} more' * bool(others)}: {said}"
     if rest := sum(len(names) for names, _ in groups[len(shown) :]):
         yield f"  and {rest} more; --details lists them"
-    if cti is not None and (details or not refused):
+    if p.run is not None:
+        yield from _format_run(answer, p.run, details=details)
+    elif cti is not None and (details or not refused):
         yield from _format_cti(answer, cti, paint, details=details)
     elif asked:
         for cell in (c for c in p.conditions.obligations if c.name == asked[0].name):
@@ -69,20 +73,23 @@ def format_open_obligations(
             yield from _format_places(cell.goal, handler or cell.action)
             if handler and cell.goal and (claim := cell.goal.doc.partition("\n\n")[0]):
                 yield from _fit([f"It may break this: {' '.join(claim.split())}"], 3, "  ")
+        if answer.candidate is not None:
+            yield from format_candidate_model(answer.candidate, details=details)
 
 
-def find_handler(conditions: VerificationConditions, action: str) -> n.Function | None:
-    """Return the function of a core after which an action of its cluster model is named."""
-    proof = conditions.proof
-    if not contracts_of(proof.of):
-        return None
-    every = read(proof.of, model_without_sort_sizes(proof, proof.of)).functions
-    # The stand-ins with which `step` is proved have the names of the handlers.
-    functions = (f for f in every if not f.span.file.endswith("stages.py"))
-    names = (action, f"on_{action}", f"{action}_step", *["recovered"] * (action == "restart"))
-    # A function gets a number if an action has taken its name.
-    plain = (replace(f, name=re.sub(r"_\d+$", "", f.name)) for f in functions if f.result)
-    return next((f for f in plain if f.name in names), None)
+def _format_run(answer: ProofAnswer, run: CoreRun, *, details: bool) -> Iterator[str]:
+    p = answer.result
+    unproved = {r.name for r in p.unproved}
+    actions = dict.fromkeys(c.action_name for c in p.conditions.obligations if c.name in unproved)
+    if (broken := p.witnesses.broken) is not None and broken.behaviour.steps:
+        last = broken.behaviour.steps[-1]
+        received = (f"on_{type(x).__name__.lower()}" for x in last.arguments.values())
+        actions |= dict.fromkeys([last.action, *received])  # node code has one action for all
+        yield f"  in `{broken.model.name}`, {last.action} breaks {', '.join(broken.claims[:3])}"
+    handlers = [x for a in actions if (x := find_handler(p.conditions, a)) is not None]
+    yield from format_core_run(run, [x.name for x in handlers], details=details)
+    if not any(x.name in step.returns for x in handlers for step in run.steps):
+        yield from _format_places(*handlers[:1])
 
 
 def _format_cti(
@@ -208,6 +215,11 @@ def _count_rows(behaviour: Behaviour) -> int:
     return sum(1 + len(x) // width() for x in behaviour.text(PLAIN))
 
 
+def _is_goal_broken(answer: ProofAnswer) -> bool:
+    broken = answer.result.witnesses.broken
+    return broken is not None and not set(broken.claims).isdisjoint(answer.result.conditions.goals)
+
+
 def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     """Say what to do about a proof that is false or open."""
     p, found = answer.result, answer.found
@@ -217,7 +229,13 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     prove = f"ballotproof prove {quote_word(target)}"
     asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
     premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
-    if answer.code is ExitCode.SAFETY:
+    if p.run is not None:
+        yield "  next: correct the code, and run this again"
+    elif answer.searched and not answer.timed_out and not _is_goal_broken(answer):
+        said = f"No violation was found in {' or '.join(answer.searched)}."
+        yield from _fit([f"{said} The change may be safe."], None, "  ")
+        yield f"  next: {CORE_ADVICE}"
+    elif answer.code is ExitCode.SAFETY:
         yield "  next: correct the protocol or the property, and run this again"
     elif answer.timed_out:
         yield "  next: run this again with a larger --time"
@@ -231,8 +249,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     elif not asked:
         return
     elif contracts_of(found.proof.of):  # a core is too large for `--bounded` or `--auto`
-        yield "  The code may be wrong, or the lemma may no longer describe it."
-        yield f"  next: `ballotproof sweep {quote_word(target)}` looks for a real violation"
+        yield f"  next: {CORE_ADVICE}"
     elif all(isinstance(x, RefinementPremise) for x in premises):
         yield "  The mapping may be wrong, or a lemma or an entry of `witnesses` may be missing;"
         yield "  `ballotproof check` looks for a counterexample in a model of the proof's class."

@@ -44,7 +44,7 @@ def format_proof_report(
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false
-    if p.results or is_refuted or not (inference or answer.timed_out):
+    if p.run is None and (p.results or is_refuted or not (inference or answer.timed_out)):
         yield from format_vacuity_check(p, paint, details=details)
     if inference is not None and inference.reason and not is_refuted:
         yield paint("open", f"  inference stopped: {inference.reason}")
@@ -86,6 +86,8 @@ def _describe_verdict(p: ProofResult, paint: Colouriser) -> str:
     match p.code:
         case ExitCode.HOLDS:
             what = paint("good", f"proved for {p.scope}")
+        case ExitCode.SAFETY if p.run is not None:
+            what = paint("bad", f"false: a run of the code violates {p.run.violated}")
         case ExitCode.SAFETY:
             what = paint("bad", "false: a reachable state violates " + violated_invariant_names(p))
         case ExitCode.ASSUMPTION:

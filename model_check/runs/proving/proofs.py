@@ -8,27 +8,32 @@ from __future__ import annotations
 
 import sys
 import time
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import SpecError
 from ....spec.lang.proof import Proof
 from ...answers.progress import Progress
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...explore.system import UnusedCodeWarning
 from ...induction.bounded.smallest_cti import find_smallest_cti
+from ...induction.candidate_model import CandidateModel, find_candidate_model
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.proof_reuse import put_lemma_base_class_first
-from ...induction.solving.prover import RESOURCES, ProverSettings
+from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSettings
 from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...support.resources import count_processors
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
 from ..vacuity import warn_of_unchecked_parts, warn_of_vacuous_proof
 from .certify import Certifier
+from .core_failures import format_core_run
+from .core_search import CoreSearch, is_shipped_core
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
 from .prove import ProofResult, prove
 
@@ -50,6 +55,9 @@ class ProofAnswer:
     inference: InferenceResult | None = None
     cti: UnresolvedCti | None = None
     timed_out: bool = False
+    searched: tuple[str, ...] = ()
+    """Where the code of a core with an open obligation was searched without finding a violation."""
+    candidate: CandidateModel | None = None
 
 
 def with_lemmas_first(found: FoundProof) -> FoundProof:
@@ -81,24 +89,77 @@ class ProofRun:
         written to the folder ``smtlib``. **Errors** as :func:`.prove.prove`."""
         settings = replace(self.settings, smtlib=smtlib)
         inference = None if start is None else self._infer(start, settings)
-        result = inference.result if inference else self._prove_as_written(found.proof, settings)
+        search = None
+        if inference is not None:
+            result = inference.result
+        elif is_shipped_core(found.proof):
+            search = CoreSearch(found.proof, self.deadline, settings.jobs)
+            result = self._prove_core(search, settings)
+        else:
+            result = self._prove_as_written(found.proof, settings)
         self._earlier.append(result)
         code = (inference or result).code
         timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0
-        cti = inference.obstacle if inference else None
+        cti, candidate = inference.obstacle if inference else None, None
         with self.progress.during("preparing the report"):
             warnings = (
                 *warn_of_unchecked_parts(found, has_results=bool(result.results)),
                 *warn_of_vacuous_proof(result, self.deadline),
             )
             if cti is None and code is ExitCode.INCONCLUSIVE and not self.options.quiet:
-                cti = self._find_cti(result)
+                if search is None:
+                    cti = self._find_cti(result)
+                else:
+                    candidate = self._find_candidate_model(result)
         if not self._certify(found, result) and code is ExitCode.HOLDS:
             code = ExitCode.INCONCLUSIVE
         if self.options.strict and warnings and code is ExitCode.HOLDS:
             code = ExitCode.VACUOUS
         self.progress.clear()
-        return ProofAnswer(found, result, code, warnings, inference, cti, timed_out)
+        searched = () if search is None else tuple(search.tried)
+        return ProofAnswer(
+            found, result, code, warnings, inference, cti, timed_out, searched, candidate
+        )
+
+    def _prove_core(self, search: CoreSearch, settings: ProverSettings) -> ProofResult:
+        """If the proof of a core fails in any way, look for a run of its code that shows why."""
+        proof = search.proof
+        try:
+            result = self._prove_as_written(proof, settings, search.search_briefly)
+        except SpecError as error:
+            if not _is_failure_at_run_time(error):
+                raise
+            result = self._explain_error(error, search, settings)
+        broken = result.witnesses.broken
+        if failing := [r.name for r in result.unproved] or (broken and broken.claims):
+            with self.progress.during("looking for a run of the code"):
+                search.search(failing)
+        return replace(result, run=search.run)
+
+    def _explain_error(
+        self, error: SpecError, search: CoreSearch, settings: ProverSettings
+    ) -> ProofResult:
+        """Raise the error again, with a run if one is found. A proof without random runs is small,
+        so if its obligations fail too, return that result, which says more."""
+        if not search.has_random_runs:
+            result = self._prove_as_written(replace(search.proof, contract_tests=()), settings)
+            if result.unproved or result.witnesses.broken:
+                return result
+            raise error
+        with self.progress.during("looking for a run of the code"):
+            search.search([error.message])
+        if search.run is not None:
+            lines = format_core_run(search.run, (), details=self.options.details)
+            error.each[-1].advice += "".join(f"\n{x}" for x in lines)
+        raise error
+
+    def _find_candidate_model(self, result: ProofResult) -> CandidateModel | None:
+        prover = Prover(result.conditions, replace(self.settings, thorough=True))
+        names = [r.name for r in result.unproved if r.status is ProofStatus.UNKNOWN]
+        cells = [c for c in result.conditions.obligations if c.name in names[:3]]
+        with suppress(TimeoutError), interrupt_after(self.deadline.cap(CTI_SEARCH_S) or 0.001):
+            return next(filter(None, (find_candidate_model(prover, c) for c in cells)), None)
+        return None
 
     def _infer(self, start: StartingProof, settings: ProverSettings) -> InferenceResult:
         return infer_lemmas_and_prove(
@@ -110,7 +171,12 @@ class ProofRun:
             report=lambda text: self.progress.report_lazy_text_if_due(lambda: text),
         )
 
-    def _prove_as_written(self, proof: Proof, settings: ProverSettings) -> ProofResult:
+    def _prove_as_written(
+        self,
+        proof: Proof,
+        settings: ProverSettings,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+    ) -> ProofResult:
         options, start_s = self.options, time.monotonic()
         try:
             if self.deadline.left_s == 0:
@@ -124,6 +190,7 @@ class ProofRun:
                     least=options.minimise,
                     report=self._report_progress,
                     earlier=self._earlier,
+                    is_refuted=is_refuted,
                 )
         except TimeoutError:
             unknown = NonVacuityEvidence(instances=tuple(m.name for m in proof.instances))
@@ -160,6 +227,11 @@ class ProofRun:
 
     def _report_progress(self, done: int, of: int, name: str) -> None:
         self.progress.report_lazy_text_if_due(lambda: f"{done} of {of}: {name}")
+
+
+def _is_failure_at_run_time(error: SpecError) -> bool:
+    """Whether a contract test or a run of an instance has failed, and not the translation."""
+    return error.code.startswith("BP5") or "contract test" in error.message
 
 
 def _find_failing_lemmas(result: ProofResult) -> list[str]:

@@ -39,6 +39,7 @@ from ...induction.solving.strategies import fallback_encodings, first_attempt_en
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
 from ...induction.validation.contracts import run_contract_tests
 from ...induction.validation.instances import ValidationSummary, validate_proof
+from .core_search import CoreRun
 
 __all__ = ["ProofResult", "cpu_time_s", "cross_check_encodings_with_python", "prove"]
 
@@ -73,6 +74,8 @@ class ProofResult:
     cpu_s: float = 0.0
     validated: ValidationSummary = NOT_VALIDATED
     uses_cache: bool = False
+    run: CoreRun | None = None
+    """A run of a core's code that breaks the theorem."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -132,7 +135,7 @@ class ProofResult:
 
     @property
     def _exit_code_ignoring_dropped_properties(self) -> ExitCode:
-        if self.witnesses.broken:
+        if self.witnesses.broken or self.run is not None:
             return ExitCode.SAFETY
         if self.witnesses.false:
             return ExitCode.ASSUMPTION
@@ -154,12 +157,14 @@ def prove(
     report: Report | None = None,
     related: Proof | None = None,
     earlier: Collection[ProofResult] = (),
+    is_refuted: Callable[[Sequence[str]], bool] | None = None,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
     With ``least``, a successful proof is also reduced to a minimal set of lemmas. The cache of a
     ``related`` proof serves too, for the queries that are the same in both. A proof that this
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
+    ``is_refuted`` is as for :meth:`.Prover.prove`.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
@@ -216,7 +221,7 @@ def prove(
                     unwritten.clear()
                     written_s = time.monotonic()
 
-        results = inherited | prover.prove(cells, record_result)
+        results = inherited | prover.prove(cells, record_result, is_refuted)
         store.add_proofs(unwritten)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):

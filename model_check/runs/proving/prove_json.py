@@ -11,6 +11,7 @@ from ...discovery.discover import FoundProof
 from ...induction.bounded.bounded_json import ProofErrorJson, encode_itf_trace
 from ...induction.solving.prover import ProofStatus
 from .certify import CertificateJson
+from .core_search import CoreRun
 from .lemma_inference import InferenceJson, inference_to_json
 from .proof_report import violated_invariant_names
 from .proofs import ProofAnswer
@@ -73,6 +74,8 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """Why the verdict may mean little: ``message``, ``advice`` and ``place``, as for ``check``."""
     cti: msgspec.Raw | None = None
     """A counterexample to induction for an open obligation, as an ITF document."""
+    run: CoreRun | None = None
+    """For a core, a run of its code that breaks the theorem."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -119,6 +122,7 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         import_configurations=one.import_cross_checked[1],
         import_not_cross_checked=one.import_not_cross_checked,
         seconds=p.seconds,
+        run=p.run,
     )
 
 

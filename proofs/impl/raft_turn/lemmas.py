@@ -3,7 +3,7 @@
 The model and the theorem are in :mod:`ballotproof.proofs.impl.raft_turn.host`.
 """
 
-# mypy: disable-error-code="name-defined, no-any-return, valid-type"
+# mypy: disable-error-code="name-defined, no-any-return, valid-type, attr-defined"
 # pyright: reportInvalidTypeForm=false
 
 from __future__ import annotations
@@ -23,8 +23,10 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def steps_ordered(self) -> bool:
-        """The marks are steps, and a running sync covers the finished ones. Holds because each mark
-        is set to an existing step, and only one sync runs at a time."""
+        """The marks are steps, and a running sync covers the finished ones.
+
+        Holds because each mark is set to an existing step, and only one sync runs at a time.
+        """
         count, syncing = len(self.states), self.syncing
         return (
             0 <= self.synced < count
@@ -36,13 +38,18 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def states_formed(self) -> bool:
-        """Each state's commit index is in its log. Holds because each step requires it."""
+        """Each state's commit index is in its log.
+
+        Holds because each step requires it.
+        """
         return all(is_formed(self.states[k]) for k in range(len(self.states)))
 
     @invariant
     def syncing_recorded(self) -> bool:
-        """The state of a running sync is that of its last step. Holds because both are set at once,
-        and steps are only appended."""
+        """The state of a running sync is that of its last step.
+
+        Holds because both are set at once, and steps are only appended.
+        """
         step, s = self.syncing, self.turn.syncing
         return step is None or s is None or s == self.states[step]
 
@@ -56,20 +63,26 @@ class RaftHostProof(RaftHost):
     @invariant
     def waiting_summarised(self) -> bool:
         """``waiting`` describes each disk that a crash can leave once the running sync has ended.
-        Holds because it starts empty with that sync, and each record is added to it."""
+
+        Holds because it starts empty with that sync, and each record is added to it.
+        """
         step = self.syncing
         return step is None or self.summarises(self.turn.waiting, step)
 
     @invariant
     def unsynced_summarised(self) -> bool:
-        """``unsynced`` describes each disk that a crash can leave now. Holds because each record is
-        added to it, and by `waiting_summarised` when a sync ends."""
+        """``unsynced`` describes each disk that a crash can leave now.
+
+        Holds because each record is added to it, and by `waiting_summarised` when a sync ends.
+        """
         return self.summarises(self.turn.unsynced, self.synced)
 
     @invariant
     def commits_certain(self) -> bool:
-        """What is announced, synced or known was committed by a lasting step. Holds because each
-        comes from a step that has been seen, or from the disk."""
+        """What is announced, synced or known was committed by a lasting step.
+
+        Holds because each comes from a step that has been seen, or from the disk.
+        """
         stable = self.states[self.synced]
         return (
             self.turn.announced <= self.certain
@@ -80,13 +93,19 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def replayed_known(self) -> bool:
-        """The log is replayed only up to a known entry. Holds because every hint is one."""
+        """The log is replayed only up to a known entry.
+
+        Holds because every hint is one.
+        """
         replayed = self.turn.replayed
         return replayed.index <= self.applied and (replayed.index <= 0 or replayed in self.known)
 
     @invariant
     def names_used(self) -> bool:
-        """The next name is new to the network. Holds because names grow, also across restarts."""
+        """The next name is new to the network.
+
+        Holds because names grow, also across restarts.
+        """
         return (
             all(name <= self.turn.question for name in self.asked)
             and all(name in self.asked for name, _ in self.told)
@@ -95,8 +114,10 @@ class RaftHostProof(RaftHost):
 
     @invariant
     def replies_fresh(self) -> bool:
-        """A reply covers what the reads of its question must see. Holds because it was sent after
-        they had arrived, by `names_used`."""
+        """A reply covers what the reads of its question must see.
+
+        Holds because it was sent after they had arrived, by `names_used`.
+        """
         return all(
             needed <= index
             for name, needed in self.questions
@@ -137,16 +158,15 @@ NEEDS = {
     **{f"{x}/defined": ("stable_is_synced",) for x in methods_of(RaftHost, "action")},
 }
 
-ENTRY, OTHER = (1, 1), (2, 2)
+ENTRY, OTHER = (0, 1), (1, 2)
 RECORDS = {
-    (1, 0, None, (), None, 0, True),
-    (1, 0, 0, (ENTRY,), None, 0, True),
-    (1, 0, 1, (ENTRY,), None, 0, True),
-    (1, 0, 1, (OTHER,), None, 0, True),
-    (2, None, 1, (OTHER,), None, 0, True),
-    (1, 0, None, ((0, 0), ENTRY), 1, 1, True),
+    (0, 0, None, (), None, 0, True),
+    (0, None, 0, (ENTRY,), None, 0, True),
+    (0, None, 1, (ENTRY,), None, 0, True),
+    (1, None, 0, (OTHER,), None, 0, True),
+    (0, None, None, ((0, 0), ENTRY), 1, 1, True),
 }
-"""A vote, two entries, an entry that replaces the second, and a compaction."""
+"""A vote, two entries, an entry of a new term that replaces them, and a compaction."""
 
 TURN_PROOF = Proof(
     name="turn",

@@ -68,7 +68,7 @@ class Monitor(Tracer):
     def add_state(self, s: Server) -> host.Server:
         is_same = bool(self.cores) and self.cores[-1].log is s.log
         log = self.states[-1].log if is_same else self.history.abstract_log(s)
-        snapshot = s.snapshot and host.Snapshot(s.snapshot.index)
+        snapshot = None if s.snapshot is None else host.Snapshot(s.snapshot.index)
         assert log.base <= s.commit <= log.last_index
         self.cores.append(s)
         self.states.append(

@@ -1,0 +1,149 @@
+"""The failed proof of a core shows a run of its code, or else a counterexample to induction."""
+
+import inspect
+import re
+from dataclasses import replace
+
+import pytest
+
+from ballotproof.impl.paxos import single_decree
+from ballotproof.impl.raft import elections, reads, replication, sessions, step, turn
+from ballotproof.model_check.answers.ansi_colours import PLAIN
+from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.runs.options import Options
+from ballotproof.model_check.runs.proving import core_search, proofs
+from ballotproof.model_check.runs.proving.core_failures import find_handler, format_core_run
+from ballotproof.model_check.runs.proving.proof_report import format_proof_report
+from ballotproof.model_check.runs.proving.proofs import ProofRun
+from ballotproof.model_check.runs.proving.prove_json import answer_to_json
+from ballotproof.model_check.support.time_limit import Deadline
+from ballotproof.proofs.impl.raft_turn import host, lemmas
+from ballotproof.proofs.impl.searches import after_failure
+from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.instantiation import instantiate
+
+from .changed_files import edit
+
+
+def plant(function, old, new, monkeypatch):
+    """Change a function where it is loaded, and keep its file and lines."""
+    lines, first = inspect.getsourcelines(function)
+    text, made = "".join(lines), {}
+    assert text.count(old) == 1
+    source = "from __future__ import annotations" + "\n" * (first - 1) + text.replace(old, new)
+    exec(compile(source, function.__code__.co_filename, "exec"), function.__globals__, made)
+    monkeypatch.setattr(function, "__code__", made[function.__name__].__code__)
+
+
+def search_of(target):
+    (found,) = find_proofs(target)
+    return core_search.CoreSearch(found.proof, Deadline())
+
+
+@pytest.mark.parametrize("protocol", after_failure.WORLDS)
+def test_no_random_run_of_a_shipped_core_fails(protocol):
+    focus = "snapshot change read lease transfer restart"
+    assert after_failure.find_random_run(protocol, focus, 30_000) is None
+
+
+RAFT, SERVICE, PAXOS = "impl.raft/any-size", "impl.raft/service", "impl.paxos.single_decree"
+BUGS = [
+    (RAFT, elections.on_request_vote, "s.voted_for in (None, sender)", "True", "election_safety"),
+    (RAFT, elections.up_to_date, "return (", "return True or (", "leader_completeness"),
+    (RAFT, reads.is_ready, "p.round <= s.reads.confirmed and ", "", "reads_fresh"),
+    (RAFT, replication.on_append_entries, "min(m.commit, match)", "m.commit", "no_errors"),
+    (RAFT, step.step, "(*record, *effects,", "(*effects, *record,", "record_first"),
+    (SERVICE, sessions.perform, "< session.answered", "< 0", "service"),
+    (PAXOS, single_decree.on_promise, "if highest is None else", "or", "agreement"),
+]  # fmt: skip
+
+
+@pytest.mark.parametrize(("target", "function", "old", "new", "violated"), BUGS)
+def test_a_bug_has_a_short_run(target, function, old, new, violated, monkeypatch):
+    search = search_of(target)
+    plant(function, old, new, monkeypatch)
+    assert search.search_briefly([f"{function.__module__}/{function.__name__}"])
+    assert search.run.violated == violated
+    assert len(search.run.steps) <= 22
+    assert len(list(format_core_run(search.run, [function.__name__], details=False))) <= 24
+
+
+def test_the_report_marks_the_handler_and_quotes_its_line(monkeypatch):
+    search = search_of(RAFT)
+    plant(elections.on_request_vote, "s.voted_for in (None, sender)", "True", monkeypatch)
+    search.search(["on_request_vote/one_vote"])
+    text = "\n".join(format_core_run(search.run, ["on_request_vote"], details=True))
+    assert len(re.findall(r"(?m)^  \* +\d+  s\d gets RequestVote\(term=1,", text)) == 2
+    assert re.search(
+        r"ends at .*elections.py:\d+\n +return s, \(election_timer\(s\), reply\)", text
+    )
+
+
+def test_the_search_of_node_code_follows_the_random_runs(monkeypatch):
+    search = search_of(RAFT)
+    monkeypatch.setattr(core_search, "RANDOM_STEPS", 0)
+    monkeypatch.setattr(core_search, "SEARCH_S", 600.0)
+    plant(step.build_persist_effects, " and before.voted_for == after.voted_for", "", monkeypatch)
+    search.search(["finish_step/stored"])
+    text = "\n".join(format_core_run(search.run, [], details=False))
+    assert "the model `Figure 2, 3 servers`" in text
+    assert "the disk differs from the memory" in text
+
+
+@pytest.mark.parametrize(
+    ("focus", "name"),
+    [("compact/x", "snapshots"), ("follow_up/x", "membership"), ("on_pre_vote/x", "pre-vote")],
+)
+def test_the_node_code_has_the_feature_in_question(focus, name):
+    assert after_failure.choose_model("RaftCore", focus).name.startswith(name)
+
+
+def test_a_failed_contract_test_has_a_run_too(monkeypatch):
+    (found,) = find_proofs(SERVICE)
+
+    def broken(_):
+        plant(sessions.perform, "< session.answered", "< 0", monkeypatch)
+        raise AssertionError
+
+    found = replace(found, proof=replace(found.proof, contract_tests=[broken]))
+    with pytest.raises(SpecError, match=r"(?s)`broken`.*a run of the code.*not Known"):
+        ProofRun(Options(jobs=1, cache=False)).prove(found)
+
+
+def answer_for_turn(old, new, monkeypatch, folder):
+    edit(turn, inspect.getsource(turn).replace(old, new), folder, monkeypatch)
+    proof = replace(instantiate(host, lemmas)[-1].TURN_PROOF, contract_tests=())
+    monkeypatch.setattr(proofs, "is_shipped_core", lambda _: True)
+    monkeypatch.setattr(core_search, "SEARCH_S", 600.0)
+    monkeypatch.setattr(core_search, "INSTANCE_STATES", 1500)
+    found = replace(find_proofs("impl.raft/turn")[0], proof=proof)
+    answer = ProofRun(Options(jobs=1, cache=False)).prove(found)
+    return answer, " ".join(" ".join(format_proof_report(answer, PLAIN)).split())
+
+
+def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
+    answer, text = answer_for_turn(" and s.commit <= u.intact", "", monkeypatch, tmp_path)
+    assert answer.code is ExitCode.SAFETY
+    assert "false: a run of the code violates crash_is_a_restart" in text
+    assert answer_to_json(answer).run.violated == "crash_is_a_restart"
+
+
+def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
+    """The bug needs more steps than the search takes."""
+    old = "question=t.question + 1"
+    new = f"{old}, announced=t.announced + (1 if t.question == 19 else 0)"
+    answer, text = answer_for_turn(old, new, monkeypatch, tmp_path)
+    assert answer.code is ExitCode.INCONCLUSIVE
+    assert "counterexample to induction for with_question/commits_certain" in text
+    assert "turn.question = 19" in text
+    assert "The change may be safe" in text
+    assert "sweep" not in text
+
+
+@pytest.mark.parametrize("target", ["impl.paxos.multi/any-size", "impl.paxos.single_decree"])
+def test_a_restart_of_paxos_is_handled_by_recover(target):
+    (found,) = find_proofs(target)
+    handler = find_handler(generate_obligations(found.proof), "restart")
+    assert (handler.name, "proofs" in handler.span.file) == ("recover", False)
