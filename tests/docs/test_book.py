@@ -22,6 +22,7 @@ from book import Experiment, find_lemma, state_lemma
 from book_checker import check_edit, find_function
 from book_scenarios import SCENARIOS
 
+SITE = DOCS / "_build" / "html"
 CHAPTERS = sorted(DOCS.glob("book/[0-9]*.md"))
 LEMMA = re.compile(r"(?m)^(```\{lemma\} (\S+)\n)(?s:.*?)^```$")
 EXPERIMENT = re.compile(r"(?m)^```\{experiment\} (\S+)\n:function: (\S+)\n\n((?s:.*?))^```$")
@@ -144,3 +145,11 @@ def test_the_prose_names_only_what_exists():
     words = {word for file in files for word in re.findall(r"\w+", read(file))}
     prose = re.sub(r"(?ms)^```.*?^```$", "", "\n".join(map(read, CHAPTERS)))
     assert {*re.findall(r"`(?:\w+\.)?([A-Za-z]\w{2,})`", prose)} - words == set()
+
+
+@pytest.mark.skipif(not (SITE / "book").exists(), reason="`make docs` builds the site")
+def test_each_lemma_links_to_its_place_in_the_proof():
+    pages = "".join(map(read, SITE.glob("book/*.html")))
+    links = re.findall(r'Proved: <a href="\.\./(.*?)#(\w+)"', pages)
+    assert len(links) >= len(CHAPTERS)
+    assert [name for page, name in links if f'id="{name}"' not in read(SITE / page)] == []
