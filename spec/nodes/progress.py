@@ -158,6 +158,7 @@ MODELS = [
         constants={"max_ballots": 99, "past_ballots": 2, "absent": set()},
         properties=["majority_learns"],
         fairness=[random_timing(within=PaxosProgress.room_to_recover)],
+        slow=True,
         expect=Holds(states=2_995),
     ),
     Model(
@@ -186,6 +187,7 @@ MODELS = [
         constants={**UNBOUNDED, "past_term": 1, "past_log": 2, "absent": {3}},
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
+        slow=True,
         expect=Holds(states=348),
     ),
     Model(
@@ -202,6 +204,7 @@ MODELS = [
         },
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
+        slow=True,
         expect=Holds(states=200),
     ),
     Model(

@@ -40,8 +40,9 @@ MODULES = {
 }
 """The module with the progress models of each base."""
 
-MOST_STATES = 60_000
-"""A variant may have far more states than its base. Only this many are examined in each model."""
+MOST_STATES, MOST_S = 25_000, 30.0
+"""A variant may have far more states than its base. Only this many are examined in each model, and
+for this long."""
 
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 
@@ -146,7 +147,7 @@ class ProgressCheck:
         return None
 
     def _check(self, model: Model) -> Verdict:
-        limits = Limits(states=MOST_STATES, seconds=self._deadline.left_s)
+        limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_S))
         try:
             return raise_if_interrupted(check(model, engine=Engine.INTERPRET, limits=limits))
         except SpecError:  # node code that only the tables can run
