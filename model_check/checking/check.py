@@ -7,6 +7,7 @@ What depends on the language is in :mod:`.languages`.
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -35,6 +36,7 @@ from ..explore.search import (
 )
 from ..explore.system import TemporalOperator
 from ..support.resources import NO_RESOURCES, Resources
+from ..support.time_limit import Deadline
 from .early_cycles import EarlyCycleSearch
 from .languages.base import ABORTED, LoadedModel, RuntimeErrorWithTrace, discard_checkpoint
 from .search_plan import Plan, SearchOrder, validate_plan_and_choose_engine
@@ -202,20 +204,23 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
         behaviour = None if path is None else behaviour_from_path(loaded.system, path)
         raise RuntimeErrorWithTrace(error.error, behaviour) from error
     if loaded.early is not None and found.stopped in LIMITS and not found.findings:
-        with_deep_stack(_add_early_cycles, loaded.early, found)
+        with_deep_stack(_add_early_cycles, loaded, loaded.early, found)
     if found.expanded and not found.halted and found.stopped not in ABORTED:
         with_deep_stack(loaded.cross_check_search, found)
     return _build_verdict(loaded, found)
 
 
-def _add_early_cycles(early: EarlyCycleSearch, found: Exploration) -> None:
+def _add_early_cycles(loaded: Loaded, early: EarlyCycleSearch, found: Exploration) -> None:
     try:
-        early.look_after_limit(found)
+        deadline = Deadline(early.time_after_limit(found))
+        with suppress(LimitReached), loaded.enforce_time_limit(deadline):
+            early.look_after_limit(found, deadline)
     except KeyboardInterrupt:
         found.stopped = StopReason.INTERRUPTED
     if early.findings:
         found.findings, found.halted, found.long_run = early.findings, True, True
         found.stopped, found.stopped_by = None, ""
+        found.leave_liveness_undecided(loaded.claims.liveness, StopReason.STATES)
 
 
 def _load_model(model: AnyModel, plan: Plan) -> Loaded:

@@ -212,6 +212,7 @@ def same_instance_for_protocol(model: Model, protocol: type[Protocol]) -> Model:
         f if kept == f.actions else replace(f, actions=kept, functions=())
         for f in model.fairness
         if (kept := tuple(a for a in f.actions if _has_action(model, protocol, a))) or not f.actions
+        if all(hasattr(protocol, x) for x in getattr(f, "methods", ()))
     ]
     return replace(
         model, protocol=protocol, constants=constants, fairness=fair, expect=None, properties=None

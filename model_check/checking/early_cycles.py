@@ -58,6 +58,8 @@ class EarlyCycleSearch:
         """Pass a report on, and look if it is time. **Errors** LimitReached to end the search."""
         if self._report is not None:
             self._report(so_far)
+        if self.findings:  # another engine has taken over from the one that was stopped
+            raise LimitReached(StopReason.TIME)
         allowed_s = SHARE * (elapsed_s := time.monotonic() - self._start_s) - self._spent_s
         if elapsed_s < FIRST_LOOK_S or allowed_s < GROWTH * self._last_s:
             return
@@ -66,11 +68,14 @@ class EarlyCycleSearch:
         if self.findings:
             raise LimitReached(StopReason.TIME)
 
-    def look_after_limit(self, found: Exploration) -> None:
-        """Examine as many of the states of a stopped search as a short time allows."""
+    def time_after_limit(self, found: Exploration) -> float:
+        """Return the seconds for the last look at a search that a limit has stopped."""
         seconds = max(LAST_LOOK_S, LAST_LOOK_SHARE * found.seconds)
         left_s = self._context.deadline.left_s
-        deadline = Deadline(seconds if left_s is None else max(seconds / 5, min(seconds, left_s)))
+        return seconds if left_s is None else max(seconds / 5, min(seconds, left_s))
+
+    def look_after_limit(self, found: Exploration, deadline: Deadline) -> None:
+        """Examine as many of the states of a stopped search as the time allows."""
         self._is_over |= found.initial > MOST_INITIAL_STATES or found.states <= found.initial
         while not (self.findings or self._is_over) and self._examined < found.states:
             if deadline.left_s == 0:

@@ -127,11 +127,16 @@ class Environment:
         is_lossy = getattr(self.model.network, "loses", True)
         return is_lossy and not self.has(Kind.NO_LOSS)
 
+    @property
+    def is_timely(self) -> bool:
+        """Whether timers wait for the messages in flight, once faults have ended."""
+        return self.is_cluster and (self.may_lose or not self.keeps_messages)
+
     def describe(self) -> tuple[str, ...]:
         """Return each assumption as a verdict states it."""
         said = [str(self._given[kind]) for kind in Kind if kind in self._given]
         if self.has(Kind.RANDOM_TIMING):
-            return (*said, *["messages are faster than timers"] * self.is_cluster)
+            return (*said, *["messages are faster than timers"] * self.is_timely)
         has_timers = any(x.actions == ("timeout",) for x in self.of_host)
         return (*map(str, self.fairness), *["timers expire"] * has_timers, *said)
 

@@ -65,22 +65,31 @@ class DeadEndSearch:
     def run(self, states: Container[State], poll: Callable[[], None]) -> Finding | None:
         """Return a shortest path within ``states`` to a dead end, if there is one."""
         before: dict[tuple[State, bool], tuple[State, bool] | None] = {}
+        pending = list[State]()
         for number, (state, is_pending) in enumerate(self._reachable(states, before)):
             if number % POLL_EVERY_STATES == 0:
                 poll()
-            for recovery in self._recoveries if is_pending else ():
-                try:
-                    dead_end = recovery.find_dead_end(state, poll)
-                except SpecError as error:
-                    raise RuntimeErrorFound(error, None) from error
-                if dead_end is not None:
-                    way = [(state, is_pending)]
-                    while (earlier := before[way[-1]]) is not None:
-                        way.append(earlier)
-                    path = path_through_states(self._system, [x for x, _ in reversed(way)])
-                    claim = self._claim
-                    return Finding(PropertyKind.LIVENESS, claim.name, path, None, claim, dead_end)
-        return None
+            pending += [state] * is_pending
+        # The deepest come first, since the recovery of a state often leads through deeper ones.
+        if not any(self._find_dead_end(x, poll) for x in reversed(pending)):
+            return None
+        for state in pending:
+            if (dead_end := self._find_dead_end(state, poll)) is not None:
+                way = [(state, True)]
+                while (earlier := before[way[-1]]) is not None:
+                    way.append(earlier)
+                path = path_through_states(self._system, [x for x, _ in reversed(way)])
+                claim = self._claim
+                return Finding(PropertyKind.LIVENESS, claim.name, path, None, claim, dead_end)
+        return None  # a further search has found a way beyond the bound
+
+    def _find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
+        try:
+            return next(
+                filter(None, (x.find_dead_end(state, poll) for x in self._recoveries)), None
+            )
+        except SpecError as error:
+            raise RuntimeErrorFound(error, None) from error
 
     def _reachable(
         self, states: Container[State], before: dict[tuple[State, bool], Any]
@@ -130,6 +139,8 @@ class _Recovery:
     def find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         if self._environment.may_lose:
             state = self._events.traffic.drop(state, _always)
+            if state not in self._recovers and self._is_goal(state):  # it may read the network
+                return None
         for attempt in range(WALKS):
             if state in self._recovers:
                 return None
@@ -212,9 +223,7 @@ class _Recovery:
             raise
         steps = [x for x in steps if not x[0].is_fault and x[0].node not in down]
         receipts = [x for x in steps if x[0].received and not x[0].is_loss]
-        is_timely = environment.is_cluster and (
-            environment.may_lose or not environment.keeps_messages
-        )
+        is_timely = environment.is_timely
         if receipts and is_timely and state not in self._restless:
             self._busy.add(state)
             steps = receipts

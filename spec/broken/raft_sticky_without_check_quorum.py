@@ -16,7 +16,7 @@ none, so it commits nothing. Its heartbeats keep the followers from electing ano
 
 from __future__ import annotations
 
-from ..lang import Holds, Model, Violated, action, leads_to, require, weakly_fair
+from ..lang import Holds, Model, Violated, action, leads_to, no_loss, require, weakly_fair
 from ..raft.check_quorum import CheckQuorum
 from ..raft.election import Role, Server, Term
 from ..raft.replication import Value
@@ -46,6 +46,7 @@ ANSWERS_ARE_LOST = [
     weakly_fair(Replaceable.handle_vote, each="m"),
     weakly_fair(Replaceable.append_entries, each=("s", "r")),
     weakly_fair(Replaceable.handle_append_entries, each="m"),
+    no_loss(),  # of the other messages
 ]
 
 

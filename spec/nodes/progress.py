@@ -149,7 +149,7 @@ MODELS = [
         constants={"max_ballots": 99, "past_ballots": 1, "absent": {1}},
         properties=["majority_learns"],
         fairness=[random_timing(within=PaxosProgress.room_to_recover)],
-        expect=Holds(states=51),
+        expect=Holds(states=51, depth=10),
     ),
     Model(
         name="rivals learn",
@@ -159,7 +159,7 @@ MODELS = [
         properties=["majority_learns"],
         fairness=[random_timing(within=PaxosProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=2_995),
+        expect=Holds(states=2_995, depth=19),
     ),
     Model(
         name="conflicting votes are resolved",
@@ -169,7 +169,7 @@ MODELS = [
         properties=["majority_learns"],
         fairness=[random_timing(within=PaxosProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=961),
+        expect=Holds(states=961, depth=15),
     ),
     Model(
         name="a majority commits",
@@ -178,7 +178,7 @@ MODELS = [
         constants={**UNBOUNDED, "past_term": 2, "past_log": 1, "absent": {3}},
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
-        expect=Holds(states=1_296),
+        expect=Holds(states=1_296, depth=19),
     ),
     Model(
         name="a server catches up",
@@ -188,7 +188,7 @@ MODELS = [
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=348),
+        expect=Holds(states=348, depth=19),
     ),
     Model(
         name="conflicts are repaired",
@@ -205,7 +205,7 @@ MODELS = [
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=200),
+        expect=Holds(states=200, depth=18),
     ),
     Model(
         name="a stable leader commits",
@@ -214,6 +214,6 @@ MODELS = [
         constants={**UNBOUNDED, "past_term": 2, "past_log": 1, "absent": set()},
         properties=["leader_finishes"],
         fairness=[random_timing(within=RaftProgress.before_faults_end)],
-        expect=Holds(states=1_296),
+        expect=Holds(states=1_296, depth=19),
     ),
 ]

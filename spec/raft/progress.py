@@ -120,7 +120,7 @@ MODELS = [
         restarts=1,
         properties=["elects_new_leader"],
         fairness=[faults_end(Server), random_timing()],
-        expect=Holds(states=895),
+        expect=Holds(states=895, depth=11),
     ),
     Model(
         name="a majority commits",
@@ -131,7 +131,7 @@ MODELS = [
         restarts=1,
         properties=["commits_new_command"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.room_to_recover)],
-        expect=Holds(states=1_655),
+        expect=Holds(states=1_655, depth=25),
     ),
     Model(
         name="a server catches up",
@@ -143,7 +143,7 @@ MODELS = [
         properties=["commits_new_command"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=626),
+        expect=Holds(states=626, depth=20),
     ),
     Model(
         name="conflicts are repaired",
@@ -162,7 +162,7 @@ MODELS = [
         properties=["commits_new_command"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.room_to_recover)],
         slow=True,
-        expect=Holds(states=2_681),
+        expect=Holds(states=2_681, depth=20),
     ),
     Model(
         name="a stable leader commits",
@@ -173,6 +173,6 @@ MODELS = [
         restarts=1,
         properties=["leader_finishes"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.before_faults_end)],
-        expect=Holds(states=3_740),
+        expect=Holds(states=3_740, depth=29),
     ),
 ]

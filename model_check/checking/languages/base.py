@@ -26,7 +26,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, System
 from ...support.resources import describe_address_space_limit
-from ...support.time_limit import stop_long_evaluation
+from ...support.time_limit import Deadline, stop_long_evaluation
 from ..early_cycles import CycleFinder, EarlyCycleSearch
 from ..search_plan import Plan, SearchOrder
 
@@ -105,9 +105,11 @@ class LoadedModel(ABC, Generic[S]):
     def compile(self) -> None:
         """Build the transition system, and select its properties. **Errors** SpecError."""
 
-    def enforce_time_limit(self) -> AbstractContextManager[None]:
-        """Return a context in which even one long evaluation stops at the time limit."""
-        return stop_long_evaluation(self.plan.limits.seconds, lambda: LimitReached(StopReason.TIME))
+    def enforce_time_limit(self, other: Deadline | None = None) -> AbstractContextManager[None]:
+        """Return a context in which even one long evaluation stops at the time limit, or at
+        another deadline."""
+        seconds = self.plan.limits.seconds if other is None else other.left_s
+        return stop_long_evaluation(seconds, lambda: LimitReached(StopReason.TIME))
 
     def false_assumption_verdict(self, name: str, doc: str) -> Verdict:
         return AssumptionFalse(self.build_evidence_before_search(), name, doc)

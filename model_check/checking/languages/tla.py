@@ -130,9 +130,9 @@ class LoadedModule(LoadedModel[TlaSystem]):
         return confirm_assumption_natively(self.machine, assumption, self.plan.resources)
 
     @contextmanager
-    def enforce_time_limit(self) -> Iterator[None]:
+    def enforce_time_limit(self, other: Deadline | None = None) -> Iterator[None]:
         try:
-            with limit_time(self.context.deadline.left_s):
+            with limit_time((other or self.context.deadline).left_s):
                 yield
         except DeadlineReached:
             raise LimitReached(StopReason.TIME) from None

@@ -35,6 +35,7 @@ MODULES = {
     "raft.election": "raft.progress",
     "raft.replication": "raft.progress",
     "paxos.single_decree": "paxos.progress",
+    "paxos.multi": "paxos.progress",
     "nodes.paxos": "nodes.progress",
     "nodes.raft": "nodes.progress",
 }

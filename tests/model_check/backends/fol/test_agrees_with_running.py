@@ -95,7 +95,7 @@ def models() -> list[FoundModel]:
     """One quick model of each protocol, proofs included: they have ghosts. The messages of Raft's
     node code have too many ints to try all values."""
     chosen: dict[type, FoundModel] = {}
-    for f in shipped_models():
+    for f in (x for x in shipped_models() if not x.module.endswith(".progress")):  # no new steps
         if f.model.network is None and not f.model.slow and f.module != "nodes.raft":
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():

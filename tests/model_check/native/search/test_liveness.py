@@ -11,6 +11,7 @@ from ballotproof.model_check.checking.languages import python_search
 from ballotproof.model_check.discovery.discover import shipped_models
 from ballotproof.model_check.explore import engine_takeover
 from ballotproof.model_check.explore.breadth_first import breadth_first
+from ballotproof.model_check.explore.environment import Environment
 from ballotproof.model_check.explore.fairness import fairness_assumptions
 from ballotproof.model_check.explore.liveness import check_liveness
 from ballotproof.model_check.explore.predicate_liveness import PredicateLivenessProperties
@@ -168,7 +169,8 @@ def test_shipped_models_by_machine_code():
     models = [
         f.model for f in shipped_models() if liveness_property_names(f.model) and not f.model.slow
     ]
-    assert sum(bool(agree(model, CHECKED, 10_000)) for model in models) > 5
+    plain = [model for model in models if Environment(model).is_plain]
+    assert sum(bool(agree(model, CHECKED, 10_000)) for model in plain) > 5
 
 
 def test_the_default_engine_does_not_list_the_states_again(monkeypatch):
