@@ -57,6 +57,7 @@ class DeadEndSearch:
         claim: LivenessInstance,
     ) -> None:
         self._system, self._claim = system, claim
+        self._drops_nothing = not (events.environment.networks or events.environment.is_cluster)
         self._recoveries = [_Recovery(events, x, self._is_goal) for x in events.choices_of_down()]
 
     def _is_goal(self, state: State) -> bool:
@@ -70,8 +71,8 @@ class DeadEndSearch:
             if number % POLL_EVERY_STATES == 0:
                 poll()
             pending += [state] * is_pending
-        # The deepest come first, since the recovery of a state often leads through deeper ones.
-        if not any(self._find_dead_end(x, poll) for x in reversed(pending)):
+        # Where no message is dropped, a recovery leads through deeper states, so those come first.
+        if self._drops_nothing and not any(self._find_dead_end(x, poll) for x in reversed(pending)):
             return None
         for state in pending:
             if (dead_end := self._find_dead_end(state, poll)) is not None:
@@ -81,7 +82,7 @@ class DeadEndSearch:
                 path = path_through_states(self._system, [x for x, _ in reversed(way)])
                 claim = self._claim
                 return Finding(PropertyKind.LIVENESS, claim.name, path, None, claim, dead_end)
-        return None  # a further search has found a way beyond the bound
+        return None
 
     def _find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         try:

@@ -178,6 +178,7 @@ MODELS = [
         constants={**UNBOUNDED, "past_term": 2, "past_log": 1, "absent": {3}},
         properties=["commits_new_command"],
         fairness=[random_timing(within=RaftProgress.room_to_recover)],
+        slow=True,
         expect=Holds(states=1_296, depth=19),
     ),
     Model(

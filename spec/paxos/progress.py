@@ -122,6 +122,7 @@ MODELS = [
         constants={"past_ballot": 1, "past_slot": 1, "absent": {3}},
         properties=["executes_new_command"],
         fairness=[faults_end(Acceptor), random_timing()],
+        slow=True,
         expect=Holds(states=923, depth=21),
     ),
 ]

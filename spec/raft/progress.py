@@ -131,6 +131,7 @@ MODELS = [
         restarts=1,
         properties=["commits_new_command"],
         fairness=[faults_end(Server), random_timing(within=RaftProgress.room_to_recover)],
+        slow=True,
         expect=Holds(states=1_655, depth=25),
     ),
     Model(
