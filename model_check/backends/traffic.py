@@ -160,7 +160,7 @@ class PlainTraffic:
                         vars(thawed)[name] = recorder = _make_recorder(vars(thawed)[name])
                         recorder.added = timers if name == "timers" else sent
                     execution.call(method, thawed, *step.arguments)
-            yield *step, (frozenset(sent), frozenset(timers))
+            yield step.action, step.arguments, step.target, (frozenset(sent), frozenset(timers))
 
     def drop(self, state: State, is_lost: Callable[[Any], bool]) -> State:
         execution, snapshot = self._execution, cast("Snapshot", state)

@@ -57,7 +57,12 @@ class TabulatedTraffic:
                             raise error
                         sent = frozenset(map(self._message, graph.batches[edge[1]]))
                         step = system.transition(Move(node, label), target)
-                        yield *step, (sent, self._timers(local, label, edge))
+                        yield (
+                            step.action,
+                            step.arguments,
+                            step.target,
+                            (sent, self._timers(local, label, edge)),
+                        )
 
     def drop(self, state: State, is_lost: Callable[[Any], bool]) -> State:
         now = cast("ClusterState", state)
