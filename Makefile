@@ -50,7 +50,7 @@ define set_up
 	@ls $(VENV)/ready-* >/dev/null 2>&1 || rm -rf $(VENV)
 	@test -d $(VENV) || $(PYTHON) -m venv $(VENV)
 	@rm -f $(VENV)/ready-*
-	$(PIP) install --quiet --constraint constraints.txt hatchling editables setuptools
+	$(PIP) install --quiet --constraint constraints.txt hatchling editables setuptools llvmlite msgspec
 	$(PIP) install --quiet --constraint constraints.txt --no-build-isolation --editable '$(1)'
 	@touch $(2)
 endef
@@ -69,7 +69,12 @@ SPHINX := $(BIN)/sphinx-build --nitpicky --fail-on-warning --keep-going --jobs a
 
 venv: $(READY_DEV)  ## the environment with all development tools, in .venv (half a minute)
 
-check: $(READY)  ## model-check and prove the shipped protocols (over a minute on two cores)
+# An installation compiles the kernels. After an edit, each check would have to do so instead.
+.PHONY: kernels
+kernels: $(READY)  ## compile the kernels that have changed (ten seconds for all)
+	$(BIN)/python -m ballotproof.model_check.build_kernels
+
+check: kernels  ## model-check and prove the shipped protocols (over a minute on two cores)
 	$(BIN)/ballotproof survey
 
 zoo: $(READY)  ## find every known bug of spec/broken: method, length and time (two minutes; ONLY=zab takes some)
@@ -169,7 +174,7 @@ ci: lint player  ## all that CI runs: also pyright, `make check`, every case and
 	$(MAKE) --no-print-directory --jobs 2 pytest pyright TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_make_check
 	$(MAKE) --no-print-directory test-long
 
-pytest: $(READY_DEV)
+pytest: $(READY_DEV) kernels
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet $(TESTS)
 
 test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour on two cores)
@@ -194,7 +199,7 @@ test-lowest test-newest: test-%:
 	rm -rf build/$*
 	$(PYTHON) -m venv build/$*
 	$(if $(filter lowest,$*),$(PYTHON) tests/packaging/lowest.py,:) > build/$*/constraints.txt
-	build/$*/bin/pip install --quiet --constraint build/$*/constraints.txt hatchling editables
+	build/$*/bin/pip install --quiet --constraint build/$*/constraints.txt hatchling editables llvmlite msgspec
 	build/$*/bin/pip install --quiet --constraint build/$*/constraints.txt --no-build-isolation \
 		--editable '.[live,proofs,sat,tla]' hypothesis pytest pytest-xdist
 	build/$*/bin/pytest --quiet --numprocesses 2 -p no:cacheprovider $(SELECTION)
@@ -230,7 +235,7 @@ coverage: $(READY_DEV)  ## which branches `make test` misses (ONLY= as there)
 	$(BIN)/coverage run -m pytest --quiet $(TESTS)
 	$(BIN)/coverage report
 
-build: $(READY_DEV)  ## the source distribution, and from it the wheel, into dist (3 s)
+build: $(READY_DEV)  ## the source distribution, and from it the wheel, into dist (15 s)
 	rm -rf dist
 	$(BIN)/python -m build --no-isolation
 
@@ -247,5 +252,5 @@ lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a 
 	rm -rf $(VENV)/lock
 
 clean:  ## remove all that was made, the environment too (1 s)
-	rm -rf $(VENV) $(PLAYGROUND)/node_modules tests/docs/node_modules build dist docs/_build .coverage .hypothesis .mypy_cache .pytest_cache .ruff_cache
+	rm -rf $(VENV) $(PLAYGROUND)/node_modules tests/docs/node_modules model_check/native/machine/objects build dist docs/_build .coverage .hypothesis .mypy_cache .pytest_cache .ruff_cache
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +

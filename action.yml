@@ -22,7 +22,10 @@ runs:
         python-version: ${{ inputs.python-version }}
     - name: Install
       shell: bash
-      run: python -m pip install --constraint "$GITHUB_ACTION_PATH/constraints.txt" "${GITHUB_ACTION_PATH}[tla]"
+      # Without isolation, the kernels are built by the llvmlite that is pinned, and so they match.
+      run: |
+        python -m pip install --constraint "$GITHUB_ACTION_PATH/constraints.txt" hatchling editables llvmlite msgspec
+        python -m pip install --constraint "$GITHUB_ACTION_PATH/constraints.txt" --no-build-isolation "${GITHUB_ACTION_PATH}[tla]"
     - id: restore
       uses: actions/cache/restore@v4
       with:

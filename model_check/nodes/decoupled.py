@@ -33,11 +33,15 @@ CACHE_WORDS = 1 << 25
 FUNCTIONS = ("add_edges", "add_initial_state", "explore", "find_steps", "reserve")
 
 
+def assemble_kernel() -> str:
+    constants = "".join(f"{k} = {x}\n" for k, x in vars(at).items() if k.isupper())
+    return constants + join_kernel_sources("interned_sets", "decoupled")
+
+
 @cache
 def load_kernel(*, native: bool = True, cached: bool = True) -> Code:
     """Return the kernel as native code. Without LLVM, as in a browser, CPython runs it."""
-    constants = "".join(f"{k} = {x}\n" for k, x in vars(at).items() if k.isupper())
-    source = constants + join_kernel_sources("interned_sets", "decoupled")
+    source = assemble_kernel()
     if native:
         with suppress(ImportError, Unsupported):
             from ..native.machine.runtime import CompiledProgram  # noqa: PLC0415  # needs LLVM

@@ -19,6 +19,11 @@ import pytest
 from ..docs.pages import blocks
 from .test_layout import ROOT, SOURCES, checkout_only, modules
 
+HAS_KERNELS = """
+from ballotproof.model_check.build_kernels import list_kernels, prebuilt
+print(all(prebuilt.find_object(digest) for digest, _ in list_kernels()))
+"""
+
 
 def succeeded(*command: str | Path, cwd: Path) -> str:
     """What a command prints, which must not fail."""
@@ -32,7 +37,8 @@ def succeeded(*command: str | Path, cwd: Path) -> str:
 
 @pytest.fixture(scope="module")
 def forms(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Path]:
-    """Make each form of the sources that a user may give to pip."""
+    """Make each form of the sources that a user may give to pip. All but the source distribution
+    have this tree's compiled kernels, so that only one installation has to build them."""
     if not shutil.which("git"):
         pytest.skip("git is not installed")
     folder = tmp_path_factory.mktemp("forms")
@@ -67,6 +73,7 @@ def test_the_source_distribution_has_no_links(forms: dict[str, Path]) -> None:
     with tarfile.open(forms["source distribution"]) as archive:
         names = {member.name.partition("/")[2]: member for member in archive.getmembers()}
     assert not any(member.issym() for member in names.values())
+    assert not any(name.endswith(".kernel") for name in names)
     assert names.keys() >= {"LICENSE", "README.md", "pyproject.toml"}
 
 
@@ -101,6 +108,7 @@ def test_the_installation_is_complete_and_the_first_example_finds_its_bug(
     assert package.is_relative_to(forms[form] if editable else home)
     if not editable:
         assert modules(package) == modules(forms["repository"] / "src" / "ballotproof")
+    assert succeeded(python, "-c", HAS_KERNELS, cwd=tmp_path) == "True\n"
 
     lease = next(b.text for b in blocks(ROOT / "README.md") if b.language == "python")
     folder = tmp_path / "anywhere"

@@ -15,7 +15,8 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = ROOT / "src" / "ballotproof"
 ROOMS = ("impl", "model_check", "proofs", "spec")
-SOURCES = ("pyproject.toml", "README.md", "LICENSE", "src", "tests", "docs", "benchmarks", *ROOMS)
+FILES = ("pyproject.toml", "hatch_build.py", "README.md", "LICENSE")
+SOURCES = (*FILES, "src", "tests", "docs", "benchmarks", *ROOMS)
 
 checkout_only = pytest.mark.skipif(
     not (PACKAGE / "spec").is_symlink(), reason="this source tree has no symbolic links"
@@ -31,12 +32,12 @@ def tool(*command: str, cwd: Path) -> str:
 
 
 def modules(package: Path) -> set[str]:
-    """The files of the package, relative to it: all but what Python itself leaves there."""
+    """The files of the package, relative to it: all but what Python and the build leave there."""
     return {
         str(path.relative_to(package))
         for folder in (package, *(package / room for room in ROOMS))  # rglob enters no link
         for path in folder.rglob("*")
-        if path.is_file() and "__pycache__" not in path.parts
+        if path.is_file() and "__pycache__" not in path.parts and path.suffix != ".kernel"
     }
 
 

@@ -40,7 +40,7 @@ ROAD = (
     "runs",
     "commands",
 )
-AT_THE_ROOT = {"__init__", "cli", "moved_modules"}
+AT_THE_ROOT = {"__init__", "build_kernels", "cli", "moved_modules"}
 
 
 def room_of(module: str) -> str:

@@ -28,9 +28,12 @@ FUNCTIONS = (
 
 @cache
 def load_kernels() -> Code:
-    """Compile the kernels, or load them from the cache."""
-    source = join_kernel_sources("hitting_set", "circuit_walks")
-    return CompiledProgram(source, exported=FUNCTIONS, quick=False)
+    """Load the kernels, which are compiled now unless the package or the cache has them."""
+    return CompiledProgram(assemble_kernels(), exported=FUNCTIONS, quick=False)
+
+
+def assemble_kernels() -> str:
+    return join_kernel_sources("hitting_set", "circuit_walks")
 
 
 @cache

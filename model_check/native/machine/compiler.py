@@ -6,36 +6,41 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from . import object_code
+from .cache import hash_key_parts
 from .interface import LOOPS, SWITCHES
 from .object_code import Tier
 
-__all__ = ["CompileRequest", "compile_to_object"]
+__all__ = ["Program", "compile_to_object"]
 
 
-class CompileRequest(NamedTuple):
-    """A request to compile these functions of a program, and all that they call."""
+class Program(NamedTuple):
+    """A text, and those of its functions that are to be compiled with all that they call.
+    ``parameters`` are the constants that it leaves open."""
 
     source: str
-    functions: tuple[str, ...]
-    checked: bool
-    tier: Tier
+    exported: tuple[str, ...]
     parameters: tuple[str, ...] = ()
+    checked: bool = False
+
+    def digest(self) -> str:
+        return hash_key_parts([self.source, repr(self[1:])])
 
 
-def compile_to_object(order: CompileRequest) -> bytes:
-    """Compile functions to an object file. Only the best tier includes the code that a program
-    guards with ``TUNED``. **Errors** Unsupported."""
+def compile_to_object(program: Program, tier: Tier, cpu: str | None = None) -> bytes:
+    """Compile a program for one of LLVM's processors, or for this one. Only the best tier includes
+    the code that a program guards with ``TUNED``. **Errors** Unsupported."""
     from .emit import to_llvm  # noqa: PLC0415  # loads LLVM
 
-    source = order.source
-    if order.tier is not Tier.BEST:
+    source = program.source
+    if tier is not Tier.BEST:
         source = source.replace("\nTUNED = 1\n", "\nTUNED = 0\n")
     assembly = to_llvm(
         source,
-        order.functions,
-        checked=order.checked,
+        program.exported,
+        checked=program.checked,
         inlined=SWITCHES,
         apart=LOOPS,
-        parameters=order.parameters,
+        parameters=program.parameters,
+        cpu=cpu,
     )
-    return object_code.compile_assembly(assembly, order.tier)
+    return object_code.compile_assembly(assembly, tier, cpu=cpu)

@@ -106,8 +106,9 @@ def to_llvm(
     cold: tuple[str, ...] = (),
     imported: tuple[str, ...] = (),
     parameters: tuple[str, ...] = (),
+    cpu: str | None = None,
 ) -> str:
-    """Translate a program to LLVM assembly.
+    """Translate a program to LLVM assembly, for one of LLVM's processors or for this one.
 
     The functions in ``inlined`` are inlined however long they are, and those in ``apart`` never
     are. Those in ``imported`` are left to the linker. ``parameters`` are constants whose
@@ -120,7 +121,7 @@ def to_llvm(
     its line times 4 plus its :class:`.bounds_violation.BoundsCheckKind`, then the offending number,
     then the limit. After a failure, index 0 is used instead and all loops exit.
     """
-    module = _ModuleTranslator(source, checked)
+    module = _ModuleTranslator(source, checked, cpu)
     for name in parameters:
         module.constants[name] = f"@{name}"
         module.parts.append(f"@{name} = external constant i64")
@@ -198,9 +199,9 @@ def _parse_function(text: str) -> ast.FunctionDef:
 class _ModuleTranslator:
     """The constants, tables and functions of a program, and the assembly emitted so far."""
 
-    def __init__(self, source: str, checked: bool) -> None:
+    def __init__(self, source: str, checked: bool, cpu: str | None) -> None:
         self.checked = checked
-        self.gathers = bool(llvm.get_host_cpu_features().get("bmi2"))
+        self.gathers = cpu == "x86-64-v3" if cpu else bool(llvm.get_host_cpu_features().get("bmi2"))
         self.parts = [f'target triple = "{llvm.get_default_triple()}"', DECLARED, NOTING * checked]
         self.constants: dict[str, str] = {}
         self.tables: dict[str, int] = {}  # their sizes

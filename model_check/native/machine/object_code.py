@@ -14,13 +14,14 @@ from threading import Lock
 from typing import Any
 
 from ....spec.lang.errors import Unsupported
+from .cache import hash_key_parts
 from .elf_loader import describe_x86_linux_cpu, try_load_elf
 
 try:
     import llvmlite  # type: ignore[import-untyped]  # it has no type annotations
 except ImportError:  # as in a browser; the default engine then goes on interpreting
     raise Unsupported("native code needs the package llvmlite: `pip install llvmlite`") from None
-__all__ = ["Tier", "compile_assembly", "load_object", "toolchain_identity"]
+__all__ = ["Tier", "compile_assembly", "compiler_identity", "load_object", "toolchain_identity"]
 
 
 class Tier(IntEnum):
@@ -68,9 +69,11 @@ def import_llvm() -> Any:
     return import_module("llvmlite.binding")
 
 
-def compile_assembly(assembly: str, tier: Tier, *, inlined: bool = False) -> bytes:
-    """Compile assembly to an object file."""
-    llvm, target = import_llvm(), create_target_machine(tier.value)
+def compile_assembly(
+    assembly: str, tier: Tier, *, inlined: bool = False, cpu: str | None = None
+) -> bytes:
+    """Compile assembly to an object file, for one of LLVM's processors or for this one."""
+    llvm, target = import_llvm(), create_target_machine(tier.value, cpu)
     module = llvm.parse_assembly(assembly)
     module.verify()
     if inlined or tier is not Tier.QUICK:
@@ -89,11 +92,17 @@ def compile_assembly(assembly: str, tier: Tier, *, inlined: bool = False) -> byt
 
 
 @cache
-def toolchain_identity() -> tuple[str, ...]:
-    """Return what native code depends on besides its source: the translator, LLVM, the
-    processor."""
+def compiler_identity() -> tuple[str, ...]:
+    """Return what native code depends on besides its source and processor: the translator and
+    LLVM."""
     texts = ((Path(__file__).parent / name).read_text(encoding="utf-8") for name in TRANSLATOR)
-    return (*texts, llvmlite.__version__, describe_x86_linux_cpu() or describe_host_cpu())
+    return hash_key_parts(texts), llvmlite.__version__
+
+
+@cache
+def toolchain_identity() -> tuple[str, ...]:
+    """Return what code for this processor depends on besides its source."""
+    return (*compiler_identity(), describe_x86_linux_cpu() or describe_host_cpu())
 
 
 def list_host_features() -> str:
@@ -111,13 +120,13 @@ def describe_host_cpu() -> str:
     return f"{llvm.get_default_triple()} {llvm.get_host_cpu_name()} {features}"
 
 
-def create_target_machine(level: int = 2) -> Any:
+def create_target_machine(level: int = 2, cpu: str | None = None) -> Any:
     llvm = import_llvm()
     llvm.initialize_native_target()
     llvm.initialize_native_asmprinter()
     return llvm.Target.from_default_triple().create_target_machine(
-        cpu=llvm.get_host_cpu_name(),
-        features=list_host_features(),
+        cpu=cpu or llvm.get_host_cpu_name(),
+        features="" if cpu else list_host_features(),
         opt=level,
         jit=True,
     )

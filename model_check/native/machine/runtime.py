@@ -14,13 +14,13 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from ....spec.lang.errors import InternalError
-from . import object_code
+from . import object_code, prebuilt
 from .bounds_violation import BoundsCheckKind, BoundsViolation
 from .cache import Cache, find_cache_folder, hash_key_parts
-from .compiler import CompileRequest, compile_to_object
+from .compiler import Program, compile_to_object
 from .interface import EXPORTED, FIRST, SHARED
 from .interpreted import InterpretedProgram
 from .object_code import Tier
@@ -191,6 +191,11 @@ MOST_AHEAD = 20.0
 Half of the work so far is always added, so that a wrong forecast cannot prevent optimisation."""
 
 
+class CompileRequest(NamedTuple):
+    program: Program
+    tier: Tier
+
+
 class CompiledProgram:
     """A program as native code, with tiered compilation.
 
@@ -215,9 +220,8 @@ class CompiledProgram:
         self._parameters = {k: ctypes.c_int64(x) for k, x in (parameters or {}).items()}
         self._source, self._checked, self._exported = source, checked, exported
         self._cache = Cache(find_cache_folder() if cache else None)
-        self._name = hash_key_parts(
-            [*object_code.toolchain_identity(), *exported, *self._parameters, str(checked), source]
-        )
+        digest = Program(source, exported, (*self._parameters,), checked).digest()
+        self._name = hash_key_parts([*object_code.toolchain_identity(), digest])
         self._engines: list[Any] = []  # another thread may still be running the one before
         self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
         self._shed_at = 0
@@ -226,6 +230,9 @@ class CompiledProgram:
         self._lock = threading.Lock()
         self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
         self.tier, self._again = Tier.QUICK, False
+        if (built := prebuilt.find_object(digest)) is not None:
+            self._install_object_code(self._make_compile_request(Tier.BEST), built)
+            return
         for tier in reversed(Tier) if quick else [Tier.BEST]:
             order = self._make_compile_request(tier)
             if (kept := self._cache.get(self._cache_key(order))) is not None:
@@ -242,16 +249,18 @@ class CompiledProgram:
             whole = tier is Tier.BEST or "run" not in self._defined
             wanted = self._exported if whole else FIRST + SHARED * (tier is Tier.FAIR)
             functions = tuple(x for x in wanted if x in self._defined)
-        return CompileRequest(self._source, functions, self._checked, tier, (*self._parameters,))
+        return CompileRequest(
+            Program(self._source, functions, (*self._parameters,), self._checked), tier
+        )
 
     def _cache_key(self, order: CompileRequest) -> str:
-        return hash_key_parts([self._name, order.tier.name, *order.functions])
+        return hash_key_parts([self._name, order.tier.name, *order.program.exported])
 
     def _load_or_compile(self, order: CompileRequest) -> None:
         self._install_object_code(order, self._get_object_code(order))
 
     def _get_object_code(self, order: CompileRequest) -> bytes:
-        return self._cache.get_or_make(self._cache_key(order), partial(compile_to_object, order))
+        return self._cache.get_or_make(self._cache_key(order), partial(compile_to_object, *order))
 
     def _await_background_compilation(self) -> None:
         coming, self._best_code = self._best_code, None
@@ -264,7 +273,7 @@ class CompiledProgram:
         self._engines.append(engine)
         address = engine.get_function_address
         broken = bind_function(address("broken")) if self._checked else None
-        self._calls |= {x: (bind_function(address(x)), broken) for x in order.functions}
+        self._calls |= {x: (bind_function(address(x)), broken) for x in order.program.exported}
         if order.tier > self.tier:
             self.tier = order.tier
             self._spent_s *= GAIN

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ..kernels import join_kernel_sources, read_kernel_sources
 from ..lower import fingerprints
 from ..lower.packing import Packing
+from ..machine.compiler import Program
 from ..machine.interface import BUCKET, LOOKAHEAD, Meta, Status
 from ..machine.runtime import CompiledProgram
 from .compression import compression_constants
@@ -103,6 +104,10 @@ class StateStoreProgram(NamedTuple):
     action_count: int
     states_per_batch: int = 1
     max_successors: int = 1024  # an estimate, which the shard raises as it sees larger batches
+
+    @property
+    def program(self) -> Program:
+        return Program(self.text, STORE_FUNCTIONS, (*self.parameters,))
 
     def load(self) -> CompiledProgram:
         return CompiledProgram(self.text, exported=STORE_FUNCTIONS, parameters=self.parameters)

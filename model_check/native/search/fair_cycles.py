@@ -11,21 +11,27 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from ..kernels import read_kernel_sources
+from ..machine.compiler import Program
 from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code, CompiledProgram
 
-__all__ = ["FairCycleFinder", "compile_cycle_kernel"]
+__all__ = ["FairCycleFinder", "assemble_cycle_kernel", "compile_cycle_kernel"]
 
 FIND = "graph_find_fair_component"
 
 
-def compile_cycle_kernel() -> CompiledProgram:
+def assemble_cycle_kernel() -> Program:
     """Return the cycle detection alone, for a graph that another program builds."""
     constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
     functions = read_kernel_sources("cycles")
     lines = [f"{name} = {value}" for name, value in constants.items()]
     lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
-    return CompiledProgram("\n".join(lines) + "\n", exported=(FIND,))
+    return Program("\n".join(lines) + "\n", (FIND,))
+
+
+def compile_cycle_kernel() -> CompiledProgram:
+    program = assemble_cycle_kernel()
+    return CompiledProgram(program.source, exported=program.exported)
 
 
 class FairCycleFinder:

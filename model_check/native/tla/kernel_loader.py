@@ -1,6 +1,7 @@
-"""Compile and load the TLA+ kernel. It is the same for all models, so it is cached.
+"""Load the TLA+ kernel. It is the same for all models, so it comes compiled with the package.
 
-Only the parts that a model needs are loaded (:mod:`.kernel_parts`). They start at the fair tier,
+Only the parts that a model needs are loaded (:mod:`.kernel_parts`). Where the package has none that
+match (:mod:`..machine.prebuilt`), they are compiled and cached. They then start at the fair tier,
 which takes a third of the time to compile, and is nearly as fast as the best.
 """
 
@@ -13,13 +14,15 @@ from pathlib import Path
 from threading import RLock
 from typing import Any
 
-from ..machine import object_code
+from ..machine import object_code, prebuilt
 from ..machine.cache import Cache, find_cache_folder, hash_key_parts
 from ..machine.object_code import Tier
 from ..machine.runtime import bind_function
 from .kernel_parts import CORE, PACKED, PART_OF, Part
 
 __all__ = [
+    "compile_part",
+    "digest_part",
     "function_address",
     "is_cache_unproven",
     "load_packed_state_kernel",
@@ -81,31 +84,44 @@ def load_packed_state_kernel() -> None:
 def _current_tier() -> Tier:
     if _ENGINES:
         return Tier.BEST if (CORE, Tier.BEST) in _ENGINES else Tier.FAIR
-    return Tier.BEST if Cache(find_cache_folder()).get(_cache_key(CORE, Tier.BEST)) else Tier.FAIR
+    built = prebuilt.find_object(digest_part(CORE))
+    if built or Cache(find_cache_folder()).get(_cache_key(CORE, Tier.BEST)):
+        return Tier.BEST
+    return Tier.FAIR
+
+
+def digest_part(part: Part) -> str:
+    """Return a hash of all texts that a part is made from."""
+    return hash_key_parts([_source_digest(), *part])
+
+
+def compile_part(part: Part, tier: Tier, cpu: str | None = None) -> bytes:
+    """Compile a part for one of LLVM's processors, or for this one."""
+    from .kernel_source import translate_part  # noqa: PLC0415  # loads LLVM
+
+    return object_code.compile_assembly(translate_part(part, cpu), tier, inlined=True, cpu=cpu)
 
 
 @cache
 def _source_digest() -> str:
     folder = Path(__file__).parent
     files = sorted([*folder.glob("kernel/*.py"), *folder.glob("kernel_*.py")])
-    texts = (file.read_text(encoding="utf-8") for file in files)
-    return hash_key_parts([*object_code.toolchain_identity(), *texts])
+    return hash_key_parts(file.read_text(encoding="utf-8") for file in files)
 
 
 def _cache_key(part: Part, tier: Tier) -> str:
-    return hash_key_parts([_source_digest(), tier.name, *part])
+    return hash_key_parts([*object_code.toolchain_identity(), digest_part(part), tier.name])
 
 
 def _load_part(part: Part, tier: Tier) -> Any:
-    def compile_part() -> bytes:
-        from .kernel_source import translate_part  # noqa: PLC0415  # only the first time
-
+    def compile_now() -> bytes:
         _COMPILED_AT_S.setdefault(part, time.process_time())
-        return object_code.compile_assembly(translate_part(part), tier, inlined=True)
+        return compile_part(part, tier)
 
     if (part, tier) not in _ENGINES:
         imported = () if part is CORE else CORE
         imports = {x: _load_part(CORE, tier).get_function_address(x) for x in imported}
-        code = Cache(find_cache_folder()).get_or_make(_cache_key(part, tier), compile_part)
+        code = prebuilt.find_object(digest_part(part)) if tier is Tier.BEST else None
+        code = code or Cache(find_cache_folder()).get_or_make(_cache_key(part, tier), compile_now)
         _ENGINES[part, tier] = object_code.load_object(code, imports)
     return _ENGINES[part, tier]

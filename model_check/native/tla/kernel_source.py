@@ -23,8 +23,8 @@ def read_functions() -> dict[str, str]:
     return {name: text for module in modules for name, text in module.items()}
 
 
-def translate_part(part: Part) -> str:
-    """Return the LLVM assembly of one part."""
+def translate_part(part: Part, cpu: str | None = None) -> str:
+    """Return the LLVM assembly of one part, for one of LLVM's processors or for this one."""
     inlined, imported = (*read_functions().keys() - NOT_INLINED,), () if part == CORE else CORE
     return to_llvm(
         _assemble_program(part),
@@ -33,6 +33,7 @@ def translate_part(part: Part) -> str:
         apart=NOT_INLINED,
         cold=COLD,
         imported=imported,
+        cpu=cpu,
     )
 
 

@@ -104,7 +104,7 @@ def test_code_is_kept_and_a_damaged_file_is_made_anew(
     made: list[str] = []
     compile_ = object_code.compile_assembly
 
-    def counted(text: str, tier: object_code.Tier) -> bytes:
+    def counted(text: str, tier: object_code.Tier, **_) -> bytes:
         made.append(text)
         return compile_(text, tier)
 
@@ -190,10 +190,10 @@ def test_fair_code_runs_while_the_best_is_compiled_in_the_background(monkeypatch
     monkeypatch.setattr(runtime.time, "thread_time", iter(range(999)).__next__)
     compile_now, may_finish = runtime.compile_to_object, threading.Event()
 
-    def compile_when_allowed(order):
-        if order.tier is object_code.Tier.BEST:
+    def compile_when_allowed(program, tier):
+        if tier is object_code.Tier.BEST:
             may_finish.wait()
-        return compile_now(order)
+        return compile_now(program, tier)
 
     monkeypatch.setattr(runtime, "compile_to_object", compile_when_allowed)
     code = CompiledProgram(text, cache=False)
@@ -260,7 +260,7 @@ def statements(chance, depth, in_loop):
 def test_random_programs_mean_the_same(checked, tier, monkeypatch) -> None:
     """Values that are used again, operands computed ahead, locals without memory, dead blocks."""
     make = object_code.compile_assembly
-    monkeypatch.setattr(object_code, "compile_assembly", lambda text, _: make(text, tier))
+    monkeypatch.setattr(object_code, "compile_assembly", lambda text, _, **__: make(text, tier))
     chance = random.Random(3 * checked + tier)
     names = tuple(f"f{i}" for i in range(25))
     source = "OFF = 0\nT = (4, -1, 2)\n"
