@@ -50,7 +50,7 @@ PAXOS_FAMILY = (
     "impl.paxos.multi",
     "impl.paxos.single_decree",
     "impl.raft",
-    "nodes.abd", "nodes.lease", "nodes.paxos", "nodes.raft",
+    "nodes.abd", "nodes.lease", "nodes.paxos", "nodes.raft", "nodes.raft_register",
 )  # fmt: skip
 """The proofs beside that of single-decree Paxos."""
 

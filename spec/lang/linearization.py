@@ -13,8 +13,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from .cluster import is_in_cluster_model
 from .property import invariant
 from .protocol import Protocol
+from .source import span_of
 from .values import Set
 
 __all__ = ["LinearizationPoints", "follows_linearization_points"]
@@ -85,10 +87,12 @@ class LinearizationPoints(Protocol):
 def follows_linearization_points(proof: type[Any], cluster: type[Any]) -> bool:
     """Return whether a proof states a cluster's own ``linearizable`` by the unchanged witness."""
     own = [name for name, x in vars(LinearizationPoints).items() if callable(x)]
-    layer = next((x for x in cluster.__mro__ if "_applied" in vars(x)), None)
+    layers = (x for x in cluster.__mro__ if "_applied" in vars(x))
+    layer = next((x for x in layers if is_in_cluster_model(span_of(x._applied))), None)
+    meaning = ("_new_object", "_applied", "_is_linearization")
     return (
         layer is not None
         and all(getattr(proof, x, None) is getattr(LinearizationPoints, x) for x in own)
-        and all(getattr(proof, x) is vars(layer).get(x) for x in ("_new_object", "_applied"))
-        and cluster.linearizable is vars(layer).get("linearizable")
+        and all(getattr(c, x) is vars(layer)[x] for c in (proof, cluster) for x in meaning)
+        and cluster.linearizable is vars(layer)["linearizable"]
     )

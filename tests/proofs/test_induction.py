@@ -63,6 +63,7 @@ UNBOUNDED = (
     "nodes.lease",
     "nodes.paxos",
     "nodes.raft",
+    "nodes.raft_register",
     "paxos.reconfiguration",
     "raft.abstract",
     "raft.deployed",

@@ -28,8 +28,9 @@ def object_of_nodes(target: str) -> SharedObject:
 
     **Errors** UsageError, also from the object's step if the history has no such request.
     """
-    cluster: Any = find_models(target)[0].model.protocol
-    node = cluster_types(getattr(cluster, "node_classes", ())).caller
+    clusters = (x.model.protocol for x in find_models(target))
+    callers = [(x, cluster_types(getattr(x, "node_classes", ())).caller) for x in clusters]
+    cluster, node = next((x for x in callers if x[1] is not None), callers[0])
     if node is None or (types := operation_types(node)) is None:
         raise UsageError(f"{target} has no Node class that sets `linearizable_as`")
     sequential, result_type = types

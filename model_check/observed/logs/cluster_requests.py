@@ -45,7 +45,8 @@ def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     variant.requests = requests
     if cluster_types(cluster.node_classes).caller is not None:
         variant.linearizable = None  # the logs do not order the calls in real time
-        model = replace(model, constants={**model.constants, "max_calls": len(lines)})
+        constants = {**model.constants, "max_calls": len(lines)}
+        model = replace(model, constants=constants, properties=None)
     return replace(model, protocol=variant) if logged else model
 
 
@@ -61,4 +62,4 @@ def _with_local_time(model: Model, lines: Sequence[LogLine]) -> Model:
     bases = sys.modules[layer.__module__].LocalTicks, cluster
     variant = type(cluster.__name__, bases, members | dict.fromkeys(names))
     constants = {**model.constants, "ticks_ms": frozenset(ticks)}
-    return replace(model, protocol=variant, constants=constants)
+    return replace(model, protocol=variant, constants=constants, properties=None)

@@ -111,7 +111,7 @@ def test_paxos_keeps_its_value_when_all_nodes_are_killed(tmp_path):
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_raft_keeps_its_log_when_all_nodes_are_killed(tmp_path):
-    with LocalCluster("nodes.raft", 3, tmp_path / "data", trace=True, timeout=0.5) as cluster:
+    with LocalCluster("nodes.raft::Raft", 3, tmp_path / "data", trace=True, timeout=0.5) as cluster:
         first = first_answer(cluster, raft.Submit("c1"), cluster.names)
         cluster.kill("s1", "s2", "s3")
         cluster.start("s2", "s3")
@@ -131,6 +131,20 @@ def test_a_lease_is_granted_again_only_after_the_wait_that_follows_a_kill(tmp_pa
         assert first_answer(cluster, lease.Acquire(), ["s1"]) > first
         assert time.monotonic() - killed > lease.LEASE_MS / 1000
     assert_conforms(cluster, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_the_register_on_raft_keeps_its_value_when_all_nodes_are_killed(tmp_path):
+    with LocalCluster("nodes.raft", 3, tmp_path / "data", trace=True, timeout=0.5) as cluster:
+        cluster.history = tmp_path / "calls"
+        assert first_answer(cluster, raft.Read(), cluster.names) is None
+        assert first_answer(cluster, raft.Submit("c1"), cluster.names) == "c1"
+        cluster.kill("s1", "s2", "s3")
+        cluster.start("s2", "s3")
+        assert first_answer(cluster, raft.Read(), ["s2", "s3"]) == "c1"
+    assert_conforms(cluster, tmp_path)
+    assert run_here(["linearize", "calls", "--spec", "nodes.raft"], tmp_path)[0] == 0
 
 
 def test_the_reduced_search_tries_every_draw(tmp_path):
@@ -163,7 +177,9 @@ def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("base", ["nodes.paxos", "nodes.raft", "nodes.abd", "nodes.lease"])
+@pytest.mark.parametrize(
+    "base", ["nodes.paxos", "nodes.raft", "nodes.abd", "nodes.lease", "nodes.raft_register"]
+)
 def test_the_proof_is_certified(base, tmp_path):
     """The formulas of a handler are large enough to need shared parameters in a certificate."""
     code, said = run_here(["prove", base, "--jobs", "1", "--certify", "out"], tmp_path)

@@ -16,6 +16,7 @@ from ballotproof.proofs.nodes.abd import AbdProof
 from ballotproof.running import LocalCluster
 from ballotproof.spec.lang import Set
 from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.linearization import follows_linearization_points
 from ballotproof.spec.nodes.abd import AbdCluster, Read, Register, Value, Write
 
 from ...agree.two_engines import compare, loaded
@@ -146,6 +147,19 @@ class Lenient(AbdProof):
 def test_a_proof_cannot_weaken_the_witness():
     with pytest.raises(SpecError, match="linearizable"):
         generate_obligations(Proof(name="lenient", protocol=Lenient, of=AbdCluster))
+
+
+class Strict(AbdCluster):
+    def _is_linearization(self, order: tuple[int, ...]) -> bool:
+        return False
+
+
+class StrictProof(LinearizationPoints, Strict): ...
+
+
+def test_the_witness_does_not_stand_for_a_changed_definition():
+    assert follows_linearization_points(Ordered, AbdCluster)
+    assert not follows_linearization_points(StrictProof, Strict)
 
 
 def test_linearize_refutes_a_stale_read(tmp_path):

@@ -82,6 +82,7 @@ TOO_LARGE = (
     "nodes.lease",
     "nodes.paxos",
     "nodes.raft",
+    "nodes.raft_register",
     "paxos.reconfiguration",
     "raft.deployed",
     "raft.layers",

@@ -1,0 +1,1 @@
+"""Published optimisations, as variants of the bases."""
