@@ -131,7 +131,7 @@ def advise_on_unsupported_type(annotation: Any) -> str | None:
     origin = typing.get_origin(annotation)
     name = getattr(annotation, "__name__", "")
     if origin in (typing.Union, UnionType):
-        return "a union can contain only records: wrap each alternative in a class marked @record"
+        return "a union has only records and sorts: wrap each other type in a class marked @record"
     if origin is typing.Literal:
         return "write the type of these values, such as `int`"
     if origin is Const:

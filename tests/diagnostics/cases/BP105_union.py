@@ -1,4 +1,4 @@
-"""A value of several types must be a record of one of several classes."""
+"""A value of several types must be a record or an element of a sort."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ class Client(Sort):
 
 
 class Leases(Protocol):
-    holder: Server | Client
+    holder: Server | int
 
     def init(self, s: Server) -> None:
         self.holder = s
 
     @action
     def lend(self, c: Client) -> None:
-        self.holder = c
+        self.holder = 0
 
 
 MODEL = Model(name="1 server", protocol=Leases, sizes={Server: 1, Client: 1})

@@ -94,10 +94,11 @@ TOO_LARGE = (
 
 def models() -> list[FoundModel]:
     """One quick model of each protocol, proofs included: they have ghosts. The messages of Raft's
-    node code have too many ints to try all values."""
+    node code have too many ints to try all values, and so have the clocks of a lease."""
     chosen: dict[type, FoundModel] = {}
     for f in (x for x in shipped_models() if not x.module.endswith(".progress")):  # no new steps
-        if f.model.network is None and not f.model.slow and f.module != "nodes.raft":
+        is_large = f.module in ("nodes.raft", "nodes.lease")
+        if f.model.network is None and not f.model.slow and not is_large:
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
         for m in () if p.module in TOO_LARGE else p.proof.instances:
