@@ -27,7 +27,10 @@ class LeaseProof(LeaseCluster):
 
     @invariant
     def rounds_begun(self) -> bool:
-        """No message is of a round that its proposer has not begun."""
+        """No message is of a round that its proposer has not begun.
+
+        Holds because the round is durable, and a grant repeats the round that was asked for.
+        """
         return all(
             m.round <= self.nodes[to if isinstance(m, Grant) else source].round
             for source, to, m in self.sent
@@ -35,7 +38,10 @@ class LeaseProof(LeaseCluster):
 
     @invariant
     def lease_bounded(self) -> bool:
-        """A lease has at most its whole length left, and runs down on a clock that has started."""
+        """A lease has at most its whole length left, and runs down on a clock that has started.
+
+        Holds because a lease begins with that length, and clocks only advance.
+        """
         return all(
             self.lease_left(n) <= (LEASE_MS if self.started[n] else 0) and self.nodes[n].now >= 0
             for n in Id
@@ -43,14 +49,21 @@ class LeaseProof(LeaseCluster):
 
     @invariant
     def grants_live(self) -> bool:
-        """A proposer counts only the grants of its round."""
+        """A proposer counts only the grants of its round.
+
+        Holds because a new round forgets the earlier grants.
+        """
         return all(
             self.is_live(g, n) for n in Id if self.lease_left(n) > 0 for g in self.nodes[n].grants
         )
 
     @invariant
     def promise_outlasts_lease(self) -> bool:
-        """The grantor of a live grant keeps its promise, or has restarted and grants to nobody."""
+        """The grantor of a live grant keeps its promise, or has restarted and grants to nobody.
+
+        Holds because a promise begins with that margin (`lease_bounded`), a tick takes at most 10%
+        more from it than from the lease, and a new round has no grant yet (`rounds_begun`).
+        """
         return all(
             10 * (self.nodes[g].promised_until - self.nodes[g].now) >= 11 * self.lease_left(n)
             and self.nodes[g].promised_to in (None, n)
@@ -61,7 +74,10 @@ class LeaseProof(LeaseCluster):
 
     @invariant
     def one_live_grant(self) -> bool:
-        """A node grants to another only when its earlier grant is no longer live."""
+        """A node grants to another only when its earlier grant is no longer live.
+
+        Holds because until then its promise runs (`promise_outlasts_lease`, `rounds_begun`).
+        """
         return all(
             a == b for g in Id for a in Id for b in Id if self.is_live(g, a) and self.is_live(g, b)
         )
