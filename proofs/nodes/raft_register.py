@@ -109,7 +109,10 @@ class RegisterProof(LinearizationPoints, RaftLemmas, RegisterCluster):
 
         Holds because it only appends, and awaits nothing from an earlier term.
         """
-        return all(self.awaits_own_call(s, self.pending[s], self.nodes[s].awaited - 1) for s in Id)
+        return all(
+            self.awaits_own_call(s, self.pending[s], self.nodes[s].awaited - 1)  # type: ignore[attr-defined]  # of the variant
+            for s in Id
+        )
 
     def awaits_own_call(self, s: Id, call: int | None, j: int) -> bool:
         log = self.nodes[s].log

@@ -140,7 +140,7 @@ trust(
 
 
 @cache
-def cluster_of(*classes: type[Any]) -> type[Any]:
+def cluster_of(*classes: Any) -> type[Any]:
     """Build ``Cluster[classes]``. It extends the clusters of the nodes' bases, so that it precedes
     them in the method resolution order of a variant."""
     types, timing, has_roles = cluster_types(classes), timing_of(classes), len(classes) > 1

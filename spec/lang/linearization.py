@@ -88,7 +88,7 @@ def follows_linearization_points(proof: type[Any], cluster: type[Any]) -> bool:
     """Return whether a proof states a cluster's own ``linearizable`` by the unchanged witness."""
     own = [name for name, x in vars(LinearizationPoints).items() if callable(x)]
     layers = (x for x in cluster.__mro__ if "_applied" in vars(x))
-    layer = next((x for x in layers if is_in_cluster_model(span_of(x._applied))), None)
+    layer = next((x for x in layers if is_in_cluster_model(span_of(vars(x)["_applied"]))), None)
     meaning = ("_new_object", "_applied", "_is_linearization")
     return (
         layer is not None

@@ -119,10 +119,10 @@ def narrow_by_test(m: MethodContext, test: ast.expr, scope: Scope, truth: bool) 
             cls = m.resolve_class(cls_node, scope)
             sort = _try_infer_sort(m, value, scope)
             if sort is not None and (sides := split_by_classes(m, sort, cls_node, scope)):
-                left = sides[not truth]
+                kept = sides[not truth]
                 if not truth and isinstance(sort, ir.OptionSort):
-                    return {path: ir.OptionSort(_union_of(left)) if left else NOTHING}
-                return {path: _union_of(left)} if left else None
+                    return {path: ir.OptionSort(_union_of(kept)) if kept else NOTHING}
+                return {path: _union_of(kept)} if kept else None
             if cls is object:
                 return {} if truth else None
             if not is_record_class(cls) or sort is None:
