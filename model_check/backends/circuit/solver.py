@@ -53,6 +53,8 @@ class SatSolver(ABC):
     def __init__(self, circuit: Circuit) -> None:
         self.circuit = circuit
         self.reason = ""
+        self.conflict_limit: int | None = None
+        """A call that needs more conflicts answers UNKNOWN."""
         self._encoded: set[int] = set()
 
     @property
@@ -82,6 +84,10 @@ class SatSolver(ABC):
 
     def prefer_false_phase(self) -> None:  # noqa: B027  # Z3 does so anyway
         """Ask for models with few true inputs. Call it before clauses are added."""
+
+    @abstractmethod
+    def count_propagations(self) -> int:
+        """Return a measure of the work of all calls so far, which is the same in every run."""
 
     @abstractmethod
     def is_true(self, literal: Literal) -> bool:
@@ -148,6 +154,9 @@ class Z3Solver(SatSolver):
         if (room := self.circuit.check_limits_and_get_free_bytes()) is not None:
             megabytes = (z3.Z3_get_estimated_alloc_size() + room) >> 20
             self._solver.set("max_memory", min(megabytes, 1 << 31))
+        if self.conflict_limit != self._limit_in_force:
+            self._limit_in_force = self.conflict_limit
+            self._solver.set("max_conflicts", self.conflict_limit or (1 << 32) - 1)
         if self.circuit.deadline_s is not None:
             left_ms = math.ceil(1000 * (self.circuit.deadline_s - time.monotonic()))
             self._solver.set("timeout", max(1, min(left_ms + 1, 1 << 31)))
@@ -172,6 +181,10 @@ class Z3Solver(SatSolver):
         return SatAnswer(str(answer))
 
     _model: Any = None
+    _limit_in_force: int | None = None
+
+    def count_propagations(self) -> int:
+        return sum(int(x) for key, x in self._solver.statistics() if "propagations" in key)
 
     def is_true(self, literal: Literal) -> bool:
         value = self._model.eval(self._z3_literal(literal & ~1), model_completion=True)
@@ -213,13 +226,17 @@ class CadicalSolver(SatSolver):
         unlimited = (
             self.circuit.check_limits_and_get_free_bytes() is None
             and self.circuit.deadline_s is None
+            and self.conflict_limit is None
         )
         try:
             found = self._solver.solve(given) if unlimited else None
             while found is None:  # run in slices, to check the limits; learnt clauses are kept
                 self.circuit.check_limits_and_get_free_bytes()
-                self._solver.conf_budget(CONFLICTS_PER_LIMIT_CHECK)
+                self._solver.conf_budget(self.conflict_limit or CONFLICTS_PER_LIMIT_CHECK)
                 found = self._solver.solve_limited(given)
+                if found is None and self.conflict_limit:
+                    self.reason = "the conflict limit was reached"
+                    return SatAnswer.UNKNOWN
         except Exception as error:
             if "keyboard" not in str(error):
                 raise
@@ -230,6 +247,9 @@ class CadicalSolver(SatSolver):
             raise KeyboardInterrupt from None
         self._model = self._solver.get_model() if found else []
         return SatAnswer.SATISFIABLE if found else SatAnswer.UNSATISFIABLE
+
+    def count_propagations(self) -> int:
+        return int(self._solver.accum_stats()["propagations"])
 
     def is_true(self, literal: Literal) -> bool:
         place = literal // 2

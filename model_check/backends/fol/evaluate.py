@@ -345,6 +345,8 @@ class SymbolicEvaluator:
             for p in e.parts:
                 part = self.evaluate_formula(p, env)
                 result.append(part)
+                if part is (t.FALSE if isinstance(e, n.And) else t.TRUE):
+                    break
                 self.context.append(((), part if isinstance(e, n.And) else t.negate(part), ()))
         return t.conjunction(result) if isinstance(e, n.And) else t.disjunction(result)
 
@@ -801,6 +803,8 @@ class SymbolicEvaluator:
             inner = env.with_binding(g.name, f.value)
             with self.extend_path_condition(f.guard, f.binders, f.patterns):
                 where = t.TRUE if g.where is None else self.evaluate_formula(g.where, inner)
+                if where is t.FALSE:  # as for the other classes of messages
+                    continue
                 with self.extend_path_condition(where):
                     body = self.encode_quantifier(e, rest, inner)
             result.append(quantifier(f.binders, t.conjunction((f.guard, where)), body, f.patterns))

@@ -21,9 +21,12 @@ from .terms import BOOL, Function, Pattern, Term
 __all__ = ["seed_facts", "seeded_patterns", "with_seeded_triggers"]
 
 
-def with_seeded_triggers(problem: Sequence[tuple[str, Term]]) -> list[tuple[str, Term]]:
-    """Return named formulas that are satisfiable exactly if the given ones are."""
-    made = [(name, _normal_form(f, True, True)) for name, f in problem]
+def with_seeded_triggers(
+    problem: Sequence[tuple[str, Term]], deep: frozenset[str] = frozenset()
+) -> list[tuple[str, Term]]:
+    """Return named formulas that are satisfiable exactly if the given ones are. Every witness of
+    the sorts ``deep`` is a seed."""
+    made = [(name, _normal_form(f, True, True, deep)) for name, f in problem]
     return [*made, ("seeds", seed_facts(f for _, f in made))]
 
 
@@ -49,11 +52,13 @@ def _has_quantifier(f: Term, op: str = "") -> bool:
 
 
 @cache
-def _normal_form(f: Term, truth: bool, is_outermost: bool) -> Term:
+def _normal_form(
+    f: Term, truth: bool, is_outermost: bool, deep: frozenset[str] = frozenset()
+) -> Term:
     """Return the negation normal form of a formula, or of its negation, with seeds and triggers."""
 
     def convert(x: Term, value: bool = truth) -> Term:
-        return _normal_form(x, value, is_outermost)
+        return _normal_form(x, value, is_outermost, deep)
 
     both, either = (t.conjunction, t.disjunction)[:: 1 if truth else -1]
     match f.op, f.args:
@@ -67,10 +72,10 @@ def _normal_form(f: Term, truth: bool, is_outermost: bool) -> Term:
             cases = (False, x), (True, other[0] if other else t.negate(x))
             return t.conjunction(t.disjunction((convert(test, b), convert(y))) for b, y in cases)
         case "forall" | "exists", [body] if (f.op == "exists") == truth:
-            seeds = t.conjunction(_seeds(f.binders if is_outermost else ()))
+            seeds = t.conjunction(_seeds(x for x in f.binders if is_outermost or x.sort in deep))
             return t.exists(f.binders, seeds, convert(body))
         case "forall" | "exists", [body]:
-            binders, body = f.binders, _normal_form(body, truth, False)
+            binders, body = f.binders, _normal_form(body, truth, False, deep)
             if body.op == "forall" and not f.patterns:
                 binders, body = tuple(dict.fromkeys(binders + body.binders)), body.args[0]
             return t.forall(binders, t.TRUE, body, _patterns(binders, body, f.patterns))

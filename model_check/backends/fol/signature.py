@@ -109,6 +109,7 @@ class EncodingOptions:
     hypothesis assumes are its triggers. With ``shallow``, what a map holds is not tagged, which
     breaks the loop from a node to its ballot, to a quorum of that ballot, and to another node.
     ``seeded`` replaces the triggers by those of :mod:`.seeded_triggers`, and adds MBQI.
+    ``by_goals`` also makes a query for each case of the goal, and lets every quorum be a seed.
     ``by_reads`` replaces tags by the triggers of :mod:`.read_triggers`.
     """
 
@@ -122,6 +123,7 @@ class EncodingOptions:
     by_premises: bool = False
     shallow: bool = False
     seeded: bool = False
+    by_goals: bool = False
     by_reads: bool = False
 
     @property

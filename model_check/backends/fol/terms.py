@@ -38,6 +38,7 @@ __all__ = [
     "add",
     "alpha_normalise",
     "apply_function",
+    "cases_of",
     "compare",
     "conjunction",
     "conjuncts",
@@ -350,6 +351,15 @@ def conjuncts(f: Term) -> tuple[Term, ...]:
         if inner.op == "implies":
             return (*conjuncts(inner.args[0]), *conjuncts(negate(inner.args[1])))
     return (f,)
+
+
+def cases_of(f: Term) -> list[Term]:
+    """Split a formula into conjuncts, also under universal quantifiers and premises."""
+    if f.op == "forall":
+        return [forall(f.binders, TRUE, x, f.patterns) for x in cases_of(f.args[0])]
+    if f.op == "implies":
+        return [implies(f.args[0], x) for x in cases_of(f.args[1])]
+    return [y for x in f.args for y in cases_of(x)] if f.op == "and" else [f]
 
 
 def argument_polarities(f: Term, polarity: bool | None) -> list[bool | None]:

@@ -58,6 +58,7 @@ from .strategies import (
     strategies_by_reads,
     strategies_with_opaque_subformulas,
     strategies_without_triggers,
+    strategy_by_goals,
 )
 
 __all__ = [
@@ -163,7 +164,7 @@ class Prover:
     def encoder_for_options(self, style: EncodingOptions) -> QueryEncoder:
         """Return the cached encoder for a style. ``closed`` and ``seeded`` are applied to its
         formulas later."""
-        style = replace(style, closed="", seeded=False)
+        style = replace(style, closed="", seeded=False, by_goals=False)
         if style not in self._lowerings:
             if style.by_reads and style != BY_READS:
                 self._lowerings[style] = self.encoder_for_options(BY_READS).with_other_hints(style)
@@ -462,6 +463,7 @@ class Prover:
             return
         if self.settings.is_inferred:
             for h in (named[0], self.heuristic_lemma_hints(cell)[-1]):
+                yield strategy_by_goals(main, h, min(most, 5 * FIRST_TRY_RESOURCES))
                 yield seeded_strategy(main, h, min(most, 5 * FIRST_TRY_RESOURCES))
         yield seeded_strategy(main, named[0], little)
         yield from self.shallow_strategies(cell, named, min(most, 3 * FIRST_TRY_RESOURCES // 2))
@@ -469,6 +471,7 @@ class Prover:
         yield from escalating_strategies(main, named, [little], styles=0)
         if not self.settings.thorough:
             return
+        yield strategy_by_goals(main, named[0], more)
         yield from strategies_with_opaque_subformulas(
             main, self.explicitly_named_lemma_hints(cell), most
         )
@@ -549,6 +552,7 @@ class Prover:
         written = [h for h in named if h.name == "lemmas of the text"]
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
         if self.settings.is_inferred:
+            yield strategy_by_goals(default_encoding(self.conditions), named[0], 24 * small)
             yield from strategies_without_triggers(
                 default_encoding(self.conditions), named[0], 2 * small
             )
@@ -691,14 +695,18 @@ class Prover:
         if problems and not special:
             return SolverResult(SolverAnswer.UNKNOWN)
         for problem in problems:
-            reply = solve_with_z3(
-                lowering.signature,
-                with_seeded_triggers(problem) if strategy.style.seeded else problem,
-                resources=strategy.resources,
-                seed=seed,
-                models=strategy.models or strategy.style.seeded,
-            )
-            work += reply.work
+            reply = SolverResult(SolverAnswer.UNKNOWN)
+            for version, models in _versions_of(problem, strategy, lowering):
+                reply = solve_with_z3(
+                    lowering.signature,
+                    version,
+                    resources=strategy.resources,
+                    seed=seed,
+                    models=models,
+                )
+                work += reply.work
+                if reply.answer is not SolverAnswer.UNKNOWN:
+                    break
             if reply.answer is not SolverAnswer.UNSATISFIABLE:
                 return replace(reply, work=work)
             used.update(dict.fromkeys(reply.used))
@@ -719,6 +727,8 @@ class Prover:
         questions = lowering.queries(cell, strategy.lemmas)
         if strategy.split and cell.part is ObligationKind.DEFINED:
             questions = [part for q in questions for part in q.split_goal()]
+        if style.by_goals:
+            questions = [part for q in questions for part in q.split_into_cases()]
         sorts = frozenset(lowering.signature.subsets) if style.closed == "quorums" else None
         for q in questions:
             for extra in self.branch_condition_combinations(q) if strategy.split else [()]:
@@ -883,6 +893,17 @@ class Prover:
             ]
             file = self.settings.smtlib / f"{name}.smt2"
             file.write_text("\n".join(head) + f"\n{text}(check-sat)\n", encoding="utf-8")
+
+
+def _versions_of(
+    problem: Problem, strategy: ProofStrategy, lowering: QueryEncoder
+) -> Iterator[tuple[Problem, bool]]:
+    """Yield the equisatisfiable forms of a query that a strategy tries, and whether each gets
+    MBQI."""
+    if strategy.style.by_goals:
+        yield with_seeded_triggers(problem, frozenset(lowering.signature.subsets)), False
+    is_seeded = strategy.style.seeded
+    yield with_seeded_triggers(problem) if is_seeded else problem, strategy.models or is_seeded
 
 
 def _describe_undefined(e: n.Expr) -> str:

@@ -31,7 +31,7 @@ __all__ = ["Query", "QueryEncoder", "has_counts", "is_trivially_preserved"]
 
 R = TypeVar("R")
 
-GOALS_PER_QUERY = 32
+GOALS_PER_QUERY, MAX_CASES = 32, 24
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +53,13 @@ class Query:
         """Return queries with a few conjuncts of the goal each."""
         parts = t.conjuncts(self.goal)
         groups = (parts[i : i + most] for i in range(0, len(parts), most))
+        return [replace(self, goal=t.conjunction(x)) for x in groups]
+
+    def split_into_cases(self) -> list[Query]:
+        """Return a query for each case of the goal, such as an old message and a new one. The
+        solver then instantiates the lemmas for the terms of one case at a time."""
+        parts = t.cases_of(self.goal)
+        groups = (parts[i::MAX_CASES] for i in range(min(len(parts), MAX_CASES)))
         return [replace(self, goal=t.conjunction(x)) for x in groups]
 
 

@@ -32,6 +32,7 @@ __all__ = [
     "strategies_by_reads",
     "strategies_with_opaque_subformulas",
     "strategies_without_triggers",
+    "strategy_by_goals",
 ]
 
 BY_READS = EncodingOptions(tags=False, by_reads=True)
@@ -154,6 +155,13 @@ def seeded_strategy(main: EncodingOptions, hint: LemmaHint, limit: int) -> Proof
     """Return the strategy that instantiates quantifier alternations with few terms."""
     style = replace(mbqi_strategy(main, hint, limit).style, seeded=True)
     return ProofStrategy(f"{hint.name}, from seeds", hint.lemmas, style, limit, models=True)
+
+
+def strategy_by_goals(main: EncodingOptions, hint: LemmaHint, limit: int) -> ProofStrategy:
+    """Return the strategy for an invariant over several messages, which has a case for each
+    combination of old and new ones."""
+    style = replace(seeded_strategy(main, hint, limit).style, by_goals=True)
+    return ProofStrategy(f"{hint.name}, by goals", hint.lemmas, style, limit, models=True)
 
 
 def strategies_without_triggers(

@@ -70,3 +70,16 @@ def test_an_alternation_is_instantiated_only_for_seeds():
     f = t.forall([x], t.TRUE, t.exists([y], t.TRUE, t.apply_function(RELATION, (x, y))))
     (_, made), _ = with_seeded_triggers([("axiom", f)])
     assert [[x.name for x in pattern] for pattern in made.patterns] == [["seed/S"]]
+
+
+def test_the_cases_of_a_goal_say_what_it_says():
+    chance, split = random.Random(1), 0
+    pairs = list(product((0, 1), repeat=2))
+    for _ in range(500):
+        f = random_formula(chance, [CONSTANT], 4)
+        cases = t.cases_of(f)
+        split += len(cases) > len(t.conjuncts(f))
+        for rows in product((False, True), repeat=4):
+            given = {x for x, is_in in zip(pairs, rows, strict=True) if is_in}
+            assert evaluate(f, given, {}) == all(evaluate(x, given, {}) for x in cases)
+    assert split > 10
