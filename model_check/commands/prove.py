@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryFile
 
@@ -26,6 +27,7 @@ from ..runs.proving.lemma_inference import (
     write_inferred_proof,
 )
 from ..runs.proving.proof_details import summarise_needed_lemmas
+from ..runs.proving.proof_failures import format_open_obligations
 from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
@@ -54,6 +56,7 @@ def run_prove(options: Options) -> int:
     options = default_to_project(options, "PROOFS")
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     run = ProofRun(options, progress)
+    run.show_obstacle = partial(_print_obstacle, options)
     if options.certify is not None and not options.cells:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 
@@ -134,6 +137,15 @@ def run_prove(options: Options) -> int:
     if not options.json:
         print_count_of_skipped_slow(slow, "proof")
     return int(code)
+
+
+def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
+    """Show the user what a long search is stuck on. Like progress, it goes to stderr."""
+    if not (options.json or options.quiet):
+        is_exhausted = answer.inference is not None and answer.inference.is_exhausted
+        state = "a lemma is probably missing" if is_exhausted else "the search goes on"
+        lines = format_open_obligations(answer, colouriser_for(sys.stderr), details=False)
+        print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
 
 
 def run_proofs(

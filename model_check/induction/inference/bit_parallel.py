@@ -23,6 +23,7 @@ Memory = Any
 FUNCTIONS = (
     "write_target_state_rows", "add_rows_satisfying_cube", "find_separating_cube",
     "find_state_satisfying_cube", "write_output_columns", "copy_lane", "walk_frames",
+    "mark_novel_states",
 )  # fmt: skip
 
 
@@ -67,6 +68,14 @@ class SampledStates:
     def __init__(self, inputs: Sequence[int], frames: int) -> None:
         self.inputs, self.frames, self.frame_words = inputs, frames, len(inputs) + 1
         self.memory = allocate(frames * self.frame_words)
+
+    @staticmethod
+    def gather(states: Sequence[tuple[SampledStates, int]]) -> SampledStates:
+        """Return some states, given by their positions, side by side."""
+        made = SampledStates(states[0][0].inputs, (len(states) + 63) // 64)
+        for to, (source, at) in enumerate(states):
+            kernel("copy_lane")(source.memory, at, made.frame_words, made.memory, to)
+        return made
 
     def frame_bytes(self, first: int, count: int = 1) -> memoryview:
         """Return a writable view of some frames."""

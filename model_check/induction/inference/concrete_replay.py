@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -39,12 +39,15 @@ __all__ = [
 ]
 
 MAX_REPLAYS = 8
+LOOSE_BOUND = 9
+"""The value of a bound that the search has ignored: above the ints of any instance."""
 
 
 def build_model_with_concrete_constants(
-    instance: EncodedInstance, state: Mapping[int, int]
+    instance: EncodedInstance, state: Mapping[int, int], loose: Collection[str] = ()
 ) -> Model:
-    """Return the model that has the sizes of an instance, and the parameters of one state."""
+    """Return the model that has the sizes of an instance, and the parameters of one state,
+    except for the bounds ``loose``."""
     proof = instance.conditions.proof
     classes = {x.__name__: x for x in sorts_of(proof.protocol)}
     sizes = {
@@ -85,6 +88,7 @@ def build_model_with_concrete_constants(
         name: convert(sort, instance.decode_field(n.FieldDecl(name, sort), state))
         for name, sort in instance.spec.constants
     }
+    constants |= dict.fromkeys(sorted(loose), LOOSE_BOUND)
     said += [f"{name}={value}" for name, value in constants.items()]
     model = Model(
         name=", ".join(said) or "the only instance",
@@ -195,7 +199,8 @@ def _replay_steps(
 def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
     """Return a counterexample to induction as a behaviour of one step, or of one state."""
     instance = cti.instance
-    model = replace(build_model_with_concrete_constants(instance, cti.before), assume=False)
+    loose = instance.protocol.dropped_bounds
+    model = replace(build_model_with_concrete_constants(instance, cti.before, loose), assume=False)
     system = Interpreter(instance.conditions.spec, replace(model, restarts=0))
     state = cti.after if cti.is_initial else cti.before
     fields = tuple(instance.decode_field(f, state) for f in instance.conditions.spec.fields)

@@ -6,7 +6,8 @@ of each atom is built once for an action, whatever lemmas it occurs in.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import field
 from functools import reduce
 from itertools import groupby
 from operator import or_
@@ -19,8 +20,12 @@ from .instance_encoding import DEFINED, EncodedInstance, EncodedStep
 from .lemma import Claim
 from .predicates import Predicate
 from .substitution import InputDependencyFinder, Substitution
+from .work import PROPAGATIONS, SAT_QUERY
 
 __all__ = ["ConsecutionChecker", "Counterexample"]
+
+PRESENTING_CONFLICTS = 20_000
+"""The limit for a query whose answer is only shown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,21 +78,30 @@ class _Transition:
 @dataclass(slots=True)
 class _Query:
     """Whether an action can violate a claim. ``core`` has hypotheses under which it cannot (an
-    unsat core), once those are known."""
+    unsat core), once those are known.
+
+    If the solver has given up, the query ``is_assumed`` to have no answer, and ``core`` has the
+    lemmas that exclude its ``earlier`` counterexamples.
+    """
 
     transition: _Transition | None
     violation: Literal | None = None
     core: frozenset[Claim] | None = None
+    is_assumed: bool = False
+    earlier: list[Mapping[int, int]] = field(default_factory=list)
 
 
 class ConsecutionChecker:
     """Checks the initiation and consecution of claims in one instance.
 
-    ``proved`` has the hypotheses of the obligations that the prover has already discharged.
+    ``proved`` has the hypotheses of the obligations that the prover has already discharged. A
+    solver finds a counterexample much sooner than it shows that there is none, so a query with more
+    than ``conflict_limit`` conflicts is left to the prover.
     """
 
     def __init__(self, instance: EncodedInstance, proved: Mapping[str, frozenset[Claim]]) -> None:
         self.instance, self._proved = instance, proved
+        self.conflict_limit: int | None = None
         self._supports = InputDependencyFinder(instance.circuit)
         steps = filter(instance.is_canonical, (*instance.initial_steps, *instance.steps))
         self._transitions = [
@@ -96,14 +110,7 @@ class ConsecutionChecker:
         ]
         self._queries: dict[Claim, list[_Query]] = {}
         self._reads: dict[Predicate, int] = {}
-        self._required = [instance.admissible]
         self._solvers: dict[_Transition | None, tuple[SatSolver, set[Claim]]] = {}
-
-    def restrict_to_distinct_quorums(self, deadline_s: float) -> None:
-        """Continue with a new deadline, and find only counterexamples that a model can express."""
-        self.instance.circuit.deadline_s = deadline_s
-        self._required.append(self.instance.encode_distinct_quorums())
-        self._solvers.clear()
 
     def _encode_violation(self, claim: Claim, t: _Transition | None) -> Literal:
         """Encode that a transition violates a claim, which holds before it."""
@@ -143,7 +150,7 @@ class ConsecutionChecker:
     def _solver_for(self, t: _Transition | None, hypotheses: set[Claim]) -> SatSolver:
         """Return the solver of a transition; a new one once most of its clauses are obsolete."""
         if t not in self._solvers or len(self._solvers[t][1]) > 2 * len(hypotheses) + 20:
-            solver = self.instance.make_solver(*self._required)
+            solver = self.instance.make_solver(self.instance.admissible)
             solver.add_clauses([*t.clauses, [t.taken]] if t else [])
             self._solvers[t] = solver, set()
         self._solvers[t][1].update(hypotheses)
@@ -155,7 +162,6 @@ class ConsecutionChecker:
         hypotheses: Mapping[Claim, object],
         *,
         only_using: Claim | None = None,
-        only_action: str | None = None,
     ) -> Counterexample | None:
         """Return a counterexample to the initiation or the consecution of a claim, if there is any.
         An action is not checked again while the hypotheses that sufficed for it remain."""
@@ -172,8 +178,6 @@ class ConsecutionChecker:
             if only_using is not None and only_using not in (query.core or ()):
                 continue
             t = query.transition
-            if only_action is not None and (t is None or t.name != only_action):
-                continue
             if query.violation is None:
                 query.violation = self._encode_violation(claim, t)
             if query.violation == FALSE:
@@ -183,11 +187,98 @@ class ConsecutionChecker:
             assumed = [] if t and t.is_initial else [*own, *hypotheses, *own]
             given = {self._encode_hypothesis(x, claim): x for x in assumed}
             solver = self._solver_for(t, set(assumed))
-            if solver.solve(query.violation, *given) is not SatAnswer.UNSATISFIABLE:
-                return self._read_counterexample(claim, t, solver)
-            used = solver.unsat_core()
+            answer = self._solve(solver, query.violation, *given)
+            if answer is SatAnswer.SATISFIABLE:
+                found = self._read_counterexample(claim, t, solver)
+                query.earlier.append(found.before)
+                return found
+            query.is_assumed = answer is SatAnswer.UNKNOWN
+            used = (
+                self._first_false(given, query.earlier) if query.is_assumed else solver.unsat_core()
+            )
             query.core = frozenset(x for literal, x in given.items() if literal in used)
         return None
+
+    def find_minimal(
+        self, claim: Claim, action: str, hypotheses: Collection[Claim], required: Sequence[Literal]
+    ) -> Counterexample | None:
+        """Return a counterexample to one obligation in which some literals hold, and no fact can be
+        left out."""
+        t = next((x for x in self._transitions if x.name == action), None)
+        if action and t is None:
+            return None
+        assumed = () if t and t.is_initial else hypotheses
+        solver = self._solver_for(t, set(assumed))
+        given = [self._encode_violation(claim, t), *required]
+        given += [self._encode_hypothesis(x, claim) for x in assumed]
+        solver.conflict_limit = PRESENTING_CONFLICTS
+        if solver.solve(*given) is not SatAnswer.SATISFIABLE:
+            return None
+        found = self._read_counterexample(claim, t, solver)
+        facts = [x for x in self.instance.inputs if x not in self.instance.parameter_inputs]
+        for x in (x for x in facts if x in found.before):
+            absent = [2 * y + 1 for y in facts if y == x or y not in found.before]
+            if solver.solve(*given, *absent) is SatAnswer.SATISFIABLE:
+                found = self._read_counterexample(claim, t, solver)
+        return found
+
+    def violated_hypotheses(
+        self, claim: Claim, action: str, assumed: Sequence[Claim], others: Sequence[Claim]
+    ) -> Iterator[Claim] | None:
+        """Look for a counterexample to one obligation under some hypotheses, without remembering
+        the answer. Return those of the ``others`` that exclude it; None if none is found."""
+        for query in self._queries.get(claim, ()):
+            t = query.transition
+            if action == (t.name if t else "") and query.violation not in (None, FALSE):
+                if query.core is not None and not query.is_assumed and query.core <= {*assumed}:
+                    return None
+                given = [self._encode_hypothesis(x, claim) for x in assumed]
+                solver = self._solver_for(t, {*assumed, *others})
+                if self._solve(solver, query.violation, *given, haste=4) is SatAnswer.SATISFIABLE:
+                    state = {x: 1 for x in self.instance.inputs if solver.is_true(2 * x)}
+                    is_true = evaluator_of_state(self.instance.circuit, state)
+                    return (x for x in others if not is_true(self._encode_hypothesis(x, claim)))
+        return None
+
+    def _first_false(
+        self, literals: Collection[Literal], states: Sequence[Mapping[int, int]]
+    ) -> frozenset[Literal]:
+        truths = (evaluator_of_state(self.instance.circuit, x) for x in states)
+        return frozenset(next((x for x in literals if not is_true(x)), FALSE) for is_true in truths)
+
+    def insist(self) -> bool:
+        """Give up less easily from now on, and return whether that may change an answer."""
+        assumed = [x for queries in self._queries.values() for x in queries if x.is_assumed]
+        for query in assumed:
+            query.core, query.is_assumed = None, False
+        self.conflict_limit = None
+        return bool(assumed)
+
+    def _solve(self, solver: SatSolver, *assumed: Literal, haste: int = 1) -> SatAnswer:
+        before = solver.count_propagations()
+        solver.conflict_limit = self.conflict_limit and self.conflict_limit // haste
+        answer = solver.solve(*assumed)
+        self.instance.meter.charged += (
+            SAT_QUERY + (solver.count_propagations() - before) // PROPAGATIONS
+        )
+        return answer
+
+    def has_step_between(
+        self, pairs: Sequence[tuple[Literal, Literal]], action: str | None
+    ) -> bool:
+        """Return whether some step leads from a state with the first literal of a pair to one with
+        the second. It may start in any state, and be of any action unless one is named."""
+        c = self.instance.circuit
+        for t in self._transitions:
+            if not t.is_initial and action in (None, t.name):
+                moved = ((x, y, t.substitution.apply(y)) for x, y in pairs)
+                some = c.or_all([c.and_(x, after) for x, y, after in moved if after != y])
+                if (
+                    some != FALSE
+                    and self._solve(self._solver_for(t, set()), some) is SatAnswer.SATISFIABLE
+                ):
+                    return True
+        return False
 
     def hypotheses_by_action(self, claim: Claim) -> dict[str, frozenset[Claim]]:
         """Return the hypotheses that the last successful check of a claim has used."""

@@ -8,10 +8,10 @@ the operations that compare values. Elements of a set have boxes only if their c
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Container, Iterator
 from functools import cache
 from itertools import combinations
-from operator import eq
+from operator import eq, le, lt
 
 from ...backends.circuit.action_encoder import ActionEncoder
 from ...backends.circuit.circuit import FALSE, TRUE, Circuit, Literal
@@ -21,9 +21,13 @@ from ...backends.circuit.unconstrained_states import decode_value
 from ...backends.codec import Value
 from ...ir import nodes as n
 from ...ir import sorts as s
-from .generalisation import conjuncts
+from .expansion import conjuncts
+from .whole_values import lexicographic_operands
 
-__all__ = ["Box", "FactoredAlgebra", "FactoredEncoder", "unbox"]
+__all__ = ["Box", "Entry", "FactoredAlgebra", "FactoredEncoder", "unbox"]
+
+_Selection = tuple[list[int], str | set[int]]
+"""The path to a part of an element, and the variable or the tags that it must equal."""
 
 
 class Box:
@@ -35,12 +39,19 @@ class Box:
         self.sort, self.value, self.is_by_cases = sort, value, type(sort) not in NOT_BY_CASES
 
 
+class Entry(tuple[Value, ...]):  # a tuple cannot have other slots
+    """One of the few ballots that an instance has, whose parts are unknown constants. It counts as
+    a concrete value: entries differ from each other, and ascend with their ``position``."""
+
+    position: int
+
+
 def unbox(value: Value, is_true: Callable[[Literal], bool]) -> Value:
     """Replace each box by the value that it has under an assignment."""
     if isinstance(value, Box):
         return unbox(decode_value(value.sort, value.value, is_true), is_true)
     if isinstance(value, tuple | frozenset):
-        return type(value)(unbox(x, is_true) for x in value)
+        return (tuple if isinstance(value, tuple) else frozenset)(unbox(x, is_true) for x in value)
     return value
 
 
@@ -56,6 +67,7 @@ class FactoredAlgebra(GuardedValueAlgebra):
         self._boxes: dict[tuple[type, int], Box] = {}
         self.has_box = cache(_has_box)
         self.same = cache(self._encode_same)
+        self.tables: dict[s.Sort, list[Entry]] = {}
 
     def box(self, sort: s.Sort, x: Guarded) -> Value:
         """Return a component that stands for a guarded value."""
@@ -117,6 +129,13 @@ class FactoredAlgebra(GuardedValueAlgebra):
             made = self.map_case_pairs(made, self._concrete_cases(part), lambda v, w: (*v, w))
         return made
 
+    def look_up(self, sort: s.Sort, value: Value) -> Cases:
+        """Return the entries that a new tuple or record may be. If it is none, it stays as it is,
+        and cannot be stored."""
+        cases = {x: self.same(tuple(x), value) for x in self.tables[sort]}
+        found: Cases = {**cases, value: self.circuit.or_all(cases.values()) ^ 1}
+        return {v: c for v, c in found.items() if c != FALSE}
+
     def _encode_same(self, v: Value, w: Value) -> Literal:
         if v == w:
             return TRUE
@@ -171,7 +190,8 @@ class FactoredEncoder(ActionEncoder):
     def __post_init__(self) -> None:
         super().__post_init__()
         self.values = self.algebra = FactoredAlgebra(self.circuit)
-        self._selections: dict[int, tuple[n.Expr, list[tuple[n.Expr, str]]]] = {}
+        self._selections: dict[int, tuple[n.Expr, list[_Selection]]] = {}
+        self._orders: dict[int, tuple[n.Expr, tuple[n.Expr, n.Expr, bool] | None]] = {}
 
     def _encode_tuple(
         self, head: tuple[Value, ...], parts: tuple[n.Expr, ...], names: Names, state: State
@@ -194,6 +214,8 @@ class FactoredEncoder(ActionEncoder):
         if type(e) is n.WholeSort and isinstance(e.of, s.SetSort):
             pool = self.codec.all_values(e.of.of)
             return {frozenset(x): TRUE for k in range(len(pool) + 1) for x in combinations(pool, k)}
+        if self.algebra.tables and (known := self._encode_by_table(e, names, state)) is not None:
+            return known
         if type(e) not in _COMPARING:
             return super()._encode_node(e, names, state)
         both, algebra = self.circuit.and_, self.algebra
@@ -234,6 +256,24 @@ class FactoredEncoder(ActionEncoder):
                     else made
                 )
 
+    def _encode_by_table(self, e: n.Expr, names: Names, state: State) -> Guarded | None:
+        """Build or compare values that have a table; return None for any other expression."""
+        algebra = self.algebra
+        if type(e) in (n.Record, n.Tuple) and e.sort in algebra.tables:
+            (value,) = super()._encode_node(e, names, state)
+            return algebra.look_up(e.sort, value)
+        if type(e) is not n.Or:
+            return None
+        if id(e) not in self._orders:
+            self._orders[id(e)] = e, lexicographic_operands(e)
+        if (pair := self._orders[id(e)][1]) is None or pair[0].sort not in algebra.tables:
+            return None
+        x, y = (self.encode(side, names, state) for side in pair[:2])
+        if any(type(v) is not Entry for v in (*x, *y)):
+            return None
+        left, right = ({v.position: c for v, c in side.items()} for side in (x, y))
+        return algebra.relation_literal(left, right, lt if pair[2] else le)
+
     def _split_by_width(self, elements: Cases, sort: s.Sort) -> tuple[Cases, Cases]:
         """Return the elements of narrow classes, multiplied out, and those of wide ones."""
         if isinstance(sort, s.UnionSort):
@@ -254,21 +294,48 @@ class FactoredEncoder(ActionEncoder):
         return made
 
     def _note_selections(self, e: n.Fold) -> None:
-        """Find the leading tests ``m.field == x``, by which elements are skipped unevaluated."""
+        """Find the leading tests ``m.field == x`` and ``isinstance(m, C)``, by which elements are
+        skipped unevaluated."""
         g = e.generators[0]
         if id(g.domain) in self._selections and self._selections[id(g.domain)][0] is e:
             return
         tests = conjuncts(g.where)
         tests += conjuncts(e.body) if e.op is n.FoldOp.ANY and len(e.generators) == 1 else []
-        found: list[tuple[n.Expr, str]] = []
+        found: list[_Selection] = []
         for test in tests:
+            wanted: str | set[int]
             match test:
-                case n.Eq(n.Attr(n.Var(g.name)) | n.TupleItem(n.Var(g.name)) as part, n.Var(name)):
-                    if isinstance(part.sort, s.ElementSort | s.IntSort):
-                        found.append((part, name))
+                case n.Eq(part, n.Var(name)) if name != g.name and self._is_atomic(part.sort):
+                    path, wanted = self._path_to(part, g.name), name
+                case n.IsRecord(part, record):
+                    path = self._path_to(part, g.name)
+                    wanted = set() if path is None else {self.codec.tags[record]}
+                    path = None if path is None else [*path, 0]
                 case _:
                     break
+            if path is None:
+                break
+            found.append((path, wanted))
         self._selections[id(g.domain)] = e, found
+
+    def _is_atomic(self, sort: s.Sort) -> bool:
+        return isinstance(sort, s.ElementSort | s.IntSort) or sort in self.algebra.tables
+
+    def _path_to(self, part: n.Expr, name: str) -> list[int] | None:
+        """Return the positions that lead from the value of a variable to a part of it."""
+        match part:
+            case n.Var():
+                return [] if part.name == name else None
+            case n.Cast():
+                return self._path_to(part.of, name)
+            case n.TupleItem():
+                place = part.index
+            case n.Attr() if isinstance(part.of.sort, s.RecordSort):
+                place = self._places[part.name][self.codec.tags[part.of.sort]]
+            case _:
+                return None
+        path = self._path_to(part.of, name)
+        return None if path is None else [*path, place]
 
     def guarded_bindings(
         self, generators: tuple[n.Generator, ...], names: Names, state: State
@@ -276,23 +343,23 @@ class FactoredEncoder(ActionEncoder):
         g = generators[0] if generators else None
         fold, tests = self._selections.get(id(g and g.domain), (None, []))
         if g and tests and isinstance(fold, n.Fold) and fold.generators is generators:
-            if isinstance(g.domain.sort, s.SetSort) and not isinstance(g.sort, s.UnionSort):
+            if isinstance(g.domain.sort, s.SetSort):
                 held = self.encode(g.domain, names, state)
-                for part, name in tests:
-                    if held:
-                        first, wanted = next(iter(held)), names[name]
-                        assert isinstance(part, n.Attr | n.TupleItem)
-                        i = (
-                            part.index
-                            if isinstance(part, n.TupleItem)
-                            else self._places[part.name][first[0]]
-                        )
-                        held = {
-                            v: c for v, c in held.items() if v[i] in wanted or type(v[i]) is Box
-                        }
+                for path, given in tests:
+                    wanted = names[given] if isinstance(given, str) else given
+                    if not any(map(self.algebra.has_box, wanted)):
+                        held = {v: c for v, c in held.items() if self._may_be(v, path, wanted)}
                 selected = n.Generator(g.name, g.sort, n.Var("/selected", g.domain.sort), g.where)
                 generators, names = (selected, *generators[1:]), {**names, "/selected": held}
         return super().guarded_bindings(generators, names, state)
+
+    @staticmethod
+    def _may_be(value: Value, path: list[int], wanted: Container[Value]) -> bool:
+        for i in path:
+            if type(value) is Box:
+                return True
+            value = value[i]
+        return type(value) in (Box, tuple) or value in wanted
 
     def guarded_elements(
         self, domain: n.Expr, names: Names, state: State

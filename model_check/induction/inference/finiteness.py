@@ -12,22 +12,23 @@ from dataclasses import replace
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
-from .generalisation import conjuncts
+from .expansion import conjuncts, expanded_expressions
+from .ir_to_terms import to_predicate
 from .lemma import Lemma
 from .lemma_source import is_expressible_in_python
-from .mining import expanded_expressions, formula_to_predicate
+from .terms import Term
 
 __all__ = ["maximum_lemmas"]
 
 
 def maximum_lemmas(spec: n.Spec) -> list[Lemma]:
     """Return a lemma for each such selection in the actions of an inlined specification."""
-    found: dict[str, Lemma] = {}
+    found: dict[Term, Lemma] = {}
     for action in spec.actions:
         for _, root in expanded_expressions(action.body):
             for formula in _missing_maxima(root):
-                if p := formula_to_predicate(formula, "highest_missing"):
-                    found[p.text] = Lemma.never(p)
+                if p := to_predicate(formula, "highest_missing", {}):
+                    found[p.formula] = Lemma.never(p)
     return list(filter(is_expressible_in_python, found.values()))
 
 

@@ -11,17 +11,27 @@ The last two only add behaviours. If those are unsafe, the search starts again o
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
 from ..obligations.proof_obligations import VerificationConditions
+from .compile_subclasses import protocol_types_by_name
+from .expansion import conjuncts, expanded_expressions
 from .int_kinds import IntKinds, is_count
+from .recipients import Part, find_recipients
+from .whole_values import (
+    VariableSort,
+    component_sorts,
+    find_whole_values,
+    is_ordered,
+    lexicographic_operands,
+)
 
 __all__ = [
-    "MAX_WEIGHT", "GeneralisedProtocol", "conjuncts", "declare_quorum_members_field",
+    "MAX_WEIGHT", "GeneralisedProtocol", "declare_quorum_members_field",
     "total_weight_field", "weights_field",
 ]  # fmt: skip
 
@@ -43,37 +53,47 @@ def total_weight_field(sort: s.ElementSort) -> n.Field:
     return n.Field(f"{sort}/size", s.INT)
 
 
-def conjuncts(e: n.Expr | None) -> list[n.Expr]:
-    """Return the parts of a conjunction."""
-    if isinstance(e, n.And):
-        return [x for part in e.parts for x in conjuncts(part)]
-    return [] if e is None else [e]
-
-
 class GeneralisedProtocol:
     """The rewritten ``spec`` of a proof. ``parameters`` are its new fields, apart from weights.
 
     ``is_exact`` says that each of its behaviours is one of the protocol. ``unchanging`` has the
-    sorts of the constants, and of the fields that only ``init`` writes.
+    sorts of the constants, and of the fields that only ``init`` writes. ``node_sorts`` are
+    those that a quorum counts, or that only break the ties between ballots.
     """
 
-    def __init__(self, conditions: VerificationConditions, *, exact: bool) -> None:
+    def __init__(self, conditions: VerificationConditions, *, exact: bool, whole: bool) -> None:
         claims = (*conditions.invariants, *conditions.steps, *conditions.assumptions)
         given = replace(conditions.spec, properties=claims)
         spec = self.source = given if exact else _drop_bounding_guards(given)
-        self.kinds = IntKinds(spec)
+        protocol = conditions.proof.protocol
+        classes = {**protocol_types_by_name(protocol), "": protocol}
+        self.wholes = find_whole_values(spec, classes) if whole else {}
+        self.recipients = find_recipients(spec)
+        self.kinds = IntKinds(spec, self.wholes)
+        self.stored_ints = self.kinds.stored_apart
         bodies = [*(a.body for a in spec.actions), *(p.body for p in claims)]
         counts = [e for body in bodies for e in walk.subexpressions(body) if is_count(e)]
         pairs = [(e, sort) for e in counts if (sort := self.kinds.counted_sort(e))]
         self.counted = list(dict.fromkeys(sort for _, sort in pairs))
-        unclear = {sort for e, sort in pairs if exact or _weigh(e, sort) is None}
+        unclear = {sort for e, sort in pairs if exact or _weigh(e, sort, self.recipients) is None}
         self.weighted = [x for x in self.counted if x not in unclear]
         self.is_exact = not self.weighted and spec.actions == given.actions
         written = {x for a in spec.actions for x in walk.fields_written(a.body)}
         self.unchanging = dict(spec.constants)
         self.unchanging |= {f.name: f.sort for f in spec.fields if f.name not in written}
+        kept = set(walk.subexpressions([x for a in spec.actions for x in a.body]))
+        read = walk.subexpressions([x for a in given.actions for x in a.body])
+        self.dropped_bounds = {e.name for e in read if isinstance(e, n.Constant) and e not in kept}
+        """The constants that only the dropped guards read."""
         self.size_limits = dict(_size_limits(spec))
         self.subsets = [x for x in spec.sorts if isinstance(x, s.SubsetSort)]
+        ballots = (x for x, sort in self.wholes.items() if is_ordered(sort))
+        owners = [y for x in ballots for y in component_sorts(x) if isinstance(y, s.ElementSort)]
+        self.node_sorts = list(
+            dict.fromkeys([*(x.of for x in self.subsets), *self.counted, *owners])
+        )
+        roots = (root for body in bodies for _, root in expanded_expressions(body))
+        self._compared = {x for root in roots for x in _compared_sorts(root, self.wholes)}
         self.parameters = (
             *(n.FieldDecl(name, sort) for name, sort in spec.constants),
             *map(declare_quorum_members_field, self.subsets),
@@ -81,6 +101,14 @@ class GeneralisedProtocol:
         weights = [f(x) for x in self.weighted for f in (weights_field, total_weight_field)]
         fields = (*spec.fields, *self.parameters, *(n.FieldDecl(x.name, x.sort) for x in weights))
         self.spec = walk.map_spec_expressions(self.rewrite, replace(spec, fields=fields))
+
+    def is_ordered(self, sort: VariableSort) -> bool:
+        """Return whether lemmas may use the order of a sort: it does more than break ties."""
+        return self.is_ballot(sort) or (is_ordered(sort) and sort in self._compared)
+
+    def is_ballot(self, sort: VariableSort) -> bool:
+        """Return whether a sort has an order that may say which of two events is later."""
+        return is_ordered(sort) and sort not in self.node_sorts
 
     def sets_of_liars(self, nodes: s.Sort) -> list[str]:
         """Return the sets of nodes that are fixed or kept small, and so may be the faulty ones."""
@@ -92,7 +120,7 @@ class GeneralisedProtocol:
         counted = self.kinds.counted_sort(e)
         e = walk.map_children(self.rewrite, e)
         if counted is not None and counted in self.weighted:
-            return _weigh(e, counted) or e
+            return _weigh(e, counted, self.recipients) or e
         if isinstance(e, n.Lt | n.Le):
             opposite = (n.Le if isinstance(e, n.Lt) else n.Lt)(e.right, e.left)
             return _tabulate(e) or (n.Not(made) if (made := _tabulate(opposite)) else e)
@@ -102,6 +130,16 @@ class GeneralisedProtocol:
             field = declare_quorum_members_field(e.of.sort)
             return n.MapGet(n.Field(field.name, field.sort), e.of, e.sort)
         return e
+
+
+def _compared_sorts(e: n.Expr, wholes: Collection[s.Sort]) -> Iterator[s.Sort]:
+    pair = lexicographic_operands(e)
+    if isinstance(e, n.Lt | n.Le | n.Min | n.Max):
+        yield e.left.sort
+    elif isinstance(e, n.Fold) and e.op in (n.FoldOp.MIN, n.FoldOp.MAX):
+        yield e.sort
+    for part in pair[:2] if pair and pair[0].sort in wholes else walk.children(e):
+        yield from _compared_sorts(part, wholes)
 
 
 def _size_limits(spec: n.Spec) -> Iterator[tuple[n.Field, n.Expr]]:
@@ -115,7 +153,7 @@ def _size_limits(spec: n.Spec) -> Iterator[tuple[n.Field, n.Expr]]:
                     pass
 
 
-def _weigh(count: n.Expr, sort: s.ElementSort) -> n.Expr | None:
+def _weigh(count: n.Expr, sort: s.ElementSort, recipients: Collection[Part]) -> n.Expr | None:
     """Return the total weight of the nodes in a count; None if it is not clear which those are."""
     tests: list[n.Expr] = []
     match count:
@@ -136,20 +174,29 @@ def _weigh(count: n.Expr, sort: s.ElementSort) -> n.Expr | None:
     options: list[n.Expr] = [x]
     if isinstance(g.sort, s.TupleSort):
         places = {y.index for y in sides if isinstance(y, n.TupleItem)}
+        places |= {i for of, i in recipients if of == g.sort}
         options = [n.TupleItem(x, i, y) for i, y in enumerate(g.sort.items) if i not in places]
     elif isinstance(g.sort, s.RecordSort):
-        fixed = {"dest", *(y.name for y in sides if isinstance(y, n.Attr))}
+        fixed = {y.name for y in sides if isinstance(y, n.Attr)}
+        fixed |= {g.sort.fields[i][0] for of, i in recipients if of == g.sort}
         options = [n.Attr(x, name, y) for name, y in g.sort.fields if name not in fixed]
     if (member := next((y for y in options if y.sort == sort), None)) is None:
         return None
     is_counted: n.Expr = n.Fold(n.FoldOp.ANY, n.Eq(member, node), (g,), s.BOOL)
-    if len(options) > 1:  # as in the prover, it is an error if a node is counted twice
+    if len(options) > 1 and not _is_key_of_dict(
+        member, g
+    ):  # as in the prover, it is an error if a node is counted twice
         own = replace(g, where=n.And((*conjuncts(g.where), n.Eq(member, node))))
         once = n.Le(n.Size(n.Fold(n.FoldOp.SET, x, (own,), s.SetSort(g.sort))), n.Literal(1, s.INT))
         error = n.Unwrap(n.Literal(None, s.OptionSort(s.BOOL)), s.BOOL)
         is_counted = n.If(once, is_counted, error, s.BOOL)
     each = n.Generator(node.name, sort, n.WholeSort(sort, s.SetSort(sort)), is_counted)
     return n.Fold(n.FoldOp.SUM, n.MapGet(weights_field(sort), node, s.INT), (each,), s.INT)
+
+
+def _is_key_of_dict(member: n.Expr, g: n.Generator) -> bool:
+    is_dict = isinstance(g.domain.sort, s.SetSort) and g.domain.sort.is_dict
+    return is_dict and isinstance(member, n.TupleItem) and member.index == 0
 
 
 def _tabulate(test: n.Lt | n.Le) -> n.Expr | None:

@@ -8,7 +8,6 @@ change the protocol, which the prover checks as it does for any ghost field.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from functools import cache, reduce
 from operator import or_
@@ -17,10 +16,12 @@ from ....spec.lang.source import show_type, written_hints_of
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
+from . import terms as t
 from .instance_encoding import EncodedInstance
-from .lemma_source import format_statement
-from .predicates import Predicate, Stage, fill_placeholders
+from .predicates import Predicate, Stage
 from .substitution import InputDependencyFinder
+from .term_source import shorten_names, wrap_term
+from .terms import Term
 
 __all__ = ["declare_histories"]
 
@@ -36,13 +37,13 @@ def declare_histories(instance: EncodedInstance) -> Iterator[list[str]]:
         lines = [f"    {name}: frozenset[tuple[{sorts}]]", ""]
         lines += [
             "    def record_history(self) -> None:",
-            *format_statement(f"self.{name} |= ", tuples),
+            *wrap_term(shorten_names(tuples), 8, f"self.{name} |= "),
         ]
         lines += [
             "",
             *_format_override(protocol, spec.init, [f"        self.{name} = frozenset()"]),
         ]
-        read = set(re.findall(r"self\.(\w+)", tuples))
+        read = set(tuples.labels("field"))
         for action in spec.actions:
             if not action.added and read & walk.fields_written(action.body):
                 lines += ["", "    @action", *_format_override(protocol, action, ())]
@@ -66,30 +67,31 @@ def _forgotten_facts(instance: EncodedInstance) -> list[tuple[Predicate, ...]]:
         for p in instance.vocabulary.fields.facts
         if p.stage is Stage.BASIC and p in instance.vocabulary.formulas and writers(p)
     ]
-    places = [p for p in facts if all(x.kind != "for" for x in p.clauses)]
-    records = [(p,) for p in places if len(p.bound) > 1 and any(map(s.is_ordered, p.sorts))]
+    places = [p for p in facts if not p.loops]
+    is_ballot = instance.protocol.is_ballot
+    records = [(p,) for p in places if len(p.bound) > 1 and any(map(is_ballot, p.sorts))]
     pairs = [
         (q, p)
         for q in places
         for p in facts
         if p.bound == q.bound == [len(q.sorts) - 1] and p.sorts[:-1] == q.sorts[:-1]
-        if s.is_ordered(q.sorts[-1]) and p.sorts[-1] != q.sorts[-1]
+        if is_ballot(q.sorts[-1]) and p.sorts[-1] != q.sorts[-1]
         if isinstance(p.sorts[-1], s.ElementSort) and writers(q) <= writers(p)
     ]
     return [*records, *sorted(pairs, key=lambda x: x[1] not in places)]
 
 
-def _format_current_tuples(facts: Sequence[Predicate]) -> tuple[str, str]:
+def _format_current_tuples(facts: Sequence[Predicate]) -> tuple[str, Term]:
     """Return the sorts of the arguments of facts with the same keys, and the set of their
     values."""
     sorts = [x for i, x in enumerate(facts[0].sorts) if i not in facts[0].bound]
-    keys = [f"{str(x)[0].lower()}0{i}_" for i, x in enumerate(sorts)]
-    loops = [f"for {k} in {x}" for k, x in zip(keys, sorts, strict=True)] or ["for _ in (0,)"]
-    terms = [*keys, *(x.text for p in facts for x in p.clauses if x.kind == "is")]
-    loops += [x.format() for p in facts for x in p.clauses if x.kind != "is"]
+    keys = [t.variable(f"{x}#{i}") for i, x in enumerate(sorts)]
+    loops = [t.loop(k, t.name(x)) for k, x in zip(keys, sorts, strict=True)]
+    loops = loops or [t.loop(t.variable("x_"), t.tuple_of([t.name(0)]))]
+    values = [*keys, *(x.parts[0] for p in facts for x in p.clauses if x.kind == "is")]
+    loops += [x for p in facts for x in p.clauses if x.kind != "is"]
     sorts += [p.sorts[i] for p in facts for i in p.bound]
-    text = f"frozenset(({', '.join(terms)}) {' '.join(loops)})"
-    return ", ".join(map(str, sorts)), fill_placeholders(text, keys)
+    return ", ".join(map(str, sorts)), t.fold("frozenset", t.tuple_of(values), *loops).apply(keys)
 
 
 def _format_override(protocol: type, action: n.Action, more: Sequence[str]) -> Iterator[str]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Hashable, Mapping, Sequence
 from functools import cache, cached_property
-from itertools import combinations, product
+from itertools import combinations, pairwise, product
 from operator import add
 from typing import NamedTuple
 
@@ -21,7 +21,7 @@ from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.values import Universe
 from ...backends.circuit.action_encoder import State
 from ...backends.circuit.circuit import FALSE, TRUE, Circuit, Literal
-from ...backends.circuit.solver import SatSolver, create_solver
+from ...backends.circuit.solver import SatAnswer, SatSolver, create_solver
 from ...backends.codec import Codec, Value
 from ...ir import nodes as n
 from ...ir import sorts as s
@@ -29,18 +29,20 @@ from ...ir import walk
 from ..bounded.finite_instance import fastest_installed_sat_solver
 from ..obligations.proof_obligations import VerificationConditions
 from .bit_parallel import evaluator_of_state
-from .factored_values import Box, FactoredEncoder, unbox
+from .factored_values import Box, Entry, FactoredEncoder, unbox
 from .generalisation import (
     MAX_WEIGHT,
     declare_quorum_members_field,
     total_weight_field,
     weights_field,
 )
-from .int_kinds import IntKind
+from .int_kinds import IntKind, Shape
 from .lemma import RELATIONS, Claim, Lemma, VariableComparison
 from .predicates import Predicate
 from .state_variables import StateUpdate, StateVariable, StateVariableFactory
 from .vocabulary import PredicateVocabulary
+from .whole_values import VariableSort, WholeValues, is_ordered
+from .work import WorkMeter
 
 __all__ = ["DEFINED", "EncodedInstance", "EncodedStep", "InstanceSizes"]
 
@@ -52,11 +54,12 @@ MAX_STEPS = 8_000
 
 class InstanceSizes(NamedTuple):
     """The size of each sort by name, the ints beyond each kind's own range, the longest
-    sequence."""
+    sequence, and the number of values of each tuple that is kept whole."""
 
     sizes: Mapping[str, int]
     more_integers: int = 0
     lengths: int = 2
+    ballots: int = 3
 
     @property
     def ints_below(self) -> int:
@@ -86,9 +89,12 @@ class EncodedInstance:
         vocabulary: PredicateVocabulary,
         bounds: InstanceSizes,
         circuit: Circuit,
+        meter: WorkMeter | None = None,
     ) -> None:
         self.conditions, self.vocabulary = conditions, vocabulary
         self.bounds, self.circuit = bounds, circuit
+        self.meter = meter or WorkMeter()
+        self.meter.circuits.append(circuit)
         self.protocol = vocabulary.protocol
         self.spec, self.subsets = self.protocol.spec, self.protocol.subsets
         self._properties = {p.name: p for p in self.spec.properties}
@@ -96,6 +102,8 @@ class EncodedInstance:
         elements = {x: tuple(range(bounds.sizes.get(x.__name__, 1))) for x in sorts_of(cls)}
         self.codec = Codec(self.spec, Model(name="", protocol=cls), universe=Universe(elements))
         self.encoder = FactoredEncoder(self.spec, self.codec, circuit)
+        self.tables = self.encoder.algebra.tables
+        self._ascending: list[Literal] = []
         self._factory, self._variables, self.parameter_inputs = self._create_state()
         self.encoder.is_wide, self.inputs = self._factory.is_wide, self._factory.inputs
         self.before = {name: x.value for name, x in self._variables.items()}
@@ -119,8 +127,15 @@ class EncodedInstance:
         """Return a factory, the variable of each field, and the inputs that no action changes."""
         kinds = self.protocol.kinds
         factory = StateVariableFactory(
-            self.encoder.algebra, self.codec, kinds, self.values_of, self.bounds.lengths
+            self.encoder.algebra,
+            self.codec,
+            kinds,
+            self.ints_of,
+            self.bounds.lengths,
         )
+        for whole in filter(is_ordered, self.protocol.wholes.values()):
+            assert not isinstance(whole.of, s.SeqSort)
+            self._ascending.append(factory.create_table(whole.of, self.bounds.ballots))
 
         def create(fields: Sequence[n.FieldDecl]) -> dict[str, StateVariable]:
             return {
@@ -138,11 +153,17 @@ class EncodedInstance:
         parameters = list(factory.inputs)
         return factory, made | create(self.conditions.spec.fields), parameters
 
-    def values_of(self, sort: s.Sort) -> range:
-        """Return the values of a variable. A stored int can be below its kind's range, so that a
-        proof that rests on the lower bound has to state it."""
-        if not isinstance(sort, IntKind):
-            return range(self.codec.sort_size(sort))
+    def values_of(self, sort: VariableSort) -> Sequence[Value]:
+        """Return the values of a variable."""
+        if isinstance(sort, WholeValues):
+            return self._factory.all_values(sort.of, Shape())
+        return (
+            self.ints_of(sort) if isinstance(sort, IntKind) else range(self.codec.sort_size(sort))
+        )
+
+    def ints_of(self, sort: IntKind) -> range:
+        """Return the ints of a kind. A stored one can be below the kind's range, so that a proof
+        that rests on the lower bound has to state it."""
         high = sort.high + (self.bounds.lengths if sort.is_index else self.bounds.more_integers)
         if sort.counted is not None:
             weight = MAX_WEIGHT if sort.counted in self.protocol.weighted else 1
@@ -155,7 +176,7 @@ class EncodedInstance:
         about = {declare_quorum_members_field(x).name for x in self.subsets}
         about |= {total_weight_field(x).name for x in self.protocol.weighted}
         quorum: list[Literal] = []
-        others: list[Literal] = []
+        others = list(self._ascending)
         for p in self.spec.properties_of_kind(n.PropertyKind.ASSUMPTION):
             (quorum if about & walk.fields_read(p.body) else others).append(
                 self._encode_property(p.name, self.before)
@@ -197,10 +218,13 @@ class EncodedInstance:
 
     def is_canonical(self, step: EncodedStep) -> bool:
         """Return whether a step is the first of those that differ only by a permutation of elements
-        or slots. Claims and assumptions are symmetric, so they have the same counterexamples."""
+        or slots. Claims and assumptions are symmetric, so they have the same counterexamples.
+        An order that only breaks ties is ignored, which may lose one."""
         slots = self._factory.slots
         elements: list[tuple[Hashable, int]] = [slots[x] for x in step.arguments if x in slots]
-        elements += [x for x in self.sort_elements_in_arguments(step) if not s.is_ordered(x[0])]
+        elements += [
+            x for x in self.sort_elements_in_arguments(step) if not self.protocol.is_ordered(x[0])
+        ]
         seen: Counter[Hashable] = Counter()
         for sort, x in elements:
             if x > seen[sort]:
@@ -217,7 +241,9 @@ class EncodedInstance:
             sort, x = work.pop()
             if isinstance(x, Box):
                 continue
-            if isinstance(sort, s.ElementSort | s.SubsetSort | s.IntSort):
+            if isinstance(x, Entry):
+                found.append((s.INT, x.position))
+            elif isinstance(sort, s.ElementSort | s.SubsetSort | s.IntSort):
                 found.append((sort, x))
             elif isinstance(sort, s.OptionSort):
                 work += [] if x is None else [(sort.of, x)]
@@ -242,9 +268,13 @@ class EncodedInstance:
         """Return the value of a field, as the interpreter has it."""
         return self.decode(Box(field.sort, self.before[field.name]), state)
 
+    def is_true(self, literal: Literal, state: Mapping[int, int]) -> bool:
+        """Return the value of a literal in a state."""
+        return evaluator_of_state(self.circuit, state)(literal)
+
     def has_distinct_quorums(self, state: Mapping[int, int]) -> bool:
         """Return whether no two quorums of a sort have the same members in a state."""
-        return evaluator_of_state(self.circuit, state)(self.encode_distinct_quorums())
+        return self.is_true(self.encode_distinct_quorums(), state)
 
     @cached_property
     def step_invariants(self) -> tuple[dict[str, Literal], list[int]]:
@@ -257,14 +287,18 @@ class EncodedInstance:
         return {x: self._encode_property(x, self.before, after) for x in names}, factory.inputs
 
     # ----------------------------------------------------------------------------------- claims
-    def sort_size(self, sort: s.Sort) -> int:
+    def sort_size(self, sort: VariableSort) -> int:
         """Return the number of values that a variable of this sort takes."""
         return len(self.values_of(sort))
 
     def _encode_ground_atoms(self, p: Predicate) -> dict[tuple[int, ...], Literal]:
         """Encode a predicate for all arguments, which are given by their positions."""
         formula, made = self.vocabulary.formulas[p], {}
-        values = [[self.encoder.values.constant(x, v) for v in self.values_of(x)] for x in p.sorts]
+        constant = self.encoder.values.constant
+        values = [
+            [constant(x.of if isinstance(x, WholeValues) else x, v) for v in self.values_of(x)]
+            for x in p.sorts
+        ]
         self.encoder.path = TRUE
         for places in product(*(range(len(x)) for x in values)):
             names = {name: x[i] for name, x, i in zip(formula.names, values, places, strict=True)}
@@ -272,9 +306,19 @@ class EncodedInstance:
         self.predicate_errors[p] = self.encoder.pop_runtime_error_literal()
         return made
 
+    def is_always_defined(self, p: Predicate) -> bool:
+        """Return whether a predicate raises no error in any state."""
+        self.ground_atoms(p)
+        error = self.predicate_errors[p]
+        return error == FALSE or self._states.solve(error) is SatAnswer.UNSATISFIABLE
+
+    @cached_property
+    def _states(self) -> SatSolver:
+        return self.make_solver(self.admissible)
+
     def _list_assignments(
         self,
-        sorts: tuple[s.Sort, ...],
+        sorts: tuple[VariableSort, ...],
         constraints: tuple[VariableComparison, ...],
         ranged: tuple[int, ...],
     ) -> list[tuple[int, ...]]:
@@ -308,6 +352,26 @@ class EncodedInstance:
             else:
                 self._holds[claim] = TRUE
         return self._holds[claim]
+
+    def encode_usable_tables(self) -> Literal:
+        """Encode that walks can use the tables: there is an initial state, and counting up from
+        the least literal reaches each entry's first int."""
+        c, kinds, algebra = self.circuit, self.protocol.kinds, self.encoder.algebra
+        parts = [c.or_all([x.enabled for x in self.initial_steps])] if self.tables else []
+        for sort, entries in self.tables.items():
+            assert isinstance(sort, s.RecordSort | s.TupleSort)
+            own = kinds.parts_of(sort, kinds.of_whole(sort))
+            at = next(i for i, (x, _) in enumerate(own) if x == s.INT)
+            ints = [algebra.constant(s.INT, x[at - len(own)]) for x in entries]
+            ints.insert(0, {kinds.kind_of(own[at][1]).low: TRUE})
+            for x, y in pairwise(ints):
+                parts.append(algebra.relation_literal(x, y, lambda v, w: v <= w <= v + 1))
+        return c.and_all(parts)
+
+    def encode_unit_weights(self) -> Literal:
+        """Encode that each node stands only for itself."""
+        fields = (self.before[weights_field(x).name] for x in self.protocol.weighted)
+        return self.circuit.and_all([weight[1] for x in fields for weight in x])
 
     def encode_distinct_quorums(self) -> Literal:
         """Encode that no two quorums of a sort have the same members, as in a model."""

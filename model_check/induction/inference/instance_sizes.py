@@ -9,7 +9,8 @@ from ...ir import sorts as s
 from ...ir import walk
 from .generalisation import GeneralisedProtocol
 from .instance_encoding import InstanceSizes
-from .vocabulary import component_sorts
+from .int_kinds import IntKind
+from .whole_values import VariableSort, WholeValues, component_sorts, is_ordered
 
 __all__ = [
     "initial_instance_sizes",
@@ -17,6 +18,7 @@ __all__ = [
     "next_larger_sizes",
     "next_smaller_sizes",
     "sizes_from_solver_model",
+    "with_more_ballots",
 ]
 
 MAX_SIZE = 6
@@ -27,7 +29,7 @@ def initial_instance_sizes(protocol: GeneralisedProtocol) -> list[InstanceSizes]
     """Return a tiny instance, whose CTIs are cheap, and one that shows most of the protocol."""
     sorts = _used_sorts(protocol.source)
     elements = [x for x in sorts if isinstance(x, s.ElementSort)]
-    unordered = [x for x in elements if not x.ordered]
+    unordered = [x for x in elements if not protocol.is_ballot(x)]
     nodes = [x.of for x in sorts if isinstance(x, s.SubsetSort)] + protocol.counted or unordered
     constants = {sort for _, sort in protocol.spec.constants}
     is_alone = len(elements) == 1 and not protocol.kinds.stored
@@ -36,17 +38,17 @@ def initial_instance_sizes(protocol: GeneralisedProtocol) -> list[InstanceSizes]
     def usual_size(sort: s.ElementSort | s.SubsetSort) -> int:
         if isinstance(sort, s.SubsetSort):
             return 3 if len(sorts) <= 4 else 2
-        if sort.ordered:
-            return 4 if orders == 1 or sort == next(x for x in elements if x.ordered) else 3
+        if protocol.is_ballot(sort):
+            return 4 if orders == 1 or sort == next(filter(protocol.is_ballot, elements)) else 3
         may_lie = sort in protocol.counted and protocol.sets_of_liars(sort)
         return 4 if is_alone or may_lie else 3 if sort in nodes else 2
 
-    tiny = {x.name: 3 if s.is_ordered(x) or is_alone else 2 for x in sorts}
+    tiny = {x.name: 3 if protocol.is_ballot(x) or is_alone else 2 for x in sorts}
     # A constant such as `none` often names an element that the protocol sets aside.
     named = constants if len(elements) > 1 else set()
     usual = {x.name: max(usual_size(x), 3 * (x in named)) for x in sorts}
-    made = [InstanceSizes(tiny), InstanceSizes(usual)]
-    return made[: 1 + (tiny != usual)]
+    made = [InstanceSizes(tiny), InstanceSizes(usual, ballots=3 + _has_table(protocol))]
+    return list(made[: 1 + (made[0] != made[1])])
 
 
 def next_larger_sizes(
@@ -57,6 +59,8 @@ def next_larger_sizes(
     lengths, more = max(x.lengths for x in known), max(x.more_integers for x in known)
     if any(x.is_index for x in protocol.kinds.stored) and lengths < MAX_LENGTH:
         yield usual._replace(lengths=lengths + 1)
+    if _has_table(protocol) and (ballots := max(x.ballots for x in known)) < MAX_SIZE:
+        yield usual._replace(ballots=ballots + 1)
     if protocol.kinds.stored and more < 2:
         yield usual._replace(more_integers=more + 2)
     for name in usual.sizes:
@@ -70,7 +74,19 @@ def larger_in_all_sorts(bounds: InstanceSizes, protocol: GeneralisedProtocol) ->
     sizes = {
         name: size + (2 < size < 5 and name not in kept) for name, size in bounds.sizes.items()
     }
-    return InstanceSizes(sizes, bounds.more_integers + 1, bounds.lengths + 1)
+    ballots = bounds.ballots + _has_table(protocol)
+    return InstanceSizes(sizes, bounds.more_integers + 1, bounds.lengths + 1, ballots)
+
+
+def with_more_ballots(bounds: InstanceSizes, sorts: Sequence[VariableSort]) -> InstanceSizes:
+    """Return the instance with two more values of some ordered sorts, and as many nodes."""
+    names = set(map(str, sorts))
+    return InstanceSizes(
+        {name: size + 2 * (name in names) for name, size in bounds.sizes.items()},
+        bounds.more_integers + 2 * any(isinstance(x, IntKind) and not x.is_index for x in sorts),
+        bounds.lengths,
+        bounds.ballots + 2 * any(isinstance(x, WholeValues) for x in sorts),
+    )
 
 
 def next_smaller_sizes(bounds: InstanceSizes) -> Iterator[InstanceSizes]:
@@ -83,6 +99,10 @@ def next_smaller_sizes(bounds: InstanceSizes) -> Iterator[InstanceSizes]:
 def sizes_from_solver_model(bounds: InstanceSizes, sizes: Mapping[str, int]) -> InstanceSizes:
     """Return the instance with the sizes of a solver's model, as far as they can be searched."""
     return bounds._replace(sizes={x: min(sizes.get(x, 1), MAX_SIZE) for x in bounds.sizes})
+
+
+def _has_table(protocol: GeneralisedProtocol) -> bool:
+    return any(map(is_ordered, protocol.wholes.values()))
 
 
 def _used_sorts(spec: n.Spec) -> list[s.ElementSort | s.SubsetSort]:

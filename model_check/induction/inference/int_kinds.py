@@ -10,7 +10,7 @@ Inference" (ICSE 1997).
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterable, Mapping
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 
 from ....spec.lang.classes import dataclass
 from ...ir import nodes as n
@@ -27,7 +27,8 @@ MAX_OFFSET = 10
 @dataclass(frozen=True, slots=True)
 class IntKind(s.IntSort):
     """One kind of ints. ``low`` is the least that the text mentions, and ``high`` shows enough of
-    them; for an index it is added to the greatest length. ``offsets`` are added to them."""
+    them; for an index it is added to the greatest length. ``offsets`` are added to them: literals,
+    and constants by name."""
 
     number: int
     low: int
@@ -35,7 +36,7 @@ class IntKind(s.IntSort):
     is_index: bool
     is_stored: bool
     counted: s.ElementSort | None
-    offsets: tuple[str, ...]
+    offsets: tuple[int | str, ...]
 
 
 class Shape:
@@ -77,18 +78,34 @@ def is_count(e: n.Expr) -> bool:
 
 
 class IntKinds:
-    """The kinds of an inlined specification. ``stored`` are those that occur in its state."""
+    """The kinds of an inlined specification. ``stored`` are those that occur in its state, and
+    ``stored_apart`` those that also occur outside the values of the sorts ``wholes``."""
 
-    def __init__(self, spec: n.Spec) -> None:
+    def __init__(self, spec: n.Spec, wholes: Collection[s.Sort] = ()) -> None:
         self._declared: defaultdict[Hashable, Shape] = defaultdict(Shape)
         self._counts: dict[int, tuple[n.Expr, Shape]] = {}
         self._named = 0
+        self._constants = [name for name, _ in spec.constants]
         for body in (x.body for xs in ((spec.init,), spec.actions, spec.properties) for x in xs):
             self._visit_block(body, defaultdict(Shape))
-        shapes = [x for f in spec.fields for x in self._int_shapes(f.sort, self.of_field(f.name))]
+
+        def stored_parts(unopened: Collection[s.Sort]) -> list[tuple[s.Sort, Shape]]:
+            roots = [(f.sort, self.of_field(f.name)) for f in spec.fields]
+            return [x for root in roots for x in self._parts_within(*root, unopened)]
+
+        for sort, shape in stored_parts(wholes):
+            if sort in wholes:
+                self.of_whole(sort).unify(shape)
+        shapes = [shape for sort, shape in stored_parts(()) if sort == s.INT]
         for shape in shapes:
             shape.root.facts.add(("stored", True))
         self.stored = list(dict.fromkeys(map(self.kind_of, shapes)))
+        apart = {self.kind_of(shape) for sort, shape in stored_parts(wholes) if sort == s.INT}
+        self.stored_apart = [x for x in self.stored if x in apart]
+
+    def of_whole(self, sort: s.Sort) -> Shape:
+        """Return the shape of the values of a sort that is kept whole."""
+        return self._declared[sort]
 
     def of_field(self, name: str, record: str = "") -> Shape:
         """Return the shape of a field of the state or of a record, or that of a constant."""
@@ -102,7 +119,12 @@ class IntKinds:
             return [(x, self.of_field(name, sort.name)) for name, x in sort.fields]
         return [(x, shape.part(i)) for i, x in enumerate(sort.items)]
 
-    def _int_shapes(self, sort: s.Sort, shape: Shape) -> list[Shape]:
+    def _parts_within(
+        self, sort: s.Sort, shape: Shape, unopened: Collection[s.Sort]
+    ) -> Iterator[tuple[s.Sort, Shape]]:
+        yield sort, shape
+        if sort in unopened:
+            return
         parts: list[tuple[s.Sort, Shape]]
         match sort:
             case s.RecordSort() | s.TupleSort():
@@ -118,18 +140,21 @@ class IntKinds:
             case s.SeqSort():
                 parts = [(s.INT, shape.part(INDEX)), (sort.of, shape.part(ELEMENT))]
             case _:
-                return [shape] if sort == s.INT else []
-        return [x for part in parts for x in self._int_shapes(*part)]
+                parts = []
+        for part in parts:
+            yield from self._parts_within(*part, unopened)
 
     def kind_of(self, shape: Shape) -> IntKind:
         """Return the kind of an int."""
         root = shape.root
         if root.kind is None:
             literals = [x for k, x in root.facts if k == "literal" and isinstance(x, int)]
-            offsets = sorted(str(x) for k, x in root.facts if k == "offset")
+            added = [x for k, x in root.facts if k == "offset"]
+            offsets: list[int | str] = [*sorted(x for x in added if isinstance(x, int))]
+            offsets += [x for x in self._constants if x in added]
             counted = [x for _, x in root.facts if isinstance(x, s.ElementSort)]
             is_index = ("part", INDEX) in root.facts
-            steps = [min(int(x), MAX_OFFSET) if x.isdigit() else 2 for x in offsets]
+            steps = [min(x, MAX_OFFSET) if isinstance(x, int) else 2 for x in offsets]
             high = max(3, min(max([0, *literals]), MAX_LITERAL) + 1, *(x + 2 for x in steps))
             self._named += 1
             root.kind = IntKind(
@@ -209,7 +234,7 @@ class IntKinds:
             case n.Add(right=n.Literal(int(k))) | n.Sub(right=n.Literal(int(k))):
                 return parts[0].unify(Shape(("offset", abs(k))))
             case n.Add(right=n.Constant(name)) | n.Sub(right=n.Constant(name)):
-                return Shape(("offset", f"self.{name}")).unify(*parts)
+                return Shape(("offset", name)).unify(*parts)
             case n.Eq() | n.Lt() | n.Le() | n.IsSubset():
                 Shape().unify(*parts)
             case n.Binary() | n.Some() | n.Unwrap() | n.Cast() | n.ClassFilter():

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
-from ...ir.sorts import IntSort, Sort
+from ...ir.sorts import IntSort
 from .predicates import Predicate
+from .whole_values import VariableSort
 
 __all__ = ["RELATIONS", "Claim", "Lemma", "Literal", "VariableComparison"]
 
@@ -34,12 +37,20 @@ class VariableComparison(NamedTuple):
     right: int
 
 
-class Lemma(NamedTuple):
+@dataclass(frozen=True)
+class Lemma:
     """Says that no values of variables of these sorts satisfy all literals and constraints."""
 
-    sorts: tuple[Sort, ...]
+    sorts: tuple[VariableSort, ...]
     literals: tuple[Literal, ...]
     constraints: tuple[VariableComparison, ...]
+
+    def __hash__(self) -> int:
+        return self._hash
+
+    @cached_property
+    def _hash(self) -> int:
+        return hash((self.literals, self.constraints))
 
     @staticmethod
     def never(p: Predicate) -> Lemma:

@@ -7,6 +7,7 @@ edit of the protocol needs no invalidation, and nothing that is stored is execut
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import lru_cache
 from itertools import product
 
 from ....spec.lang.proof import Proof
@@ -16,6 +17,8 @@ from .lemma import RELATIONS, Lemma, Literal, VariableComparison
 from .lemma_source import is_expressible_in_python
 from .predicates import Predicate
 from .sample_store import MAX_VARIABLES
+from .term_source import format_term
+from .terms import alpha_normalise
 
 __all__ = ["LemmaCache", "StoredLemma", "restore_lemmas"]
 
@@ -37,10 +40,15 @@ class LemmaCache:
     def write(self, lemmas: Iterable[tuple[Lemma, int]]) -> None:
         """Replace them by some lemmas with their tiers."""
         made: list[StoredLemma] = [
-            (tier, [(p.text, xs, value) for p, xs, value in x.literals], [*x.constraints])
+            (tier, [(_key_of(p), xs, value) for p, xs, value in x.literals], [*x.constraints])
             for x, tier in lemmas
         ]
         self._kept.put(self._name, made)
+
+
+@lru_cache(maxsize=4096)
+def _key_of(p: Predicate) -> str:
+    return format_term(alpha_normalise(p.formula))
 
 
 def restore_lemmas(
@@ -54,7 +62,7 @@ def restore_lemmas(
             [
                 Literal(p, xs, value)
                 for p in predicates
-                if p.text == text and len(p.sorts) == len(xs)
+                if _key_of(p) == text and len(p.sorts) == len(xs)
             ]
             for text, xs, value in literals
         ]

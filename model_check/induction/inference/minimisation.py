@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 import math
-import time
 from collections.abc import Collection, Mapping, Sequence
 from itertools import product
 
 from .consecution import ConsecutionChecker
 from .lemma import Claim, Lemma
+from .predicates import Role
 
-__all__ = ["drop_redundant_lemmas", "fewest_hypotheses"]
+__all__ = [
+    "drop_redundant_lemmas",
+    "ease_of_use",
+    "fewest_hypotheses",
+    "without_needless_hypotheses",
+]
 
 
 def _complex_first(claim: Claim) -> float:
@@ -21,13 +26,14 @@ def drop_redundant_lemmas(
     checkers: Collection[ConsecutionChecker],
     goals: Sequence[Claim],
     claims: dict[Claim, int],
-    cpu_s: float,
+    work: int,
 ) -> dict[Claim, int]:
     """Return inductive claims without the inferred lemmas that the goals do not need, as far as
-    some processor time allows."""
-    until_s = time.process_time() + cpu_s
+    some work allows."""
+    meter = next(iter(checkers)).instance.meter
+    until = meter.spent + work
     for lemma in sorted((x for x in claims if isinstance(x, Lemma)), key=_complex_first):
-        if lemma in claims and time.process_time() < until_s:
+        if lemma in claims and meter.spent < until:
             others = {x: tier for x, tier in claims.items() if x != lemma}
             if (rest := _largest_inductive_subset(checkers, goals, others)) is not None:
                 claims = rest
@@ -50,14 +56,38 @@ def _largest_inductive_subset(
 
 
 def fewest_hypotheses(
+    checkers: Collection[ConsecutionChecker], claim: Claim, action: str, usable: Sequence[Claim]
+) -> list[Claim]:
+    """Return few hypotheses under which an action preserves a claim. Each
+    counterexample adds the first of the ``usable`` ones that excludes it."""
+    kept: list[Claim] = [claim] if claim in usable else []
+    first = next(iter(checkers))
+    for checker in checkers:
+        while (found := checker.violated_hypotheses(claim, action, kept, usable)) is not None:
+            if (needed := next(found, None)) is None:  # the solver gave up on it before
+                return list(usable)
+            kept.append(needed)
+        if checker is first:
+            kept = without_needless_hypotheses([first], claim, action, kept)
+    return kept
+
+
+def without_needless_hypotheses(
     checkers: Collection[ConsecutionChecker], claim: Claim, action: str, used: Sequence[Claim]
 ) -> list[Claim]:
-    """Return a minimal subset of the hypotheses under which an action preserves a claim."""
-    kept = dict.fromkeys(used)
-    for x in sorted(used, key=_complex_first):
-        rest = dict.fromkeys(y for y in kept if y != x)
-        if x != claim and not any(
-            checker.find_counterexample(claim, rest, only_action=action) for checker in checkers
-        ):
+    """Drop each hypothesis without which an action still preserves a claim in all instances."""
+    kept = list(used)
+    for x in (x for x in reversed(used) if x != claim):
+        rest = [y for y in kept if y != x]
+        if all(c.violated_hypotheses(claim, action, rest, ()) is None for c in checkers):
             kept = rest
-    return list(kept)
+    return kept
+
+
+def ease_of_use(claim: Claim) -> tuple[bool, int]:
+    """Order hypotheses by what they cost the prover. One that says that something exists gives the
+    solver new terms, and with them more instances."""
+    if not isinstance(claim, Lemma):
+        return False, 0
+    creates = any(not x.value and x.predicate.role is Role.CONCLUSION for x in claim.literals)
+    return creates, claim.complexity

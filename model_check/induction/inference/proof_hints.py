@@ -12,7 +12,8 @@ from .finiteness import maximum_lemmas
 from .instance_encoding import DEFINED
 from .lemma import Claim, Lemma
 from .lemma_source import LemmaWriter
-from .minimisation import fewest_hypotheses
+from .minimisation import ease_of_use, fewest_hypotheses, without_needless_hypotheses
+from .predicates import Role
 from .proof_source import ProofSource
 from .search import LemmaSearch
 from .starting_proof import hints_with_own_invariants
@@ -29,10 +30,17 @@ def add_inferred_lemmas(
     writer = LemmaWriter({*dir(conditions.proof.protocol), *fields})
     lemmas = sorted(search.lemmas, key=lambda x: x.complexity)
     written = {x: writer.lemma_to_source(x) for x in lemmas}
-    finite = [writer.lemma_to_source(x) for x in maximum_lemmas(conditions.spec)] if hard else []
+    maxima = maximum_lemmas(conditions.spec) if hard or search.fewest else []
+    finite = [writer.lemma_to_source(x) for x in maxima]
     partial = {x for x, p in given.items() if x in search.claims and walk.may_raise_error(p.value)}
     bounds = {*map(Lemma.never, search.vocabulary.never_true)}
-    defining = search.hypotheses_used_for(DEFINED)
+
+    def used_for(claim: Claim) -> list[Claim]:
+        if not search.fewest:
+            return search.hypotheses_used_for(claim)
+        return [x for (own, _), used in search.fewest.items() if own == claim for x in used]
+
+    defining = used_for(DEFINED)
 
     def name_of(claim: Claim) -> str:
         return claim if isinstance(claim, str) else written[claim].name
@@ -47,7 +55,7 @@ def add_inferred_lemmas(
 
     dropped = [*source.dropped, *(x for x in given if x not in search.claims)]
     claims = [x for x in dict.fromkeys((*search.goals, *search.claims)) if x != DEFINED]
-    support = {name_of(x): names_of(search.hypotheses_used_for(x)) for x in claims}
+    support = {name_of(x): names_of(used_for(x)) for x in claims}
     hints = hints_with_own_invariants(source.start, conditions, dropped)
     hints = {name: used for name, used in hints.items() if name in search.proved}
     hints |= {
@@ -59,12 +67,28 @@ def add_inferred_lemmas(
     }
     for claim in claims:
         for action, used in search.hypotheses_by_action(claim).items():
-            if (name := f"{action}/{name_of(claim)}") in hard:
-                some = [x for x in search.claims if x in used]
+            name, fewest = f"{action}/{name_of(claim)}", search.fewest.get((claim, action))
+            some = sorted((x for x in search.claims if x in used), key=ease_of_use)
+            if name in hard and fewest:
+                least = without_needless_hypotheses(search.checkers, claim, action, fewest)
+                # If few are needless, it may rather need a lemma that these instances do not.
+                chosen = least if 4 * len(least) <= 3 * len(fewest) else [*fewest, *some]
+                hints[name] = (*names_of(chosen), *(x.name for x in finite))
+            elif name in hard:
                 hints[name] = names_of(fewest_hypotheses(search.checkers, claim, action, some))
                 hints[name] += tuple(x.name for x in finite)
+            elif fewest and finite and _assumes_quorum(claim):
+                hints[name] = (*names_of(fewest), *(x.name for x in finite))
+            elif fewest and action and names_of(fewest) != support[name_of(claim)]:
+                hints[name] = names_of(fewest)
     return replace(
         source, lemmas=[*written.values(), *finite], support=support, dropped=dropped, hard=hints
+    )
+
+
+def _assumes_quorum(claim: Claim) -> bool:
+    return isinstance(claim, Lemma) and any(
+        x.predicate.role is Role.PREMISE for x in claim.literals
     )
 
 

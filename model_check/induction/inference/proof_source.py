@@ -27,15 +27,15 @@ from ....spec.lang.restriction import (
 from ....spec.lang.values import Sort
 from ..bounded.finite_instance import adapt_model_to_proof
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
-from .lemma_source import WIDTH, LemmaSource, format_helper_method
+from .lemma_source import LemmaSource, format_helper_method
 from .starting_proof import StartingProof
+from .term_source import WIDTH
 
 __all__ = ["ProofSource", "import_lines"]
 
 LANGUAGE = "ballotproof.spec.lang"
 LANGUAGE_NAMES = {"action": action, "invariant": invariant}
 
-UNNARROWED = re.compile(r"\][\w.]* is (not )?None")
 MYPY_NOTE = [
     "# mypy does not narrow `self.field[key] is not None`; the proof shows each use to be defined.",
     '# mypy: disable-error-code="arg-type, index, misc, operator, union-attr"',
@@ -71,7 +71,7 @@ class ProofSource:
 
     def method_lines(self) -> list[str]:
         """Format the lemmas and then their helpers as the body of a class."""
-        methods = [self.history] if self.history else []
+        methods = [*(x.lines for x in self.start.overrides), *[self.history] * bool(self.history)]
         for lemma in self.lemmas:
             users = ", ".join(self.properties_depending_on(lemma.name))
             methods.append(lemma.method_lines(f"Needed to preserve {users}." if users else ""))
@@ -102,7 +102,9 @@ class ProofSource:
         """The proof that :meth:`format_proof_file` defines."""
         start = self.start.proof
         text = "\n".join(self.format_lemma_class()) + "\n"
-        module = load_source_as_module(text, {**LANGUAGE_NAMES, **self._classes_in_scope})
+        module = load_source_as_module(
+            text, {**self.start.scope, **LANGUAGE_NAMES, **self._classes_in_scope}
+        )
         hints = {
             cell: tuple(x for x in used if x.removesuffix("'") not in self.dropped)
             for cell, used in start.lemmas.items()
@@ -141,10 +143,17 @@ class ProofSource:
             f'"""Why {of.__name__} is safe: lemmas that `ballotproof prove --auto` inferred.\n\n'
             '`ballotproof prove` checks this file without searching.\n"""'
         )
-        note = MYPY_NOTE if any(map(UNNARROWED.search, body)) else []
+        note = MYPY_NOTE if self.history or any(map(_tests_entry_for_none, self.lemmas)) else []
         head = [doc, "", *note, "from __future__ import annotations", ""]
         return "\n".join(
-            [*head, *import_lines(body, self._classes_in_scope, ()), "", "", *body, ""]
+            [
+                *head,
+                *import_lines(body, self._classes_in_scope, (), self.start.imported_names),
+                "",
+                "",
+                *body,
+                "",
+            ]
         )
 
     def _format_proof_declaration(self) -> Iterator[str]:
@@ -184,6 +193,11 @@ class ProofSource:
         for name, value in {**given, "network": network, **rest}.items():
             if value:
                 yield from _format_wrapped_argument(f"{name}=", value, 16)
+
+
+def _tests_entry_for_none(lemma: LemmaSource) -> bool:
+    tests = (x for x in lemma.subterms if x.kind == "compare" and x.label in ("is", "is not"))
+    return any(x.labels("item") for x in tests)
 
 
 def _format_tla_import_limitations(protocol: type, folder: Path, *, is_proved: bool) -> list[str]:
@@ -260,9 +274,13 @@ def _format_wrapped_argument(front: str, value: object, indent: int) -> Iterator
 
 
 def import_lines(
-    text: Iterable[str], classes: Mapping[str, type], defined: Iterable[str]
+    text: Iterable[str],
+    classes: Mapping[str, type],
+    defined: Iterable[str],
+    others: Mapping[str, str] | None = None,
 ) -> list[str]:
-    """Return the imports that some source needs, apart from the names that are ``defined``."""
+    """Return the imports that some source needs, apart from the names that are ``defined``.
+    ``others`` has the modules of further names."""
     code = re.sub(r'(?s)""".*?"""|".*?"', "", "\n".join(text))
     used = set(re.findall(r"(?<![\w.])\w+", code)) - set(defined)
     ours = (
@@ -274,7 +292,11 @@ def import_lines(
         "explicit",
         *LANGUAGE_NAMES,
     )
-    homes = {**dict.fromkeys(ours, LANGUAGE), **{x: c.__module__ for x, c in classes.items()}}
+    homes = {
+        **(others or {}),
+        **dict.fromkeys(ours, LANGUAGE),
+        **{x: c.__module__ for x, c in classes.items()},
+    }
     homes |= dict.fromkeys(
         ("drop_properties", "require_unchanged", "restrict"), f"{LANGUAGE}.restriction"
     )

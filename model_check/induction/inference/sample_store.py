@@ -7,7 +7,6 @@ from functools import cache
 from math import prod
 from typing import NamedTuple
 
-from ...ir.sorts import Sort
 from .bit_parallel import (
     ConeOfInfluence,
     Memory,
@@ -19,6 +18,8 @@ from .bit_parallel import (
 from .instance_encoding import EncodedInstance
 from .lemma import Lemma, VariableComparison
 from .predicates import Predicate
+from .whole_values import VariableSort
+from .work import KERNEL_WORDS
 
 __all__ = ["MAX_VARIABLES", "REACHABLE", "RELAXED", "SampleBlock", "SampleStore"]
 
@@ -68,6 +69,7 @@ class SampleStore:
         """Return samples with their atoms, without keeping them."""
         columns = allocate((self._cone.count + 1) * samples.frames)
         self._cone.write_columns(samples, columns, samples.frames)
+        self.instance.meter.charged += len(self._cone.gates) * samples.frames // KERNEL_WORDS
         return SampleBlock(samples, tier, columns)
 
     def add(self, block: SampleBlock) -> None:
@@ -89,7 +91,7 @@ class SampleStore:
 
     def _lay_out_bindings(
         self,
-        sorts: tuple[Sort, ...],
+        sorts: tuple[VariableSort, ...],
         constraints: tuple[VariableComparison, ...],
         ranged: tuple[int, ...] = (),
     ) -> tuple[Memory, int]:
@@ -108,6 +110,7 @@ class SampleStore:
                 self._atoms[k] = word
         bindings = self.bindings(lemma.sorts, lemma.constraints, tuple(lemma.ranged))
         for samples, _, columns in blocks:
+            self.instance.meter.charged += 2 + bindings[1] * samples.frames // KERNEL_WORDS
             position = kernel("find_state_satisfying_cube")(
                 columns, samples.frames, self.layout, self._atoms, *bindings,
                 self._cube, self._values, seed,

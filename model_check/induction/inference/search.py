@@ -26,39 +26,49 @@ import time
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
+from functools import partial
 from itertools import combinations, product
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
-from ...backends.circuit.circuit import FALSE, Circuit
-from ...backends.circuit.solver import SatAnswer
+from ...backends.circuit.circuit import Circuit
 from ..obligations.proof_obligations import VerificationConditions
 from .bit_parallel import SampledStates
 from .consecution import ConsecutionChecker, Counterexample
+from .envelopes import find_implied_recipients
 from .instance_encoding import DEFINED, EncodedInstance, InstanceSizes
-from .instance_sizes import larger_in_all_sorts
-from .languages import QUORUM_TIERS, TIERS, UNIVERSAL_TIERS
+from .instance_sizes import larger_in_all_sorts, with_more_ballots
+from .languages import CLUSTER_TIERS, QUORUM_TIERS, TIERS, UNIVERSAL_TIERS
 from .lemma import Claim, Lemma
 from .lemma_cache import StoredLemma, restore_lemmas
-from .minimisation import drop_redundant_lemmas
+from .minimisation import drop_redundant_lemmas, ease_of_use, fewest_hypotheses
+from .novelty import NoveltySearch
+from .possibility import derive_possibilities
 from .predicates import Predicate, Role, Stage
 from .sample_store import REACHABLE, RELAXED, SampleBlock, SampleStore
 from .separation import SeparatingLemmaFinder
 from .simulation import BitParallelWalker, RandomWalkBatch
 from .vocabulary import PredicateVocabulary
+from .work import MILLION, WorkMeter
 
 __all__ = ["LemmaSearch", "RandomWalkViolationError", "SearchLimits", "SearchPausedError"]
 
-GRACE_S = 1.0
+GRACE_S = 3.0
 """The time for finding a counterexample to show, after the search has stopped."""
 
-MINIMISING_S = TRIAL_S = 6.0
+MINIMISING = TRIAL = 6 * MILLION
+"""The work for dropping redundant lemmas, and for an attempt that seldom pays."""
+
+CONFLICTS = 1_500
+"""The limit for a query in any instance but the first, until the prover has failed."""
+
 MANY_COUNTEREXAMPLES = 150
 SMALL_INSTANCE = 30_000
 WIDE_TIER = 4
 """A search that needs this tier seldom succeeds, so its turn soon ends."""
 
-WALK_LENGTH = 48
+WALK_LENGTH, NOVELTY_ROUNDS = 48, 12
 FEW_LEMMAS = 10
 """A search that has proposed more lemmas than this takes more care to refute them."""
 
@@ -91,7 +101,7 @@ class LemmaSearch:
     """The search for one proof. Its invariants ``optional`` are dropped if they cannot be kept.
 
     ``claims`` has the tier of each hypothesis, and ``obstacle`` is the last CTI of a goal.
-    The search pauses when ``time.process_time()`` has passed ``pause_at_s``.
+    The search pauses when its ``meter`` has passed ``pause_at``.
     """
 
     def __init__(
@@ -102,33 +112,40 @@ class LemmaSearch:
         report: Callable[[str], None] = lambda _: None,
         *,
         exact: bool = False,
+        whole: bool = True,
         other_order: bool = False,
         earlier: Sequence[StoredLemma] = (),
     ) -> None:
         self.conditions, self.limits, self.report = conditions, limits, report
-        self.vocabulary = PredicateVocabulary(conditions, exact=exact)
+        self.vocabulary = PredicateVocabulary(conditions, exact=exact, whole=whole)
         self.claims: dict[Claim, int] = dict.fromkeys(conditions.invariants_by_name, REACHABLE)
         names = [p.name for p in (*conditions.invariants, *conditions.steps)]
         self.goals: list[Claim] = [*(x for x in names if x not in optional), DEFINED]
         self.obstacle: Counterexample | None = None
+        self.on_counterexample: Callable[[Counterexample], None] = lambda _: None
         self.walks: dict[EncodedInstance, RandomWalkBatch] = {}
         self.counterexamples = self.proposed = 0
-        self.pause_at_s = math.inf
+        self.meter, self.pause_at = WorkMeter(), math.inf
         self.proved: Mapping[str, frozenset[Claim]] = {}
         self._simulators: dict[EncodedInstance, BitParallelWalker] = {}
         self._checkers: dict[EncodedInstance, ConsecutionChecker] = {}
+        self._explorers: dict[tuple[SampleStore, int], NoveltySearch] = {}
         self._earlier = earlier
         self._stores: list[SampleStore] = []
         self._predicates: list[Predicate] = []
-        self._stages = 0
+        self._stages, self._may_ignore_recipients = 0, not other_order
         self._avoided: frozenset[Predicate] = frozenset()
         self._shrunk: set[str] = set()
         protocol = self.vocabulary.protocol
         has_quorums = bool(protocol.subsets or protocol.weighted)
         self._languages = TIERS if has_quorums == other_order else QUORUM_TIERS
+        if has_quorums and not other_order and hasattr(conditions.proof.of, "node_class"):
+            self._languages = CLUSTER_TIERS
         self._tiers: list[list[SeparatingLemmaFinder]] = []
         self._local: set[Claim] = set()
         self._failures: Counter[Claim] = Counter()
+        self.fewest: dict[tuple[Claim, str], list[Claim]] = {}
+        """The minimal hypotheses of each claim and action, if the last run has found them."""
         self._spare: dict[Claim, int] = {}
 
     @property
@@ -161,7 +178,7 @@ class LemmaSearch:
         self.report(f"sampling states of {sizes or 'the protocol'}")
         circuit = Circuit()
         circuit.deadline_s = self.limits.deadline_s
-        instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit)
+        instance = EncodedInstance(self.conditions, self.vocabulary, bounds, circuit, self.meter)
         simulator = BitParallelWalker(instance, self.limits.seed)
         walks = simulator.walk_from_initial_states(self._groups, WALK_LENGTH, instance.admissible)
         if not walks.samples.present:
@@ -174,7 +191,9 @@ class LemmaSearch:
             self.claims.pop(claim, None)
         self.walks[instance], self._simulators[instance] = walks, simulator
         if instance.size <= most:
-            self._checkers[instance] = ConsecutionChecker(instance, self.proved)
+            checker = ConsecutionChecker(instance, self.proved)
+            checker.conflict_limit = CONFLICTS if self._checkers else None
+            self._checkers[instance] = checker
         if self._stores:
             self._open_store(instance)
 
@@ -184,17 +203,25 @@ class LemmaSearch:
         before, known = dict(self.claims), self.instances
         self.encode_and_sample_instance(bounds)
         for instance in self.instances[len(known) :]:
-            deadline_s = self.limits.deadline_s
-            instance.circuit.deadline_s = min(deadline_s or math.inf, time.monotonic() + TRIAL_S)
+            instance.circuit.on_limit_check = partial(self._stop_after, self.meter.spent + TRIAL)
             try:
                 is_needed = self.find_counterexample() is not None
-            except TimeoutError:
+            except SearchPausedError:
                 is_needed = False
-            instance.circuit.deadline_s = deadline_s
+            instance.circuit.on_limit_check = None
             if is_needed:
                 return True
             del self._checkers[instance]
         return before != self.claims
+
+    def is_refuted_by_harder_queries(self) -> bool:
+        """Return whether a query that the SAT solver gave up has a counterexample after all."""
+        reopened = [checker.insist() for checker in self.checkers]
+        return any(reopened) and self.find_counterexample() is not None
+
+    def _stop_after(self, work: float) -> None:
+        if self.meter.spent > work:
+            raise SearchPausedError
 
     @property
     def _groups(self) -> int:
@@ -202,7 +229,7 @@ class LemmaSearch:
 
     def _open_store(self, instance: EncodedInstance) -> None:
         self._stores.append(store := SampleStore(instance, self._predicates))
-        if self._languages is QUORUM_TIERS:
+        if self._languages[0][0].is_local:
             walks = self._simulators[instance].walk_from_initial_states(
                 self._groups, WALK_LENGTH, instance.without_intersection
             )
@@ -218,10 +245,9 @@ class LemmaSearch:
                 "no small instance satisfies the assumptions and has an initial state"
             )
         tiers = max(3, len(self._tiers))
-        self.claims, self._spare = self.claims | self._spare, {}
+        self.claims, self._spare, self.fewest = self.claims | self._spare, {}, {}
         while cti := self.find_counterexample():
-            if self._tiers and time.process_time() > self.pause_at_s:
-                raise SearchPausedError
+            self._stop_after(self.pause_at if self._tiers else math.inf)
             self.counterexamples += 1
             self.report(f"{len(self.lemmas)} lemmas after {self.counterexamples} counterexamples")
             if self.counterexamples % MANY_COUNTEREXAMPLES == 0 or len(self._tiers) > tiers:
@@ -229,9 +255,10 @@ class LemmaSearch:
                 when_hard()
             if cti.claim in self.goals:
                 self.obstacle = cti
+            self.on_counterexample(cti)
             if not self._block_cti_or_drop_claim(cti) and not self._open_tier():
                 return False
-        if self._add_degenerate_instance() or self._is_refuted_by_longer_sequences():
+        if self._add_degenerate_instance() or self._is_refuted_by_larger_instance():
             return self.run(when_hard)
         self.obstacle = None
         self._drop_redundant_lemmas()
@@ -307,19 +334,16 @@ class LemmaSearch:
                         return cti
         return None
 
-    def find_final_cti_to_report(self) -> Counterexample | None:
-        """End the search, and return a CTI that the lemmas do not exclude and a model can express.
-        If none is found quickly, return the last one of a goal."""
-        deadline_s = time.monotonic() + GRACE_S
-        with suppress(TimeoutError, KeyboardInterrupt):
-            for instance in self.instances:
-                self._checkers[instance].restrict_to_distinct_quorums(deadline_s)
-            if cti := self.find_counterexample():
-                return cti
-        cti = self.obstacle
-        with suppress(TimeoutError):
-            return cti if cti and cti.instance.has_distinct_quorums(cti.before) else None
-        return None
+    def extend_deadline(self) -> None:
+        """End the search, but leave time to find a counterexample to show."""
+        for instance in self.walks:
+            instance.circuit.deadline_s = time.monotonic() + GRACE_S
+            instance.circuit.on_limit_check = None
+
+    @property
+    def is_unpromising(self) -> bool:
+        """Whether the search has come to the wide tiers, in which it seldom succeeds."""
+        return len(self._tiers) > WIDE_TIER
 
     def _block_cti_or_drop_claim(self, cti: Counterexample) -> bool:
         """Add a lemma against a CTI, or give up the claim that it violates. Return False if the
@@ -354,27 +378,45 @@ class LemmaSearch:
         self.proposed += 1
         if self.proposed == 2 * FEW_LEMMAS:
             self._add_larger_instance()
-        if self.proposed % (4 * FEW_LEMMAS) == 3 * FEW_LEMMAS:
-            self._sample_rare_states(max(self._stores[:2], key=lambda x: x.instance.size))
+        if self.proposed % (3 * FEW_LEMMAS) == FEW_LEMMAS:
+            self._sample_rare_states()
         return True
 
     def _add_larger_instance(self) -> None:
         """Refute the lemmas that hold only because there are few nodes, ballots or entries."""
         last = max(self.instances, key=lambda x: x.size)
-        if last.size < SMALL_INSTANCE:
+        if last.size < SMALL_INSTANCE // 2:
             larger = larger_in_all_sorts(last.bounds, last.protocol)
             with suppress(Unsupported):
                 most = SMALL_INSTANCE // 2 if last.size < SMALL_INSTANCE // 5 else 0
                 self.encode_and_sample_instance(larger, most=most)
-
-    def _is_refuted_by_longer_sequences(self) -> bool:
-        """Try three entries before the prover does, which is slow to fail on sequences."""
-        last = max(self.instances, key=lambda x: x.size)
-        is_new = self.conditions.uses_sequences and all(x.bounds.lengths < 3 for x in self.walks)
-        if is_new and last.size < SMALL_INSTANCE // 5:
+        elif (first := self.instances[0]).size < SMALL_INSTANCE // 3:
+            ballots = [*filter(first.protocol.is_ballot, self.vocabulary.sorts)]
             with suppress(Unsupported):
-                return self.is_refuted_by_instance(last.bounds._replace(lengths=3))
+                self.encode_and_sample_instance(with_more_ballots(first.bounds, ballots))
+
+    def _is_refuted_by_larger_instance(self) -> bool:
+        """Try more entries, nodes and ballots before the prover does, which is slow to fail."""
+        first, last = self.instances[0], max(self.instances, key=lambda x: x.size)
+        wanted = []
+        if self.conditions.uses_sequences and all(x.bounds.lengths < 3 for x in self.walks):
+            wanted += [last.bounds._replace(lengths=3)] * (last.size < SMALL_INSTANCE // 5)
+        if self.proposed > FEW_LEMMAS and last.size < SMALL_INSTANCE // 5:
+            # Among three nodes, a sender and its recipient are a majority already.
+            counted = {x.name: 4 for x in last.protocol.counted if last.bounds.sizes[x.name] == 3}
+            wanted.append(last.bounds._replace(sizes={**last.bounds.sizes, **counted}))
+        if self.proposed > FEW_LEMMAS and first.size < SMALL_INSTANCE // 3:
+            wanted.append(self._with_more_ballots(first))
+        for bounds in (x for x in wanted if all(x != y.bounds for y in self.walks)):
+            with suppress(Unsupported):
+                if self.is_refuted_by_instance(bounds):
+                    return True
         return False
+
+    def _with_more_ballots(self, instance: EncodedInstance) -> InstanceSizes:
+        """Enlarge the orders of which some lemma names three values, and so may use up all."""
+        sorts = {x for lemma in self.lemmas for x in lemma.sorts if lemma.sorts.count(x) > 2}
+        return with_more_ballots(instance.bounds, [*filter(instance.protocol.is_ballot, sorts)])
 
     def _add_degenerate_instance(self) -> bool:
         """Add the instance with one element of a sort of which a lemma may need "another one"."""
@@ -393,18 +435,19 @@ class LemmaSearch:
                     return True
         return False
 
-    def _sample_rare_states(self, store: SampleStore) -> None:
-        """Walk on from samples with random facts, which gives a rare fact as many walks as any."""
-        simulator = self._simulators[store.instance]
+    def _sample_rare_states(self) -> None:
+        """Continue the search for novel states in the first instances."""
         facts = [p for p in self._predicates if p.clauses and p.stage is Stage.BASIC]
-        for tier in (REACHABLE, RELAXED) * 9 if facts else ():
-            cubes = [Lemma.never(simulator.random.choice(facts)) for _ in range(64)]
-            self._walk_from_violations(
-                store, cubes, [x for x in store.blocks if x.tier == tier], keep=True
-            )
+        for store, tier in product(self._stores[:3], (RELAXED, REACHABLE)):
+            if first := next((x.samples for x in store.blocks if x.tier == tier), None):
+                if (store, tier) not in self._explorers:
+                    walker = self._simulators[store.instance]
+                    self._explorers[store, tier] = NoveltySearch(walker, facts, first)
+                for samples in self._explorers[store, tier].explore(NOVELTY_ROUNDS):
+                    self._learn(store, samples, tier, keep=True)
 
     def _walk_from_violations(
-        self, store: SampleStore, cubes: Sequence[Lemma], blocks: list[SampleBlock], *, keep: bool
+        self, store: SampleStore, cubes: Sequence[Lemma], blocks: list[SampleBlock]
     ) -> None:
         simulator, starts = self._simulators[store.instance], []
         for cube in cubes:
@@ -413,7 +456,7 @@ class LemmaSearch:
                 starts.append(start)
         if starts:
             samples = simulator.walk_from_samples(starts, WALK_LENGTH // 2)
-            self._learn(store, samples, min(x.tier for x in blocks), keep=keep)
+            self._learn(store, samples, min(x.tier for x in blocks))
 
     def _find_lemma(
         self, store: SampleStore, cti: Counterexample, top: int, without: frozenset[Predicate]
@@ -421,7 +464,7 @@ class LemmaSearch:
         """Return the lowest tier that excludes a CTI with its lemma, or the tier above ``top``."""
         for tier in range(top + 1):
             for finder in self._tiers[tier]:
-                if without and finder.language.literals > 3:
+                if without and finder.language.literals > 4:
                     continue
                 if lemma := finder.find_separating_lemma(
                     store, cti.before, without | self._avoided
@@ -454,9 +497,7 @@ class LemmaSearch:
         if lemma in self._local and self._failures[lemma] % 2:
             blocks = [x for x in store.blocks if x.tier == RELAXED]
         parts = combinations(lemma.literals, len(lemma.literals) - 1)
-        self._walk_from_violations(
-            store, [lemma._replace(literals=x) for x in parts] * 10, blocks, keep=False
-        )
+        self._walk_from_violations(store, [replace(lemma, literals=x) for x in parts] * 10, blocks)
         if lemma in self.claims and cti.instance.parameter_inputs:
             constants = [x for x in cti.instance.parameter_inputs if x in cti.before]
             self._learn(
@@ -491,8 +532,15 @@ class LemmaSearch:
         if len(self._tiers) == len(self._languages):
             return False
         languages, known = self._languages[len(self._tiers)], len(self._predicates)
+        if not self._stages and self._may_ignore_recipients:
+            largest = max(self.walks, key=lambda x: x.size)
+            self.vocabulary.ignore_recipients(find_implied_recipients(self.walks[largest]))
         while self._stages <= max(x.stage for x in languages):
             self._add_predicates(self.vocabulary.translate_stage(Stage(self._stages)))
+            if self._stages == Stage.DERIVED:
+                instance = max(self.instances, key=lambda x: x.size)
+                given = self._checkers[instance], self.walks[instance], self._predicates
+                self._add_predicates(self.vocabulary.translate_new(derive_possibilities(*given)))
             self._stages += 1
         bounds = [p for p in self.vocabulary.never_true if p in self._predicates]
         if not self._stores:
@@ -504,11 +552,11 @@ class LemmaSearch:
             for store in self._stores:
                 store.use_predicates(self._predicates)
         usable = [p for p in self._predicates if p not in bounds]
-        given = usable, self.vocabulary.sorts, self._stores, len(self._tiers)
-        self._tiers.append([SeparatingLemmaFinder(*given, x) for x in languages])
+        shared = usable, self.vocabulary.sorts, self._stores, len(self._tiers)
+        self._tiers.append([SeparatingLemmaFinder(*shared, x) for x in languages])
         tier = len(self._tiers) - 1
-        if tier == WIDE_TIER and self.pause_at_s < math.inf:
-            self.pause_at_s = min(self.pause_at_s, time.process_time() + TRIAL_S)
+        if tier == WIDE_TIER and self.pause_at < math.inf:
+            self.pause_at = min(self.pause_at, self.meter.spent + TRIAL)
         for lemma in restore_lemmas(self._earlier, tier, usable):
             if not any(
                 x.find_violation(lemma, x.blocks_of_tier(tier, False)) for x in self._stores
@@ -523,13 +571,10 @@ class LemmaSearch:
     def _add_predicates(self, predicates: Sequence[Predicate]) -> None:
         """Use those predicates that differ from all others, and can raise no error."""
         instance = max(self.instances, key=lambda x: x.size)
-        solver = instance.make_solver(instance.admissible)
         seen = {(p.sorts, *instance.ground_atoms(p).values()) for p in self._predicates}
         for p in predicates:
-            atoms, error = instance.ground_atoms(p).values(), instance.predicate_errors[p]
-            if (p.sorts, *atoms) not in seen and (
-                error == FALSE or solver.solve(error) is SatAnswer.UNSATISFIABLE
-            ):
+            atoms = instance.ground_atoms(p).values()
+            if (p.sorts, *atoms) not in seen and instance.is_always_defined(p):
                 seen.add((p.sorts, *atoms))
                 self._predicates.append(p)
 
@@ -538,5 +583,25 @@ class LemmaSearch:
         self.report(f"minimising {len(self.lemmas)} lemmas")
         self._spare = {x: self.claims[x] for x in self.lemmas}
         needed = list(self._invariants_supporting_goals(self.instances))
+        self.fewest = {}
+        if len(needed) > 2 * FEW_LEMMAS:
+            needed = self._find_fewest_hypotheses()
         claims = {x: tier for x, tier in self.claims.items() if x in needed}
-        self.claims = drop_redundant_lemmas(self.checkers, self.goals, claims, MINIMISING_S)
+        if self.fewest:
+            self.claims = claims
+        else:
+            self.claims = drop_redundant_lemmas(self.checkers, self.goals, claims, MINIMISING)
+
+    def _find_fewest_hypotheses(self) -> list[Claim]:
+        """Give each obligation minimal hypotheses, starting from the goals, and return the claims
+        that this needs. An unsat core of many lemmas has far too many for the prover."""
+        needed = list(self.goals)
+        ranked = sorted(self._invariants_supporting_goals(self.instances), key=ease_of_use)
+        ranked = [x for x in ranked if x in self.claims]
+        for claim in needed:
+            for action in self.hypotheses_by_action(claim):
+                usable = sorted(ranked, key=lambda x: x not in needed)
+                used = fewest_hypotheses(self.checkers, claim, action, usable)
+                self.fewest[claim, action] = used
+                needed += [x for x in used if x not in needed]
+        return needed

@@ -13,16 +13,20 @@ Separators" (PLDI 2020), and the templates are from J. Yao et al., "DistAI" (OSD
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache
+from dataclasses import replace
+from functools import cache, reduce
 from itertools import combinations, product
+from operator import or_
 
-from ...ir.sorts import IntSort, Sort, is_ordered
+from ...ir.sorts import IntSort
 from .bit_parallel import Memory, SampledStates, allocate, kernel, load_kernels, records_to_memory
 from .languages import LemmaLanguage
 from .lemma import Lemma, Literal, VariableComparison
 from .lemma_source import is_expressible_in_python
 from .predicates import Predicate, Role
 from .sample_store import MAX_VARIABLES, SampleBlock, SampleStore
+from .whole_values import VariableSort, WholeValues, is_unbounded
+from .work import CUBE_QUERY, KERNEL_WORDS
 
 __all__ = ["SeparatingLemmaFinder"]
 
@@ -34,11 +38,12 @@ class _TemplateTruthTable:
     """A template with its atoms and the rows found so far. ``tried`` has, for rows of given states,
     the largest number of literals with which there is no cube.
 
-    The first rows are made up for each search, so that a cube has to mention every variable.
+    The first rows are made up for each search, so that a cube has to mention every variable, and
+    a premise if its language needs one.
     """
 
     def __init__(
-        self, sorts: tuple[Sort, ...], predicates: Sequence[Predicate], store: SampleStore
+        self, sorts: tuple[VariableSort, ...], predicates: Sequence[Predicate], store: SampleStore
     ) -> None:
         self.sorts = sorts
         places = {x: [i for i, y in enumerate(sorts) if x == y] for x in sorts}
@@ -48,8 +53,9 @@ class _TemplateTruthTable:
         self.memory = records_to_memory(
             ((store.numbers[p], p.cost, len(xs), *xs) for p, xs in self.atoms), 10
         )
+        self.all_atoms = (1 << len(self.atoms)) - 1
         self.width = (len(self.atoms) + 63) // 64
-        self.rows, self.count = allocate(512), len(sorts)
+        self.rows, self.count = allocate(512), len(sorts) + 1
         self.tried: dict[tuple[bytes, int], int] = {}
         self.atoms_of = cache(
             lambda some: sum(1 << i for i, (p, _) in enumerate(self.atoms) if p in some)
@@ -57,33 +63,41 @@ class _TemplateTruthTable:
         pairs = [(i, j) for i, j in combinations(range(len(sorts)), 2) if sorts[i] == sorts[j]]
         self.ascending = tuple(VariableComparison(i, "<", j) for i, j in pairs)
         self.distinct = tuple(
-            x if is_ordered(sorts[x.left]) else x._replace(relation="!=") for x in self.ascending
+            x if store.instance.protocol.is_ordered(sorts[x.left]) else x._replace(relation="!=")
+            for x in self.ascending
         )
         self.mentions, self.binders = [0] * len(sorts), [0] * len(sorts)
-        self.roles = dict.fromkeys(Role, 0)
+        self.roles, owned = dict.fromkeys(Role, 0), [0] * len(sorts)
+        owners = cache(lambda p: p.owners)
         for i, (p, xs) in enumerate(self.atoms):
             self.roles[p.role] |= 1 << i
             for k, x in enumerate(xs):
                 self.mentions[x] |= 1 << i
+                owned[x] |= (k in owners(p)) << i
                 self.binders[x] |= (
-                    k in p.bound if isinstance(sorts[x], IntSort) else bool(p.clauses)
+                    k in p.bound if is_unbounded(sorts[x]) else bool(p.clauses)
                 ) << i
-        self.greatest_ints = {xs[-1] for x, xs in places.items() if isinstance(x, IntSort)}
+        self.of_other_nodes = [
+            reduce(or_, owned[:i] + owned[i + 1 :], 0) for i, x in enumerate(owned) if x
+        ] or [0]
+        """For each variable that may be a node, the atoms that read the state of another."""
+        self.unbounded = {xs[-1] for x, xs in places.items() if isinstance(x, IntSort)}
+        self.unbounded |= {i for i, x in enumerate(sorts) if isinstance(x, WholeValues)}
 
     def restrict_cube(self, row: bytes, unused: int, language: LemmaLanguage, cube: Memory) -> bool:
         """Write the made-up rows and the masks for a target row; return False if no cube fits.
-        The greatest int of each kind, and each variable of a local lemma, must be in a true
-        fact."""
+        The greatest int of each kind, each whole value, and each variable of a local lemma, must
+        be in a true fact."""
         bits, roles, conclusions = int.from_bytes(row, "little"), self.roles, 0
         if language.is_horn:
             unused |= roles[Role.CONCLUSION] & bits | roles[Role.PREMISE] & ~bits
             conclusions = (roles[Role.CONCLUSION] | roles[Role.FACT]) & ~bits
         cube.view(256, 512)[:] = (unused | conclusions << MAX_ATOMS).to_bytes(512, "little")
         masks = [
-            ~unused
-            & (self.binders[i] & bits if language.is_local or i in self.greatest_ints else x)
+            ~unused & (self.binders[i] & bits if language.is_local or i in self.unbounded else x)
             for i, x in enumerate(self.mentions)
         ]
+        masks.append(~unused & (roles[Role.PREMISE] if language.needs_premise else self.all_atoms))
         if not all(masks):
             return False
         data = b"".join([(bits ^ x).to_bytes(len(row), "little") for x in masks])
@@ -98,19 +112,12 @@ class SeparatingLemmaFinder:
     def __init__(
         self,
         predicates: Sequence[Predicate],
-        sorts: Sequence[Sort],
+        sorts: Sequence[VariableSort],
         stores: Sequence[SampleStore],
         tier: int,
         language: LemmaLanguage,
     ) -> None:
-        self.predicates = sorted(
-            (
-                p
-                for p in predicates
-                if p.stage <= language.stage and not (language.is_local and p.role is Role.PREMISE)
-            ),
-            key=lambda p: p.cost,
-        )
+        self.predicates = sorted(filter(language.has_predicate, predicates), key=lambda p: p.cost)
         self.sorts, self.stores, self.tier, self.language = sorts, stores, tier, language
         self._table = cache(lambda x: _TemplateTruthTable(x, self.predicates, stores[0]))
         self._tables = cache(self._list_tables)
@@ -130,6 +137,8 @@ class SeparatingLemmaFinder:
     ) -> Lemma | None:
         """Return the cheapest lemma that excludes a state, at the first level that has one. A level
         is the largest number of literals, and the number of variables."""
+        if self.language.needs_premise and all(p.role is not Role.PREMISE for p in self.predicates):
+            return None
         samples = SampledStates(store.instance.inputs, 1)
         samples.fill_frame(0, [state])
         block = store.evaluate(samples, self.tier)
@@ -140,8 +149,9 @@ class SeparatingLemmaFinder:
                 store.instance.circuit.check_deadline()
                 if table not in rows:
                     rows[table] = self._state_to_truth_table_rows(table, store, block.columns)
-                unused = table.atoms_of(without)
-                for row in rows[table]:
+                others = table.of_other_nodes if self.language.has_one_node else [0]
+                for row, mask in product(rows[table], others):
+                    unused = table.atoms_of(without) | mask
                     while table.tried.get((row, unused), 0) < literals:
                         lemma = self._find_lemma_excluding_row(table, row, unused, literals, bound)
                         if lemma is None:
@@ -169,6 +179,8 @@ class SeparatingLemmaFinder:
     def _find_lemma_excluding_row(
         self, table: _TemplateTruthTable, row: bytes, unused: int, literals: int, bound: int
     ) -> Lemma | None:
+        meter = self.stores[0].instance.meter
+        meter.charged += CUBE_QUERY
         if not table.restrict_cube(row, unused, self.language, self._cube):
             return None
         cube, find = self._cube, kernel("find_separating_cube")
@@ -178,7 +190,10 @@ class SeparatingLemmaFinder:
             self._diffs = _at_least(self._diffs, table.count * table.width)
             self._lists = _at_least(self._lists, (MAX_LITERALS + 2) * table.count + 1)
             scratch = self._target, cube, self._diffs, self._lists, self._masks
-            if not find(table.memory, len(table.atoms), table.rows, table.count, *scratch):
+            cube[28] = table.count
+            is_found = find(table.memory, len(table.atoms), table.rows, table.count, *scratch)
+            meter.charged += CUBE_QUERY + cube[28] * table.width // KERNEL_WORDS
+            if not is_found:
                 return None
             if not self._add_samples_refuting_candidate(table):
                 break
@@ -200,6 +215,7 @@ class SeparatingLemmaFinder:
             for samples, _, columns in (
                 store.blocks_of_tier(self.tier, self.language.is_local) if bindings[1] else ()
             ):
+                store.instance.meter.charged += 2 + bindings[1] * samples.frames // KERNEL_WORDS
                 table.count = refute(
                     columns, samples.frames, store.layout, table.memory, len(table.atoms),
                     *bindings, self._cube, self._target, table.rows, before,
@@ -210,13 +226,17 @@ class SeparatingLemmaFinder:
 
     def _list_tables(self, store: SampleStore, variables: int) -> list[_TemplateTruthTable]:
         """Return the tables of the templates that have this many variables and fit an instance."""
-        most = 4 if len(self.sorts) <= 2 else 3
-        templates: list[tuple[Sort, ...]] = [()]
+        most, protocol = 4 if len(self.sorts) <= 2 else 3, store.instance.protocol
+        templates: list[tuple[VariableSort, ...]] = [()]
         for x in self.sorts:
-            counts = range(min(most, store.instance.sort_size(x)) + 1)
+            is_value = not protocol.is_ballot(x) and x not in protocol.node_sorts
+            limit = 1 if is_value and self.language.has_one_value else most
+            counts = range(min(limit, store.instance.sort_size(x)) + 1)
             templates = [t + (x,) * k for t in templates for k in counts if len(t) + k <= variables]
         tables = [self._table(x) for x in templates if len(x) == variables]
-        return [x for x in tables if x.atoms]
+        return [
+            x for x in tables if (x.roles[Role.PREMISE] if self.language.needs_premise else x.atoms)
+        ]
 
     def _state_to_truth_table_rows(
         self, table: _TemplateTruthTable, store: SampleStore, columns: Memory
@@ -235,9 +255,9 @@ def _generalisations(lemma: Lemma) -> Iterator[Lemma]:
     occurrence."""
     for old in lemma.constraints:
         rest = tuple(x for x in lemma.constraints if x != old)
-        yield lemma._replace(constraints=rest)
+        yield replace(lemma, constraints=rest)
         for relation in ("!=", "<=") if old.relation == "<" else ():
-            yield lemma._replace(constraints=(*rest, old._replace(relation=relation)))
+            yield replace(lemma, constraints=(*rest, old._replace(relation=relation)))
     for literal in lemma.literals:
         others = tuple(x for x in lemma.literals if x != literal)
         kept = sorted({x for y in others for x in y.variables})

@@ -16,9 +16,10 @@ from random import Random
 
 from ...backends.circuit.assignment_sampler import sample_assignments
 from ...backends.circuit.circuit import Literal
-from ...ir import sorts as s
 from .bit_parallel import ConeOfInfluence, SampledStates, allocate, kernel, to_memory
 from .instance_encoding import DEFINED, EncodedInstance, EncodedStep
+from .predicates import Predicate
+from .work import KERNEL_WORDS
 
 __all__ = ["BitParallelWalker", "RandomWalkBatch", "iterate_set_bit_positions"]
 
@@ -47,6 +48,21 @@ class RandomWalkBatch:
                 made.append(replace(step, arguments=self.instance.decode(step.arguments, state)))
         return made
 
+    def columns_of(self, p: Predicate) -> dict[tuple[int, ...], int]:
+        """Return the states in which each ground atom of a predicate is true."""
+        instance, atoms = self.instance, self.instance.ground_atoms(p)
+        cone = ConeOfInfluence(instance.circuit, instance.inputs, [*atoms.values()])
+        return dict(zip(atoms, cone.evaluate(self.samples), strict=True))
+
+    def states_by_next_action(self) -> dict[str, int]:
+        """Return the column of the states after which each action is taken."""
+        size, steps = 64 * self.groups * self.length, self.instance.steps
+        made = {x.action.name: bytearray(size // 8) for x in steps}
+        for at, number in enumerate(self.taken.view(512, 8 * size - 512).cast("q")):
+            if number:
+                made[steps[number - 1].action.name][at >> 3] |= 1 << at % 8
+        return {name: int.from_bytes(bits, "little") for name, bits in made.items()}
+
     def walks_by_action(self) -> dict[str, int]:
         """Return the walks that take each action, as bits."""
         made: dict[str, int] = {}
@@ -70,7 +86,7 @@ class _StepTable:
         changes: list[int] = []
         for step in steps:
             elements = instance.sort_elements_in_arguments(step)
-            level = max((x for sort, x in elements if s.is_ordered(sort)), default=0)
+            level = max((x for sort, x in elements if instance.protocol.is_ballot(sort)), default=0)
             action = self.actions.index(step.action.name)
             table += cone.renumber(step.enabled), action, level, len(changes)
             for x, new in step.changes.items():
@@ -83,6 +99,8 @@ class _StepTable:
     ) -> None:
         """Walk on from the first of some frames. ``free`` lanes may use any element at once."""
         batch.instance.circuit.check_deadline()
+        words = len(self._given[0]) + 20 * self._given[3] + 500 * len(self.actions)
+        batch.instance.meter.charged += len(frames) * words // KERNEL_WORDS
         lanes = allocate(128 + 3 * 64 * len(self.actions))
         lanes[0] = seed | 1
         for lane in range(free):
@@ -114,7 +132,7 @@ class BitParallelWalker:
     ) -> RandomWalkBatch:
         """Take walks from initial states whose constants and quorums satisfy a literal."""
         choices = self._choose_constants_and_quorums(
-            128 if self.instance.spec.constants else 32, assumed
+            128 if self.instance.spec.constants or self.instance.tables else 32, assumed
         )
         if len(choices) > 32:
             # Most random constants let little happen, so short walks select those that do.
@@ -149,21 +167,24 @@ class BitParallelWalker:
         return made.samples
 
     def walk_from_samples(
-        self, starts: Sequence[tuple[SampledStates, int]], length: int
+        self, starts: Sequence[tuple[SampledStates, int]], length: int, groups: int = 1
     ) -> SampledStates:
-        """Take 64 walks from some samples, which are given by their positions."""
-        made = RandomWalkBatch(self.instance, 1, length)
-        for lane in range(64):
-            source, at = starts[lane % len(starts)]
-            kernel("copy_lane")(source.memory, at, source.frame_words, made.samples.memory, lane)
-        self._steps.walk(made, range(length), self.random.getrandbits(62), free=64)
+        """Take groups of 64 walks from some samples, which are given by their positions."""
+        made, copy = RandomWalkBatch(self.instance, groups, length), kernel("copy_lane")
+        for walk in range(64 * groups):
+            source, at = starts[walk % len(starts)]
+            copy(source.memory, at, source.frame_words, made.samples.memory, made.start_of(walk))
+        for first in range(0, groups * length, length):
+            frames = range(first, first + length)
+            self._steps.walk(made, frames, self.random.getrandbits(62), free=64)
         return made.samples
 
     def _choose_constants_and_quorums(self, many: int, assumed: Literal) -> list[list[int]]:
         """Choose random constants and quorums, as true inputs."""
         instance, solver = self.instance, self.instance.make_solver(assumed)
         sample = partial(sample_assignments, solver, instance.parameter_inputs, many, self.random)
-        return sample(instance.encode_distinct_quorums()) or sample()
+        usable = instance.encode_usable_tables()
+        return sample(usable, instance.encode_distinct_quorums()) or sample(usable) or sample()
 
     def violating_states_by_property(self, samples: SampledStates, length: int) -> dict[str, int]:
         """Return the states that violate each property of the proof, in walks of some length. A

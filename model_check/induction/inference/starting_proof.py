@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from ....spec.lang.classes import dataclass
@@ -12,10 +14,12 @@ from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from ..bounded.finite_instance import adapt_model_to_proof
-from ..obligations.proof_obligations import VerificationConditions
+from ..obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..proof_reuse import combine_proof_with_variant, find_existing_proof, inherit_solver_hints
+from .compile_subclasses import load_source_as_module
+from .overrides import Override, ghost_updates_for
 
-__all__ = ["StartingProof", "build_starting_proof", "hints_with_own_invariants"]
+__all__ = ["StartingProof", "build_starting_proof", "hints_with_own_invariants", "with_overrides"]
 
 MAX_INSTANCES = 3
 
@@ -37,6 +41,19 @@ class StartingProof:
     """Whether a false lemma of the user's is replaced, as an inherited one always is."""
     models_on_other_networks: Sequence[Model] = ()
     """The user's models whose network is not the proof's, unless the user chose the latter."""
+    overrides: Sequence[Override] = ()
+    """The methods of the inherited proof that are adapted to the variant."""
+
+    @property
+    def imported_names(self) -> dict[str, str]:
+        """The module of each global name that the overrides use."""
+        return {name: module for x in self.overrides for name, module in x.imports.items()}
+
+    @property
+    def scope(self) -> dict[str, object]:
+        """The values of those names, and the bases."""
+        names = {x: getattr(sys.modules[module], x) for x, module in self.imported_names.items()}
+        return {**names, **{x.__name__: x for x in self.bases}}
 
     @classmethod
     def from_user_proof(cls, proof: Proof) -> StartingProof:
@@ -90,6 +107,20 @@ def build_starting_proof(
     return replace(start, proof=proof, models=usable, models_on_other_networks=others)
 
 
+def with_overrides(start: StartingProof, overrides: Sequence[Override]) -> StartingProof:
+    """Return a starting proof with further overrides. **Errors** SpecError if it cannot be read."""
+    start = replace(
+        start, overrides=[*{x.name: x for x in (*start.overrides, *overrides)}.values()]
+    )
+    name, bases = f"{start.proof.of.__name__}Adapted", ", ".join(x.__name__ for x in start.bases)
+    lines = [f"class {name}({bases}):", "    ...", *(x for y in start.overrides for x in y.lines)]
+    module = load_source_as_module("\n".join([*lines, ""]), start.scope)
+    proof = replace(start.proof, protocol=getattr(module, name))
+    proof = replace(proof, instances=[adapt_model_to_proof(proof, m) for m in proof.instances])
+    generate_obligations(proof)
+    return replace(start, proof=proof)
+
+
 def hints_with_own_invariants(
     start: StartingProof, conditions: VerificationConditions, dropped: Collection[str]
 ) -> dict[str, tuple[str, ...]]:
@@ -118,6 +149,14 @@ def _satisfies_assumptions(model: Model) -> bool:
         return False
 
 
+def _inherit_with_other_parameters(proof: Proof, known: Proof) -> StartingProof:
+    """Put the variant before the lemmas, so that its actions hide the proof's, whose parameters no
+    longer fit, and repeat the updates of ghost fields."""
+    updates = list(ghost_updates_for(known.protocol, known.of, proof.of))
+    start = with_overrides(StartingProof(proof, (proof.of, known.protocol), known), updates)
+    return replace(start, proof=inherit_solver_hints(known, start.proof))
+
+
 def _inherit_base_lemmas(proof: Proof) -> StartingProof:
     """Add the lemmas and the ghost state of the nearest base whose proof fits."""
     mine, note = proof.of, ""
@@ -132,6 +171,8 @@ def _inherit_base_lemmas(proof: Proof) -> StartingProof:
             combined = combine_proof_with_variant(known.protocol, base, mine)
             made = inherit_solver_hints(known, replace(proof, protocol=combined))
         except (SpecError, Unsupported) as error:
+            with suppress(SpecError, Unsupported, TypeError, OSError):
+                return _inherit_with_other_parameters(proof, known)
             said = getattr(error, "message", error)
             note = note or f"the proof of {base.__name__} does not fit: {said}"
             continue

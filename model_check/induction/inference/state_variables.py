@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
-from itertools import combinations, product
+from itertools import combinations, pairwise, product
 from math import prod
-from operator import itemgetter
+from operator import eq, itemgetter, lt
 from typing import NamedTuple
 
 from ....spec.lang.errors import Unsupported
@@ -20,9 +20,9 @@ from ...backends.circuit.guarded_values import Cases, Guarded
 from ...backends.circuit.unconstrained_states import MAX_BAG_COPIES
 from ...backends.codec import Codec, Value
 from ...ir import sorts as s
-from .factored_values import FactoredAlgebra
+from .factored_values import Entry, FactoredAlgebra
 from .int_kinds import ELEMENT, IntKind, IntKinds, Shape
-from .vocabulary import component_sorts
+from .whole_values import component_sorts
 
 __all__ = ["StateUpdate", "StateVariable", "StateVariableFactory"]
 
@@ -101,6 +101,8 @@ class StateVariableFactory:
 
     def _estimate_values(self, sort: s.Sort) -> int:
         match sort:
+            case _ if sort in self.algebra.tables:
+                return len(self.all_values(sort, Shape()))
             case s.BoolSort() | s.ElementSort() | s.SubsetSort() | s.EnumSort():
                 return self.codec.sort_size(sort)
             case s.IntSort():
@@ -116,19 +118,25 @@ class StateVariableFactory:
             case _:
                 return MANY
 
-    def _all_values(self, sort: s.Sort, shape: Shape) -> Sequence[Value]:
+    def all_values(self, sort: s.Sort, shape: Shape) -> Sequence[Value]:
+        """Return the values of a sort that has few."""
         match sort:
+            case _ if sort in self.algebra.tables:
+                return self.algebra.tables[sort]
+            case s.SeqSort():
+                items = self.all_values(sort.of, shape)
+                return [x for k in range(self.lengths + 1) for x in product(items, repeat=k)]
             case s.IntSort():
                 return sorted(self.ints(self.kinds.kind_of(shape)), key=lambda x: (x < 0, abs(x)))
             case s.OptionSort():
-                return [None, *self._all_values(sort.of, shape)]
+                return [None, *self.all_values(sort.of, shape)]
             case s.UnionSort():
-                return [v for x in sort.records for v in self._all_values(x, shape)]
+                return [v for x in sort.records for v in self.all_values(x, shape)]
             case s.RecordSort() | s.TupleSort():
-                parts = [self._all_values(*x) for x in self.kinds.parts_of(sort, shape)]
+                parts = [self.all_values(*x) for x in self.kinds.parts_of(sort, shape)]
                 return [(*self._head(sort), *x) for x in product(*parts)]
             case s.SetSort():
-                of = self._all_values(sort.of, shape)
+                of = self.all_values(sort.of, shape)
                 return [frozenset(x) for k in range(len(of) + 1) for x in combinations(of, k)]
             case _:
                 return self.codec.all_values(sort)
@@ -145,6 +153,8 @@ class StateVariableFactory:
     def create(self, sort: s.Sort, shape: Shape, *, is_field: bool = False) -> StateVariable:
         """Return a variable that may have any value of a sort."""
         match sort:
+            case _ if (sort.of if isinstance(sort, s.OptionSort) else sort) in self.algebra.tables:
+                return self.one_of(self.all_values(sort, shape))
             case s.BoolSort():
                 x = self._new_input()
                 return StateVariable(x, lambda new, when, update: update.write(x, new, when))
@@ -171,7 +181,28 @@ class StateVariableFactory:
             case s.OptionSort() if not isinstance(sort.of, s.ElementSort | s.IntSort | s.EnumSort):
                 return self._alternatives({0: None, 1: sort.of}, lambda v: v is not None, shape)
             case _:
-                return self.one_of(self._all_values(sort, shape))
+                return self.one_of(self.all_values(sort, shape))
+
+    def create_table(self, sort: s.RecordSort | s.TupleSort, size: int) -> Literal:
+        """Let a sort have only some values, which are unknown. Return the literal that they ascend.
+        A second state of the same circuit gets inputs in the same order, but shares the table."""
+        c, algebra = self.circuit, self.algebra
+        parts = self.kinds.parts_of(sort, self.kinds.of_whole(sort))
+        rows = [[self.create(*x).value for x in parts] for _ in range(size)]
+        entries = []
+        for position, row in enumerate(rows):
+            boxes = (algebra.box(of, x) for (of, _), x in zip(parts, row, strict=True))
+            entries.append(Entry((*self._head(sort), *boxes)))
+            entries[-1].position = position
+        algebra.tables.setdefault(sort, entries)
+        ascending = []
+        for low, high in pairwise(rows):
+            less = FALSE
+            for x, y in zip(low[::-1], high[::-1], strict=True):
+                tied = c.and_(algebra.relation_literal(x, y, eq), less)
+                less = c.or_(algebra.relation_literal(x, y, lt), tied)
+            ascending.append(less)
+        return c.and_all(ascending)
 
     def one_of(self, values: Sequence[Value]) -> StateVariable:
         """Return a variable with one input for each value but the first."""
@@ -240,7 +271,7 @@ class StateVariableFactory:
 
     def _dict_of(self, pair: s.TupleSort, shape: Shape) -> StateVariable:
         algebra, (key, value) = self.algebra, pair.items
-        keys = self._all_values(key, shape.part(0))
+        keys = self.all_values(key, shape.part(0))
         if not self.is_wide(pair):
             made = self._set_of(pair, shape, 0)
             for k in keys:
@@ -270,7 +301,7 @@ class StateVariableFactory:
     def _bag_of(self, sort: s.Sort, shape: Shape) -> StateVariable:
         if self._estimate_values(sort) > MAX_INPUTS:
             raise Unsupported(f"a bag of {sort} is too large to encode; use a set")
-        counts = {v: self.one_of(range(MAX_BAG_COPIES + 1)) for v in self._all_values(sort, shape)}
+        counts = {v: self.one_of(range(MAX_BAG_COPIES + 1)) for v in self.all_values(sort, shape)}
 
         def overwrite(new: Guarded, when: Literal, update: StateUpdate) -> None:
             for v, count in counts.items():
@@ -286,7 +317,7 @@ class StateVariableFactory:
         slots: dict[s.Sort, dict[Value, StateVariable]] = {}
         for kind in s.record_alternatives(sort) or [sort]:
             if not self.is_wide(kind):
-                present |= {v: self._new_input() for v in self._all_values(kind, shape)}
+                present |= {v: self._new_input() for v in self.all_values(kind, shape)}
                 continue
             made = [self.create(kind, shape) for _ in range(many)]
             slots[kind] = own = {algebra.box(kind, x.value): x for x in made}

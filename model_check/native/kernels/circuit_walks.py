@@ -81,13 +81,14 @@ def write_output_columns(
     return 0
 
 
-def copy_lane(states: Memory, position: int, size: int, target: Memory, lane: int) -> int:
-    """Copy one state into an unused lane of the first frame of ``target``."""
-    bit = wmul(1 << (lane & 31), 1 << (lane & 32))
+def copy_lane(states: Memory, position: int, size: int, target: Memory, to: int) -> int:
+    """Copy one state to an unused position of ``target``."""
+    bit = wmul(1 << (to & 31), 1 << (to & 32))
+    first = (to >> 6) * size
     i = 0
     while i < size:
         if lshr(ld(states, (position >> 6) * size + i), position & 63) & 1:
-            sto(target, i, ld(target, i) | bit)
+            sto(target, first + i, ld(target, first + i) | bit)
         i = i + 1
     return 0
 
@@ -178,3 +179,36 @@ def walk_frames(
                     at = at + 2
             lane = lane + 1
     return 0
+
+
+def mark_novel_states(columns: Memory, frames: int, count: int, seen: Memory, marks: Memory) -> int:
+    """Mark one state for each pair of the ``count`` columns after the first that is true together
+    and not yet ``seen``. The words after the marks are scratch. Return the number of words read."""
+    read = 0
+    frame = 0
+    while frame < frames:
+        end = frames
+        i = 0
+        while i < count:
+            if ld(columns, (i + 1) * frames + frame):
+                sto(marks, end, i)
+                end = end + 1
+            i = i + 1
+        read = read + count + ((end - frames) * (end - frames) >> 1)
+        at = frames
+        while at < end:
+            i = ld(marks, at)
+            bits = ld(columns, (i + 1) * frames + frame)
+            other = at
+            while other < end:
+                j = ld(marks, other)
+                if ld(seen, i * count + j) == 0:
+                    both = bits & ld(columns, (j + 1) * frames + frame)
+                    if both:
+                        sto(seen, i * count + j, 1)
+                        if both & ld(marks, frame) == 0:
+                            sto(marks, frame, ld(marks, frame) | (both & wmul(both, -1)))
+                other = other + 1
+            at = at + 1
+        frame = frame + 1
+    return read

@@ -9,7 +9,8 @@ It separates the target if every other row differs from the target in one of tho
 * ``columns``: ``words`` words for each ground atom, one bit per state. Column 0 marks the states.
 * ``bindings``: 8 words for each assignment of elements to the variables.
 * ``cube``: its size, its cost, the most atoms and the cost bound; then 8 atoms, and 16 spare words.
-  From word 32 on it marks the atoms not to use, and from 64 on those of which it may have one.
+  Word 28 counts the rows that are read. From word 32 on it marks the atoms not to use, and from 64
+  on those of which it may have one.
 """
 
 from __future__ import annotations
@@ -242,6 +243,7 @@ def extend_cube_by_backtracking(
         return 1
     if depth == ld(cube, 2):
         return 0
+    sto(cube, 28, ld(cube, 28) + 4 * (end - first))
     allowed = depth * width
     nearest = 0
     least = 1 << 30
@@ -310,6 +312,7 @@ def choose_last_cube_atom(
     allowed = depth * width
     size = depth
     while first < end:
+        sto(cube, 28, ld(cube, 28) + 1)
         row = ld(lists, first)
         first = first + 1
         if lshr(ld(diffs, row + (before >> 6)), before & 63) & 1:

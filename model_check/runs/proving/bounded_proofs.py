@@ -39,9 +39,11 @@ from ...induction.bounded.check_on_instance import (
 from ...induction.bounded.cti_reachability import InstanceSearchSummary
 from ...induction.bounded.finite_instance import ObligationStatus
 from ...induction.bounded.obligation_matrix import ObligationMatrix
+from ...induction.inference.whole_values import component_sorts
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ...induction.validation.bounded import validate_finite_instance
 from ...ir.message_absence import find_tests_of_message_absence
+from ...ir.sorts import INT, SeqSort
 from ...support.time_limit import Deadline
 from ...support.worker_pool import run_until_deadline
 from ..options import Options
@@ -118,7 +120,7 @@ class BoundedProofRun:
     def check_instances(self) -> Iterator[InstanceAnswer]:
         """Yield the answer for each instance. One that is unfinished at the deadline is unknown."""
         instances = [
-            (found, conditions, model)
+            (found, conditions, _with_default_bounds(conditions, model))
             for found, conditions in self._proofs
             for model in _select_instances(found, self.options)
         ]
@@ -259,6 +261,16 @@ def _select_instances(found: FoundProof, options: Options) -> Sequence[Model]:
             "add `instances=[Model(...)]` to it"
         )
     return [m for m in every if options.every_model or not m.slow] or every
+
+
+def _with_default_bounds(conditions: VerificationConditions, model: Model) -> Model:
+    """Bound the sequences and ints of a model that does not, and say so in its name."""
+    sorts = [x for f in conditions.spec.fields for x in component_sorts(f.sort)]
+    if model.lengths is None and any(isinstance(x, SeqSort) for x in sorts):
+        return replace(model, name=f"{model.name}, lengths=2", lengths=2)
+    if model.lengths is None and model.integers is None and INT in sorts:
+        return replace(model, name=f"{model.name}, integers=(0, 3)", integers=(0, 3))
+    return model
 
 
 def _search_reachable_violations(

@@ -13,23 +13,18 @@ import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
+from functools import partial
 from itertools import islice
-from typing import TYPE_CHECKING
 
-from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
-from ....spec.lang.model import Model
-from ...answers.counterexample import Behaviour
-from ...answers.verdict import ExitCode, Unknown, Verdict, violations_of
-from ...checking.check import check
-from ...explore.search import Limits, StopReason
+from ...answers.verdict import ExitCode
+from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.concrete_replay import (
     explain_failed_replay,
     models_covering_actions,
-    replay_counterexample,
     replay_violation,
 )
+from ...induction.inference.consecution import Counterexample
 from ...induction.inference.history import declare_histories
 from ...induction.inference.instance_encoding import InstanceSizes
 from ...induction.inference.instance_sizes import (
@@ -53,6 +48,7 @@ from ...induction.inference.search import (
     SearchPausedError,
 )
 from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
+from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.solving.prover import ProofStatus, ProverSettings
 from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
@@ -63,10 +59,11 @@ from ...induction.vacuity_witnesses import (
     find_non_vacuity_witnesses,
 )
 from ...support.time_limit import interrupt_after
+from .inference_result import InferenceResult, UnresolvedCti
+from .inherited_lemmas import adapt_to_new_quorums, weaken_false_lemma
+from .open_obligations import describe_obstacle
 from .prove import ProofResult, cpu_time_s, prove
-
-if TYPE_CHECKING:
-    from ...sweep.incomplete_searches import ResumableSwarmSearch
+from .refutation import Refuter
 
 __all__ = [
     "DEFAULT_SECONDS",
@@ -85,12 +82,12 @@ QUERY_RESOURCES = 1_600_000
 
 NOT_FIRST_ORDER = "small instances are safe, but a proof for every size cannot be stated"
 
-TURN_S = 15.0
-"""The processor time after which a search for lemmas gives way to another; twice for the first."""
+TURN = 15 * MILLION
+"""The work after which a search for lemmas gives way to another; twice for the first."""
 
 MAX_ROUNDS = 8
-CHECKED_STATES = 300_000
-"""This many states of the user's models are searched for a violation."""
+SHOW_AFTER = 4 * MILLION
+"""The work after which an open obligation is shown, while the search goes on."""
 
 FEW_OPEN = 5
 """With at most this many open obligations, inherited lemmas get a thorough try before a search."""
@@ -98,42 +95,6 @@ FEW_OPEN = 5
 FIRST_TURNS, LAST_TURNS = 2, 10
 """The turns of random search before lemmas are inferred, and before the attempt is given up. A
 turn takes about a second."""
-
-
-@dataclass(frozen=True, slots=True)
-class UnresolvedCti:
-    """A counterexample to induction that no lemma excludes: a step that violates ``claim``."""
-
-    claim: str
-    obligation: str
-    model: Model
-    behaviour: Behaviour
-
-
-@dataclass(frozen=True, kw_only=True)
-class InferenceResult:
-    """The lemmas that were inferred, and the prover's ``result`` for them.
-
-    ``invariants`` are those that the proof started with. ``reason`` says why the search stopped
-    short, if it did. ``states`` were sampled in ``instances``, and ``proposed`` lemmas answered
-    ``counterexamples`` to induction.
-    """
-
-    source: ProofSource
-    result: ProofResult
-    invariants: Collection[str]
-    reason: str = ""
-    obstacle: UnresolvedCti | None = None
-    interrupted: bool = False
-    instances: int = 0
-    states: int = 0
-    counterexamples: int = 0
-    proposed: int = 0
-
-    @property
-    def code(self) -> ExitCode:
-        """The exit code of the command."""
-        return ExitCode.INTERRUPTED if self.interrupted else self.result.code
 
 
 def infer_lemmas_and_prove(
@@ -145,11 +106,12 @@ def infer_lemmas_and_prove(
     cache: bool = True,
     least: bool = False,
     report: Callable[[str], None] = lambda _: None,
+    show: Callable[[InferenceResult], None] = lambda _: None,
 ) -> InferenceResult:
     """Infer the lemmas that a proof lacks and prove it, within a time limit.
 
     About ``states`` reachable states are sampled in each instance. After Ctrl-C the result has what
-    was found so far.
+    was found so far. A long search calls ``show`` once with such a result.
 
     **Errors** as :func:`.prove.prove`.
     """
@@ -158,23 +120,19 @@ def infer_lemmas_and_prove(
     run = _InferenceRun(
         start, replace(settings, deadline_s=deadline_s), limits, report, cache, least
     )
+    run.show = show
     try:
         with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
-            return run.check_uncovered_networks(run.run())
+            made = run.run()
+            while run.drop_refuted_lemmas(made):
+                made = run.run()
+            made = run.check_uncovered_networks(made)
     except TimeoutError:
-        return run.build_incomplete_result("the time limit was reached")
+        made = run.failure or run.build_incomplete_result("the time limit was reached")
     except KeyboardInterrupt:
-        return replace(run.build_incomplete_result("interrupted"), interrupted=True)
-
-
-def _violation_from_verdict(verdict: Verdict, model: Model) -> InvariantViolation | None:
-    """Return the counterexample of a search, if any. **Errors** KeyboardInterrupt."""
-    if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
-        raise KeyboardInterrupt
-    for x in violations_of(verdict):
-        if x.counterexample.behaviour is not None:
-            return InvariantViolation((x.name,), model, x.counterexample.behaviour)
-    return None
+        made = replace(run.build_incomplete_result("interrupted"), interrupted=True)
+    spent_s, cpu_s = time.monotonic() - run.start_s, cpu_time_s() - run.start_cpu_s
+    return replace(made, result=replace(made.result, seconds=spent_s, cpu_s=cpu_s))
 
 
 class _RefutedError(Exception):
@@ -197,21 +155,67 @@ class _InferenceRun:
         self.settings, self.limits, self.report = settings, limits, report
         self.cache, self.least = cache, least
         self.lemma_cache = LemmaCache(start.proof, enabled=cache)
-        self.start, self.conditions = start, generate_obligations(start.proof)
-        steps = [p.name for p in self.conditions.steps if p.name not in self.conditions.goals]
-        self.unused = steps if start.inherited else []  # a step invariant is never a hypothesis
-        if self.unused:
-            kept = tuple(p for p in self.conditions.steps if p.name not in steps)
-            self.conditions = replace(self.conditions, steps=kept)
-        self.optional = [
-            x
-            for x in self.conditions.invariants_by_name
-            if (start.inherited or start.may_drop_lemmas) and x not in self.conditions.goals
+        self.show: Callable[[InferenceResult], None] | None = None
+        self.false_lemmas: list[str] = []
+        self.refuted: dict[str, str] = {}
+        self.unpreserved: dict[str, str] = {}
+        self.begin_with(start)
+        self.refuter = Refuter(
+            start.models,
+            self.conditions.goals,
+            self.report_phase_and_time_left,
+            restarts=start.proof.restarts,
+            may_grow=not self.is_imported_from_tla,
+        )
+
+    def begin_with(self, start: StartingProof) -> None:
+        """Forget all searches, and take the hypotheses and goals from a proof.
+
+        Inherited lemmas are ``optional``. Those of the author are goals, until a reachable state
+        violates them."""
+        self.start, conditions = start, generate_obligations(start.proof)
+        self.given = list(conditions.invariants_by_name)
+        steps = [p.name for p in conditions.steps if p.name not in conditions.goals]
+        self.unused = [
+            *steps * bool(start.inherited),
+            *self.false_lemmas,
+        ]  # a step invariant is never a hypothesis
+        self.conditions = conditions = (
+            replace(
+                conditions,
+                invariants=tuple(p for p in conditions.invariants if p.name not in self.unused),
+                steps=tuple(p for p in conditions.steps if p.name not in self.unused),
+            )
+            if self.unused
+            else conditions
+        )
+        may_drop = start.inherited or start.may_drop_lemmas
+        lemmas = [
+            x for x in conditions.invariants_by_name if may_drop and x not in conditions.goals
         ]
+        self.authors = [x for x in authors_lemmas(conditions) if x in lemmas]
+        self.optional = [x for x in lemmas if x not in self.authors]
         self.search: LemmaSearch | None = None
         self.histories: dict[LemmaSearch, Sequence[str]] = {}
         self.proved: dict[str, frozenset[Claim]] = {}
         self.last: tuple[ProofSource, ProofResult] | None = None
+        self.failure: InferenceResult | None = None
+        """The result of the first search, if it has failed while others go on."""
+        self._exact: LemmaSearch | None = None
+
+    def drop_refuted_lemmas(self, made: InferenceResult) -> bool:
+        """Start again if a result refutes only lemmas of the author, and return whether it does."""
+        broken = made.result.witnesses.broken
+        if broken is None or not set(broken.claims) <= set(self.authors):
+            return False
+        self.note_refuted(broken)
+        self.false_lemmas += broken.claims
+        self.begin_with(self.start)
+        return True
+
+    def note_refuted(self, broken: InvariantViolation) -> None:
+        action = broken.behaviour.steps[-1].action if broken.behaviour.steps else "init"
+        self.refuted |= dict.fromkeys(broken.claims, action)
 
     def run(self) -> InferenceResult:
         try:
@@ -219,10 +223,12 @@ class _InferenceRun:
             if is_cluster and (refused := self.obligations_without_first_order_form()):
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
                 return self.build_incomplete_result("no lemma can help until the prover reads this")
+            if (adapted := adapt_to_new_quorums(self.start, self.prove_some)) is not self.start:
+                self.begin_with(adapted)
             if self.start.proof.instances and (settled := self.try_refuting_or_existing_lemmas()):
                 return settled
             made = self.infer_and_prove_lemmas()
-            if made.obstacle and (violation := self.continue_swarm_search(LAST_TURNS)):
+            if made.obstacle and (violation := self.refuter.continue_swarm_search(LAST_TURNS)):
                 return self.build_refuted_result(violation)
             return made
         except RandomWalkViolationError as found:
@@ -239,8 +245,9 @@ class _InferenceRun:
             return self.build_refuted_result(*refuted.args)
         except Unsupported as error:
             with suppress(Unsupported):
-                if violation := self.violation_in_user_models or self.continue_swarm_search(
-                    FIRST_TURNS
+                if (
+                    violation := self.refuter.violation_in_models
+                    or self.refuter.continue_swarm_search(FIRST_TURNS)
                 ):
                     return self.build_refuted_result(violation)
             if self.last is None and self.start.proof.instances:
@@ -253,8 +260,8 @@ class _InferenceRun:
         if not others or scope is None or not (scope.absences or scope.network):
             return made
         self.last = None  # an interrupt or the time limit must not leave the proof as the answer
-        self.start = replace(self.start, models=others)
-        violation = self.model_check_user_models()
+        self.failure = None
+        violation = self.refuter.model_check(others)
         return made if violation is None else self.build_refuted_result(violation)
 
     @property
@@ -268,12 +275,12 @@ class _InferenceRun:
         sizes = violation.model.sizes
         name = ", ".join(f"{sort.__name__}={size}" for sort, size in sizes.items())
         resized = [replace(m, name=name, sizes=sizes) for m in own]
-        self.start = replace(self.start, models=own)
+        models = own
         with suppress(BallotproofError):
             for model in resized:
                 model.universe()  # its constants may not fit these sizes
-            self.start = replace(self.start, models=[*own, *resized])
-        if real := self.model_check_user_models():
+            models = [*own, *resized]
+        if real := self.refuter.model_check(models):
             return self.build_refuted_result(real)
         sorts = " and ".join(sort.__name__ for sort in violation.model.quorums)
         return self.build_incomplete_result(
@@ -299,7 +306,7 @@ class _InferenceRun:
         """Look for a violation in the user's instances, and try the inherited lemmas as they are,
         without those that are seen to be false."""
         turns = FIRST_TURNS if self.conditions.uses_sequences else 1
-        if violation := self.continue_swarm_search(turns if self.start.inherited else 0):
+        if violation := self.refuter.continue_swarm_search(turns if self.start.inherited else 0):
             return self.build_refuted_result(
                 violation
             )  # sooner than the solver gives up on a large proof
@@ -312,13 +319,19 @@ class _InferenceRun:
             )
             if found.broken is None or not set(found.broken.claims) <= set(self.optional):
                 break
-            dropped += found.broken.claims
+            self.note_refuted(found.broken)
+            name = found.broken.claims[0]
+            if self.start.inherited and (weaker := weaken_false_lemma(self.start, name, dropped)):
+                self.begin_with(weaker)
+            else:
+                dropped += found.broken.claims
         if found.broken is not None:
             claims = tuple(x for x in found.broken.claims if x not in self.optional)
+            claims = tuple(x for x in claims if x not in self.authors) or claims
             return self.build_refuted_result(replace(found.broken, claims=claims))
         if found.false:
             return self.build_inference_result(source, self.build_empty_proof_result(found))
-        has_lemmas, is_nearly_proved = self.start.inherited or self.optional, False
+        has_lemmas, is_nearly_proved = self.start.inherited or self.optional or self.authors, False
         if has_lemmas:
             source = replace(
                 source, hard=hints_with_own_invariants(self.start, self.conditions, dropped)
@@ -326,13 +339,15 @@ class _InferenceRun:
             if not (result := self.prove(source, self.quick_prover_settings)).unproved:
                 return self.build_incomplete_result("")
             self.proved = proved_hypotheses(result.conditions, result.results)
+            names = (x.name.partition("/") for x in reversed(result.unproved))
+            self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
             is_nearly_proved = len(result.unproved) <= FEW_OPEN
         is_cluster = hasattr(self.start.proof.of, "node_class")
         if self.start.inherited and is_cluster and is_nearly_proved:
             # A handler is a large step, whose hardest obligations need more than the quick pass.
             if not self.prove(source, self.settings).unproved:
                 return self.build_incomplete_result("")
-        if self.start.inherited and (violation := self.continue_swarm_search(FIRST_TURNS)):
+        if self.start.inherited and (violation := self.refuter.continue_swarm_search(FIRST_TURNS)):
             return self.build_refuted_result(violation)
         return None
 
@@ -345,44 +360,8 @@ class _InferenceRun:
 
     def look_for_deep_bug(self) -> None:
         """Give the swarm search a turn. **Errors** _RefutedError."""
-        if violation := self.continue_swarm_search(1):
+        if violation := self.refuter.continue_swarm_search(1):
             raise _RefutedError(violation)
-
-    def continue_swarm_search(self, turns: int) -> InvariantViolation | None:
-        """Continue the swarm search of the user's models and of larger ones."""
-        if self.is_imported_from_tla or not self.start.models or not self.conditions.goals:
-            return None
-        for search in islice(self.swarm_search_schedule, turns):
-            seconds = self.report_phase_and_time_left(f"random search of `{search.model.name}`")
-            if violation := _violation_from_verdict(
-                search.search_for_time_slice(seconds), search.model
-            ):
-                return violation
-        return None
-
-    @cached_property
-    def swarm_search_schedule(self) -> Iterator[ResumableSwarmSearch]:
-        from ...sweep.search_before_proof import schedule_swarm_searches  # noqa: PLC0415  # slow to load
-
-        restarts = self.start.proof.restarts
-        return schedule_swarm_searches(self.start.models, self.conditions.goals, restarts=restarts)
-
-    @cached_property
-    def violation_in_user_models(self) -> InvariantViolation | None:
-        return self.model_check_user_models() or self.continue_swarm_search(1)
-
-    def model_check_user_models(self) -> InvariantViolation | None:
-        """Model-check the user's own models, which finds a deep violation that walks may miss."""
-        goals, states = self.conditions.goals, CHECKED_STATES
-        for model in sorted(self.start.models, key=lambda m: m.slow) if goals else ():
-            seconds = self.report_phase_and_time_left(f"checking the model `{model.name}`")
-            model = replace(model, properties=goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
-            verdict = check(model, limits=Limits(states=states, seconds=seconds))
-            if violation := _violation_from_verdict(verdict, model):
-                return violation
-            if (states := states - verdict.evidence.states) <= 0:
-                break
-        return None
 
     @property
     def quick_prover_settings(self) -> ProverSettings:
@@ -412,21 +391,25 @@ class _InferenceRun:
             search = self.exact_search
         return self.search_in_turns(search)
 
-    @cached_property
+    @property
     def exact_search(self) -> LemmaSearch:
-        return LemmaSearch(self.conditions, self.optional, self.limits, self.report, exact=True)
+        given = self.conditions, self.optional, self.limits, self.report
+        self._exact = self._exact or LemmaSearch(*given, exact=True)
+        return self._exact
 
     def search_in_turns(self, first: LemmaSearch) -> InferenceResult:
         """Let a long search take turns with others. If none succeeds, return its own result."""
         others, waiting, failure = self.other_searches(first), [first], None
         while waiting:
             search = waiting.pop(0)
-            search.pause_at_s = time.process_time() + TURN_S * (2 if search is first else 1)
+            search.pause_at = search.meter.spent + TURN * (2 if search is first else 1)
             try:
                 made = self.search_and_prove(search)
                 if made.code is not ExitCode.INCONCLUSIVE or made.reason == NOT_FIRST_ORDER:
                     return made
-                failure = made if search is first else failure
+                if search is first:
+                    self.failure = failure = replace(made, is_exhausted=True)
+                    self.show_once(failure)
             except SearchPausedError:
                 waiting.append(search)
             except (RandomWalkViolationError, SpecError, Unsupported):
@@ -446,12 +429,14 @@ class _InferenceRun:
             return
         for history in declare_histories(first.instances[0]):
             with suppress(SpecError, Unsupported, NameError):  # an annotation may not be in scope
-                conditions = generate_obligations(ProofSource(self.start, history=history).proof)
+                conditions = generate_obligations(
+                    ProofSource(self.start, dropped=self.false_lemmas, history=history).proof
+                )
                 made = LemmaSearch(conditions, self.optional, self.limits, self.report, exact=exact)
                 self.histories[made] = history
                 yield made
         given = self.conditions, self.optional, replace(self.limits, seed=1), self.report
-        yield LemmaSearch(*given, exact=exact, other_order=True)
+        yield LemmaSearch(*given, exact=exact, whole=False, other_order=True)
 
     def sample_first_instances(self, search: LemmaSearch) -> None:
         """Continue with a search. Its walks give the proof instances, if the user gave none."""
@@ -459,6 +444,7 @@ class _InferenceRun:
         if search.walks:
             return
         search.proved = self.proved
+        search.on_counterexample = partial(self.show_obstacle_if_due, search)
         first, *others = initial_instance_sizes(search.vocabulary.protocol)
         search.encode_and_sample_instance(first)
         for bounds in others:
@@ -468,15 +454,33 @@ class _InferenceRun:
             models = models_covering_actions(*list(search.walks.items())[-1])
             self.start = replace(self.start, proof=replace(self.start.proof, instances=models))
 
+    def show_obstacle_if_due(self, search: LemmaSearch, cti: Counterexample) -> None:
+        """Show a counterexample to a property or to a lemma of the author, which the user knows."""
+        is_known = cti.claim in search.goals or search.meter.spent > 2 * SHOW_AFTER
+        if self.show and search.meter.spent > SHOW_AFTER and is_known:
+            source = self.lemmas_to_proof_source(search)
+            obstacle = describe_obstacle(search, source, cti)
+            found = self.build_empty_proof_result(NonVacuityEvidence(instances=()))
+            self.show_once(
+                InferenceResult(
+                    source=source, result=found, invariants=self.given, obstacle=obstacle
+                )
+            )
+
+    def show_once(self, made: InferenceResult) -> None:
+        if (show := self.show) and made.obstacle:
+            show(made)
+        self.show = None
+
     def search_and_prove(self, search: LemmaSearch) -> InferenceResult:
         self.sample_first_instances(search)
         if refused := self.obligations_without_first_order_form():
-            if violation := self.violation_in_user_models:
+            if violation := self.refuter.violation_in_models:
                 return self.build_refuted_result(violation)
             self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
             return self.build_incomplete_result(NOT_FIRST_ORDER)
         if not (has_lemmas := search.run(self.look_for_deep_bug)):
-            if violation := self.violation_in_user_models:
+            if violation := self.refuter.violation_in_models:
                 return self.build_refuted_result(violation)
             self.add_instances_until_lemmas_fail(search, None, every=True)  # for a violation
         reason = "no lemma of the language excludes a counterexample to induction"
@@ -487,7 +491,8 @@ class _InferenceRun:
                 return self.build_refuted_result(broken)
             if not result.unproved and not broken:
                 break
-            if not self.add_instances_until_lemmas_fail(search, result):
+            is_refuted = self.add_instances_until_lemmas_fail(search, result)
+            if not is_refuted and not search.is_refuted_by_harder_queries():
                 reason = "the lemmas are inductive on all instances that were tried"
                 if any(r.status is ProofStatus.UNSUPPORTED for r in result.unproved):
                     reason = NOT_FIRST_ORDER
@@ -505,7 +510,7 @@ class _InferenceRun:
                     and not search.restart_with_universal_lemmas()
                 ):
                     break
-            search.pause_at_s = time.process_time() + TURN_S
+            search.pause_at = search.meter.spent + TURN
             if not search.run(self.look_for_deep_bug):
                 break
         return self.build_incomplete_result(reason)
@@ -570,6 +575,11 @@ class _InferenceRun:
         bare = ProofSource(self.start, dropped=self.unused, history=self.histories.get(search, ()))
         return add_inferred_lemmas(bare, search, hard)
 
+    def prove_some(self, start: StartingProof, selection: Sequence[str]) -> ProofResult:
+        result = self.prove(ProofSource(start), self.quick_prover_settings, selection)
+        self.last = None
+        return result
+
     def prove(
         self, source: ProofSource, settings: ProverSettings, selection: Sequence[str] = ()
     ) -> ProofResult:
@@ -604,12 +614,18 @@ class _InferenceRun:
         if not is_searching and self.last is not None and self.last[1].witnesses.broken is None:
             source, result = self.last
             return self.build_inference_result(source, result, reason if result.unproved else "")
-        source = ProofSource(self.start) if search is None else self.lemmas_to_proof_source(search)
-        if search is not None and is_searching and (cti := search.find_final_cti_to_report()):
-            names = {x: name for name, x in lemmas_by_name(source, search).items()}
-            claim = names.get(cti.claim) or str(cti.claim).strip("/")
-            name = claim if cti.step is None else f"{cti.step.action.name}/{claim}"
-            obstacle = UnresolvedCti(claim, name, *replay_counterexample(cti))
+        source = (
+            ProofSource(self.start, dropped=self.false_lemmas)
+            if search is None
+            else self.lemmas_to_proof_source(search)
+        )
+        if search is not None and (cti := search.obstacle) is not None:
+            search.extend_deadline()
+            with suppress(TimeoutError, KeyboardInterrupt):
+                cti = search.find_counterexample() or cti
+            search.extend_deadline()
+            with suppress(TimeoutError, KeyboardInterrupt):
+                obstacle = describe_obstacle(search, source, cti)
         found = NonVacuityEvidence(instances=tuple(m.name for m in self.start.proof.instances))
         return self.build_inference_result(
             source, self.build_empty_proof_result(found), reason, obstacle
@@ -625,11 +641,14 @@ class _InferenceRun:
         reason: str = "",
         obstacle: UnresolvedCti | None = None,
     ) -> InferenceResult:
-        spent_s, cpu_s = time.monotonic() - self.start_s, cpu_time_s() - self.start_cpu_s
-        result = replace(result, seconds=spent_s, cpu_s=cpu_s)
-        given = self.conditions.invariants_by_name.keys()
         made = InferenceResult(
-            source=source, result=result, invariants=given, reason=reason, obstacle=obstacle
+            source=source,
+            result=result,
+            invariants=self.given,
+            reason=reason,
+            obstacle=obstacle,
+            refuted=self.refuted,
+            unpreserved=self.unpreserved,
         )
         if (search := self.search) is None:
             return made
@@ -642,4 +661,5 @@ class _InferenceRun:
             states=search.sample_count,
             counterexamples=search.counterexamples,
             proposed=search.proposed,
+            is_exhausted=search.is_unpromising,
         )

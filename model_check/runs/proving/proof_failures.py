@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -17,6 +16,7 @@ from ...answers.text_report import wrap_with_hanging_indent
 from ...answers.value_formatting import is_record, record_fields
 from ...answers.verdict import ExitCode
 from ...induction.bounded.cores import NOT_INDUCTIVE
+from ...induction.inference.lemma_source import LemmaSource
 from ...induction.obligations.proof_obligations import (
     RefinementPremise,
     VerificationConditions,
@@ -101,11 +101,16 @@ def _format_cti(
     action = next((a for a in (*spec.actions, spec.init) if a.name == subject), None)
     goal = next((p for p in spec.properties if p.name in (cti.claim, subject)), None)
     lemmas = answer.inference.source.lemmas if answer.inference else ()
-    lemma = next((x.expression for x in lemmas if x.name == cti.claim), "")
+    inferred = next((x for x in lemmas if x.name == cti.claim), None)
+    lemma = inferred.expression if inferred else ""
+    if cti.chain[1:]:
+        yield from _fit(
+            [f"{cti.chain[0]} rests on {', which rests on '.join(cti.chain[1:])}"], 3, "  "
+        )
     yield f"  a counterexample to induction for {cti.claim}, in `{cti.model.name}`:"
     states = [_split_records(x) for x in behaviour.states()[-2:]]
     if not details:
-        names = _names_read(goal.body) if goal else _attributes_in(lemma)
+        names = _names_read(goal.body) if goal else _attributes_in(inferred)
         names = _add_names_that_decide(action, names)
         states = [{k: v for k, v in x.items() if set(k.split(".")) <= names} or x for x in states]
     yield f"    {paint('action', 'initial state' if action is spec.init else 'first state')}"
@@ -156,8 +161,8 @@ def _names_read(root: n.Expr | Sequence[n.Stmt]) -> set[str]:
     return whole | {e.name for e in named if id(e) not in copied}
 
 
-def _attributes_in(source: str) -> set[str]:
-    return {x.attr for x in ast.walk(ast.parse(f"({source})")) if isinstance(x, ast.Attribute)}
+def _attributes_in(lemma: LemmaSource | None) -> set[str]:
+    return {x.label for x in (lemma.subterms if lemma else ()) if x.kind in ("field", "attribute")}
 
 
 def _add_names_that_decide(action: n.Action | None, names: Collection[str]) -> set[str]:
@@ -237,13 +242,16 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield f"  next: {CORE_ADVICE}"
     elif answer.code is ExitCode.SAFETY:
         yield "  next: correct the protocol or the property, and run this again"
-    elif answer.timed_out:
+    elif answer.timed_out and not (answer.inference and answer.inference.is_exhausted):
+        if answer.inference and answer.cti:
+            yield "  If its first state is unreachable, a lemma that says why shortens the search."
         yield "  next: run this again with a larger --time"
-    elif answer.inference is not None and (asked or answer.cti):
+    elif answer.inference is not None and (asked or answer.cti or answer.timed_out):
         if answer.cti is None:
             yield "  State the missing fact as an invariant or a ghost field, and run this again."
         else:
             yield "  If its first state is unreachable, say why in an invariant or a ghost field."
+        yield "  One lemma often suffices; `ballotproof guide` shows the usual ones."
         search = "check" if target.lower().endswith(".tla") else "sweep"
         yield f"  next: `ballotproof {search} {quote_word(target)}` looks for a real violation"
     elif not asked:

@@ -11,7 +11,7 @@ from ...answers.progress import format_duration
 from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
-from .infer import InferenceResult
+from .inference_report import format_inference
 from .proof_details import (
     format_obligation_details,
     format_obligation_matrix,
@@ -52,7 +52,7 @@ def format_proof_report(
     for warning in answer.warnings if warnings else ():
         yield from (paint("open", f"  {x}") for x in format_warning(warning))
     if inference is not None and not is_refuted:
-        yield from _format_inference(inference, details=details, written=written)
+        yield from format_inference(inference, details=details, written=written)
     if p.results:
         yield from (f"  {x} proved" for x in _count_obligations(p))
         if details:
@@ -174,35 +174,3 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
     if p.scope is not None:
         yield from (f"  trusts {x}: {text}" for x, text in p.scope.contracts.items() if details)
         yield from (paint("open", f"  {line}") for line in p.scope.advice_for_widening_scope())
-
-
-def _format_inference(made: InferenceResult, *, details: bool, written: bool) -> Iterator[str]:
-    """Report where the lemmas come from."""
-    source, start = made.source, made.source.start
-
-    def name_some(names: list[str]) -> str:
-        shown = names if details else names[:3]
-        return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
-
-    if start.note:
-        yield f"  {start.note}"
-    if start.inherited is not None:
-        lost = name_some([x for x in source.dropped if x in made.invariants])
-        but = f", but for {lost}" if lost else ""
-        yield f"  has the lemmas of {start.inherited.protocol.__name__}{but}"
-    elif source.dropped:
-        lost = name_some([*source.dropped])
-        yield f"  leaves out the lemmas that are false or not needed: {lost}"
-    inferred = f"  {pluralise(len(source.lemmas), 'lemma')} inferred"
-    unproved = ", but not proved" * bool(made.reason)
-    if source.lemmas and details:
-        yield (
-            f"{inferred} from {pluralise(made.counterexamples, 'counterexample')} to induction in "
-            f"{pluralise(made.instances, 'instance')}{unproved}"
-        )
-        yield from ("", *source.method_lines(), "")
-    elif source.lemmas:
-        advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
-        yield f"{inferred}{unproved}{advice}"
-    elif not made.reason:
-        yield f"  no {'further ' * bool(start.inherited)}lemma is needed"

@@ -14,14 +14,16 @@ from dataclasses import replace
 from pathlib import Path
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import SpecError
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.proof import Proof
+from ....spec.lang.restriction import contracts_of
 from ...answers.progress import Progress
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...explore.system import UnusedCodeWarning
 from ...induction.bounded.smallest_cti import find_smallest_cti
 from ...induction.candidate_model import CandidateModel, find_candidate_model
+from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.proof_reuse import put_lemma_base_class_first
@@ -35,6 +37,7 @@ from .certify import Certifier
 from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
+from .open_obligations import find_cti_in_tiny_instance
 from .prove import ProofResult, prove
 
 __all__ = ["ProofAnswer", "ProofRun", "with_lemmas_first"]
@@ -80,6 +83,8 @@ class ProofRun:
             solver=options.solver,
             seeds=options.seeds,
         )
+        self.show_obstacle: Callable[[ProofAnswer], None] = lambda _: None
+        """Called once in a long search for lemmas, with the obligation that is open by then."""
         self._earlier: list[ProofResult] = []
 
     def prove(
@@ -88,19 +93,18 @@ class ProofRun:
         """Prove a proof as it is written, or infer its lemmas from ``start``. The queries are
         written to the folder ``smtlib``. **Errors** as :func:`.prove.prove`."""
         settings = replace(self.settings, smtlib=smtlib)
-        inference = None if start is None else self._infer(start, settings)
-        search = None
+        inference = None if start is None else self._infer(found, start, settings)
+        search = cti = candidate = None
         if inference is not None:
-            result = inference.result
+            result, cti = inference.result, inference.obstacle
         elif is_shipped_core(found.proof):
             search = CoreSearch(found.proof, self.deadline, settings.jobs)
             result = self._prove_core(search, settings)
         else:
-            result = self._prove_as_written(found.proof, settings)
+            result, cti = self._prove_or_find_cti(found.proof, settings)
         self._earlier.append(result)
         code = (inference or result).code
         timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0
-        cti, candidate = inference.obstacle if inference else None, None
         with self.progress.during("preparing the report"):
             warnings = (
                 *warn_of_unchecked_parts(found, has_results=bool(result.results)),
@@ -161,7 +165,13 @@ class ProofRun:
             return next(filter(None, (find_candidate_model(prover, c) for c in cells)), None)
         return None
 
-    def _infer(self, start: StartingProof, settings: ProverSettings) -> InferenceResult:
+    def _infer(
+        self, found: FoundProof, start: StartingProof, settings: ProverSettings
+    ) -> InferenceResult:
+        def show(made: InferenceResult) -> None:
+            self.progress.clear()
+            self.show_obstacle(ProofAnswer(found, made.result, made.code, (), made, made.obstacle))
+
         return infer_lemmas_and_prove(
             replace(start, may_drop_lemmas=True),
             replace(settings, resources=self.options.resources or QUERY_RESOURCES),
@@ -169,7 +179,30 @@ class ProofRun:
             cache=self.options.cache,
             least=self.options.minimise,
             report=lambda text: self.progress.report_lazy_text_if_due(lambda: text),
+            show=show,
         )
+
+    def _prove_or_find_cti(
+        self, proof: Proof, settings: ProverSettings
+    ) -> tuple[ProofResult, UnresolvedCti | None]:
+        """The solver is slow to fail on sequences. So if a user's proof about them does not succeed
+        quickly, a tiny instance is searched for a counterexample before the long attempts."""
+        is_plain = not (
+            proof.rankings or proof.refinements or self.options.cells or contracts_of(proof.of)
+        )
+        if (
+            is_plain
+            and authors_lemmas(conditions := generate_obligations(proof))
+            and conditions.uses_sequences
+        ):
+            result = self._prove_as_written(proof, replace(settings, thorough=False))
+            if not result.unproved:
+                return result, None
+            if seconds := self.deadline.cap(CTI_SEARCH_S):
+                with suppress(TimeoutError, Unsupported), interrupt_after(seconds):
+                    if cti := find_cti_in_tiny_instance(result):
+                        return result, cti
+        return self._prove_as_written(proof, settings), None
 
     def _prove_as_written(
         self,

@@ -98,7 +98,7 @@ def test_a_history_variable_is_added_written_and_checked(tmp_path, monkeypatch):
     search_and_prove = infer._InferenceRun.search_and_prove
 
     def give_way(run, search):
-        search.pause_at_s = math.inf if search in run.histories else 0
+        search.pause_at = math.inf if search in run.histories else 0
         return search_and_prove(run, search)
 
     monkeypatch.setattr(infer._InferenceRun, "search_and_prove", give_way)
@@ -318,7 +318,7 @@ def test_a_lemma_that_an_edit_makes_false_is_replaced(tmp_path: Path) -> None:
     assert prove(file).exit_code == 12
     run = prove(file, "--auto")
     assert run.exit_code == 0, run.output
-    assert "leaves out the lemmas that are false or not needed" in run.output
+    assert "leaves out the lemmas that a reachable state violates" in run.output
 
 
 @pytest.mark.parametrize(

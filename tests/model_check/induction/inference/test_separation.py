@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import random
-from itertools import combinations
+from dataclasses import replace
+from itertools import combinations, product
 from pathlib import Path
 
 import pytest
@@ -20,6 +21,7 @@ from ballotproof.model_check.induction.inference.instance_encoding import (
     EncodedInstance,
     InstanceSizes,
 )
+from ballotproof.model_check.induction.inference.instance_sizes import initial_instance_sizes
 from ballotproof.model_check.induction.inference.simulation import (
     BitParallelWalker,
     iterate_set_bit_positions,
@@ -106,3 +108,43 @@ def test_factored_states_have_the_successors_that_the_interpreter_gives():
         successors = system.successors(system.cells.fields_to_cells(decode(instance, state)))
         assert found == {system.cells.cells_to_fields(x[-1]) for x in successors}
     assert taken == {a.name for a in instance.spec.actions}
+
+
+def test_pairs_in_a_table_take_only_steps_that_the_interpreter_takes():
+    """The table has room for a few pairs only, so the instance may lack some steps."""
+    (found,) = find_models(str(Path(__file__).parent / "cases" / "stamps.py"))
+    conditions = generate_obligations(
+        build_starting_proof(found.model.protocol, [found.model]).proof
+    )
+    vocabulary = PredicateVocabulary(conditions, exact=True)
+    sizes = initial_instance_sizes(vocabulary.protocol)[0]
+    instance = EncodedInstance(conditions, vocabulary, sizes, Circuit())
+    model = replace(found.model, sizes={x: sizes.sizes[x.__name__] for x in found.model.sizes})
+    system, taken = Interpreter(conditions.spec, model), set()
+    for state in random.Random(0).sample(sample(instance, 2, 24), 120):
+        is_true = evaluator_of_state(instance.circuit, state)
+        successors = system.successors(system.cells.fields_to_cells(decode(instance, state)))
+        real = {system.cells.cells_to_fields(x[-1]) for x in successors}
+        for step in (x for x in instance.steps if is_true(x.enabled)):
+            after = state | {x: int(is_true(new)) for x, new in step.changes.items()}
+            assert decode(instance, {x: 1 for x in after if after[x]}) in real
+            taken.add(step.action.name)
+    assert taken == {a.name for a in instance.spec.actions}
+
+
+def test_a_state_is_marked_for_every_new_pair_of_facts():
+    code, chance, frames, count = load_kernels(), random.Random(0), 3, 9
+    seen, known = code.allocate(count**2), set()
+    for _ in range(6):
+        facts = [sum(1 << x for x in chance.sample(range(192), 9)) for _ in range(count)]
+        columns, marks = code.allocate((count + 1) * frames), code.allocate(frames + count)
+        for i, frame in product(range(count), range(frames)):
+            columns[(i + 1) * frames + frame] = facts[i] >> 64 * frame & (1 << 64) - 1
+        code.function("mark_novel_states")(columns, frames, count, seen, marks)
+        marked = int.from_bytes(marks.view(0, 8 * frames), "little")
+        together = {(i, j): facts[i] & facts[j] for j in range(count) for i in range(j + 1)}
+        new = [x for pair, x in together.items() if x and pair not in known]
+        assert all(x & marked for x in new)
+        assert marked.bit_count() <= len(new)
+        known |= {pair for pair, x in together.items() if x}
+    assert len(known) > 2 * count

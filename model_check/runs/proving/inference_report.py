@@ -1,0 +1,74 @@
+"""The part of a proof's report that says where its lemmas come from, and which no longer hold."""
+
+from __future__ import annotations
+
+import inspect
+import textwrap
+from collections.abc import Iterator
+
+from ...answers.phrases import pluralise
+from ...answers.terminal import width
+from ...answers.verdict import ExitCode
+from ...induction.inference.overrides import copy_of
+from .inference_result import InferenceResult
+
+__all__ = ["format_inference"]
+
+
+def format_inference(made: InferenceResult, *, details: bool, written: bool) -> Iterator[str]:
+    """Report where the lemmas come from."""
+    source, start = made.source, made.source.start
+
+    def name_some(names: list[str]) -> str:
+        shown = names if details else names[:3]
+        return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
+
+    if start.note:
+        yield f"  {start.note}"
+    if start.inherited is not None:
+        lost = name_some([x for x in source.dropped if x in made.invariants])
+        but = f", but for {lost}" if lost else ""
+        yield f"  has the lemmas of {start.inherited.protocol.__name__}{but}"
+        if start.overrides:
+            yield f"  adapted to the variant: {name_some([x.name for x in start.overrides])}"
+        if made.code is ExitCode.INCONCLUSIVE:
+            yield from _format_broken_lemma(made)
+    else:
+        if made.refuted:
+            false = name_some([*made.refuted])
+            yield f"  leaves out the lemmas that a reachable state violates: {false}"
+        if others := [x for x in source.dropped if x not in made.refuted]:
+            yield f"  leaves out the lemmas that are false or not needed: {name_some(others)}"
+    inferred = f"  {pluralise(len(source.lemmas), 'lemma')} inferred"
+    unproved = ", but not proved" * bool(made.reason)
+    if source.lemmas and details:
+        yield (
+            f"{inferred} from {pluralise(made.counterexamples, 'counterexample')} to induction in "
+            f"{pluralise(made.instances, 'instance')}{unproved}"
+        )
+        yield from ("", *source.method_lines(), "")
+    elif source.lemmas:
+        advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
+        yield f"{inferred}{unproved}{advice}"
+    elif not made.reason:
+        yield f"  no {'further ' * bool(start.inherited)}lemma is needed"
+
+
+def _format_broken_lemma(made: InferenceResult) -> Iterator[str]:
+    """Name the first inherited lemma that the variant breaks, and print an override of it."""
+    start = made.source.start
+    assert start.inherited is not None
+    lemmas, of = start.inherited.protocol, start.proof.of
+    cases = [(x, action, "no longer holds") for x, action in made.refuted.items()]
+    cases += [(x, action, "is no longer proved") for x, action in made.unpreserved.items()]
+    for name, action, verdict in cases:
+        if hasattr(lemmas, name) and not hasattr(of, name):
+            method = getattr(lemmas, name)
+            purpose = " ".join((inspect.getdoc(method) or "").partition("\n\n")[0].split())
+            said = f"{name} {verdict} after {action}. {purpose}"
+            yield from textwrap.wrap(
+                said, width() - 4, initial_indent="  ", subsequent_indent="    "
+            )
+            yield "  Edit this override, and add it to the file that --write FILE.py saves:"
+            yield from copy_of(method).lines
+            return

@@ -1,0 +1,59 @@
+"""The result of lemma inference."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import field
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.model import Model
+from ...answers.counterexample import Behaviour
+from ...answers.verdict import ExitCode
+from ...induction.inference.proof_source import ProofSource
+from .prove import ProofResult
+
+__all__ = ["InferenceResult", "UnresolvedCti"]
+
+
+@dataclass(frozen=True, slots=True)
+class UnresolvedCti:
+    """A counterexample to induction that no lemma excludes: a step that violates ``claim``.
+    ``chain`` leads from a property to the claim; each of its invariants rests on the next."""
+
+    claim: str
+    obligation: str
+    model: Model
+    behaviour: Behaviour
+    chain: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class InferenceResult:
+    """The lemmas that were inferred, and the prover's ``result`` for them.
+
+    ``invariants`` are those that the proof started with. ``reason`` says why the search stopped
+    short, if it did. ``states`` were sampled in ``instances``, and ``proposed`` lemmas answered
+    ``counterexamples`` to induction.
+    """
+
+    source: ProofSource
+    result: ProofResult
+    invariants: Collection[str]
+    reason: str = ""
+    obstacle: UnresolvedCti | None = None
+    interrupted: bool = False
+    instances: int = 0
+    states: int = 0
+    counterexamples: int = 0
+    proposed: int = 0
+    refuted: Mapping[str, str] = field(default_factory=dict)
+    """The given lemmas that a reachable state violates, each with the action that leads there."""
+    unpreserved: Mapping[str, str] = field(default_factory=dict)
+    """The given lemmas that the prover left open before the search, each with such an action."""
+    is_exhausted: bool = False
+    """Whether the search has tried the lemmas that are likely, so that more time will not help."""
+
+    @property
+    def code(self) -> ExitCode:
+        """The exit code of the command."""
+        return ExitCode.INTERRUPTED if self.interrupted else self.result.code

@@ -1,0 +1,84 @@
+"""Look for a real violation in the user's models, beside the search for lemmas."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+from itertools import islice
+from typing import TYPE_CHECKING
+
+from ....spec.lang.model import Model
+from ...answers.verdict import Unknown, Verdict, violations_of
+from ...checking.check import check
+from ...explore.search import Limits, StopReason
+from ...induction.vacuity_witnesses import InvariantViolation
+
+if TYPE_CHECKING:
+    from ...sweep.incomplete_searches import ResumableSwarmSearch
+
+__all__ = ["Refuter"]
+
+CHECKED_STATES = 300_000
+"""This many states of the user's models are searched for a violation."""
+
+
+class Refuter:
+    """Searches some ``models`` for violations of ``goals``. ``begin_phase`` reports a phase and
+    returns the seconds that are left. Without ``may_grow``, no larger instance is searched."""
+
+    def __init__(
+        self,
+        models: Sequence[Model],
+        goals: tuple[str, ...],
+        begin_phase: Callable[[str], float],
+        *,
+        restarts: bool,
+        may_grow: bool,
+    ) -> None:
+        self._models, self._goals, self._begin_phase = models, goals, begin_phase
+        self._restarts, self._may_grow = restarts, may_grow
+
+    @cached_property
+    def violation_in_models(self) -> InvariantViolation | None:
+        """What the model checker finds, or else one turn of the swarm search."""
+        return self.model_check(self._models) or self.continue_swarm_search(1)
+
+    def continue_swarm_search(self, turns: int) -> InvariantViolation | None:
+        """Continue the swarm search of the models and of larger ones."""
+        if not (self._may_grow and self._models and self._goals):
+            return None
+        for search in islice(self._schedule, turns):
+            seconds = self._begin_phase(f"random search of `{search.model.name}`")
+            if violation := _violation_of(search.search_for_time_slice(seconds), search.model):
+                return violation
+        return None
+
+    @cached_property
+    def _schedule(self) -> Iterator[ResumableSwarmSearch]:
+        from ...sweep.search_before_proof import schedule_swarm_searches  # noqa: PLC0415  # slow to load
+
+        return schedule_swarm_searches(self._models, self._goals, restarts=self._restarts)
+
+    def model_check(self, models: Sequence[Model]) -> InvariantViolation | None:
+        """Model-check some models, which finds a deep violation that walks may miss."""
+        states = CHECKED_STATES
+        for model in sorted(models, key=lambda m: m.slow) if self._goals else ():
+            seconds = self._begin_phase(f"checking the model `{model.name}`")
+            model = replace(model, properties=self._goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
+            verdict = check(model, limits=Limits(states=states, seconds=seconds))
+            if violation := _violation_of(verdict, model):
+                return violation
+            if (states := states - verdict.evidence.states) <= 0:
+                break
+        return None
+
+
+def _violation_of(verdict: Verdict, model: Model) -> InvariantViolation | None:
+    """Return the counterexample of a search, if any. **Errors** KeyboardInterrupt."""
+    if isinstance(verdict, Unknown) and verdict.why is StopReason.INTERRUPTED:
+        raise KeyboardInterrupt
+    for x in violations_of(verdict):
+        if x.counterexample.behaviour is not None:
+            return InvariantViolation((x.name,), model, x.counterexample.behaviour)
+    return None
