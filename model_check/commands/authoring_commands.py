@@ -272,19 +272,34 @@ def example(name: str | None, save: bool) -> int:
     return run_example(name, save=save)
 
 
+SKILL_HEADER = """---
+name: ballotproof
+description: Write, model-check, prove and repair distributed protocols such as Paxos and Raft in
+  typed Python with ballotproof. Use it for specifications, counterexamples and open proofs.
+---
+
+"""
+
+
 @main.command(short_help="Print a short guide for coding assistants.")
-def guide() -> int:
-    """Print a guide to the language, its patterns, the verdicts and the repair of a protocol.
+@click.option("--skill", is_flag=True, help="Add the header of an agent skill (SKILL.md).")
+def guide(skill: bool) -> int:
+    """Print a guide to the language, the verdicts, the repair of a protocol, and its lemmas.
 
     It is Markdown, and fits into the instructions of a coding assistant.
 
     \b
     Examples:
       ballotproof guide >> AGENTS.md
+      ballotproof guide --skill > SKILL.md
     """
     from importlib.resources import files  # noqa: PLC0415  # keeps --help quick
 
-    click.echo(files("ballotproof").joinpath("guide.md").read_text(encoding="utf-8"), nl=False)
+    guide, lemmas = (
+        files("ballotproof").joinpath(x).read_text(encoding="utf-8")
+        for x in ("guide.md", "lemmas.md")
+    )
+    click.echo(f"{SKILL_HEADER * skill}{guide}\n# Proving it\n\n{lemmas}", nl=False)
     return 0
 
 
