@@ -26,7 +26,7 @@ from .monitor import History, Monitor
 
 __all__ = ["Storm"]
 
-SERVERS = (0, 1, 2)
+SERVERS: tuple[NodeId, ...] = (0, 1, 2)
 EVENTS = 900
 
 

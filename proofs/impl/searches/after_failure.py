@@ -36,4 +36,5 @@ def choose_model(protocol: str, focus: str) -> Model | None:
         named = (m for m in real_raft.MODELS if m.name.partition(",")[0] in words)
         fitting = (m for m in named if any(x in focus for x in words[m.name.partition(",")[0]]))
         return next(fitting, real_raft.MODELS[0])
-    return dict(zip(("PaxosCore", "MultiPaxosCore"), real_paxos.MODELS, strict=True)).get(protocol)
+    single_decree, multi = real_paxos.MODELS
+    return {"PaxosCore": single_decree, "MultiPaxosCore": multi}.get(protocol)
