@@ -18,6 +18,7 @@ from typing import cast
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model
+from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
 from ...spec.lang.restriction import contracts_of
 from ..answers.counterexample import Behaviour, behaviour_from_path
@@ -111,7 +112,10 @@ def find_non_vacuity_witnesses(conditions: VerificationConditions) -> NonVacuity
         if (wanted <= found.fired.keys() and not found.untriggered) or found.false or found.broken:
             break
         if i not in searches:
-            system = Interpreter(read(model.protocol, model), model)
+            # Without a network field, the proof's own translation serves, and it is cached.
+            has_network = any(f.network is not None for f in conditions.spec.fields)
+            alike = model if has_network else replace(model, network=proof.network or SetNetwork())
+            system = Interpreter(read(model.protocol, alike), model)
             searches[i] = _WitnessSearch(system, model, wanted, claims, found)
             if proof.scenario and searches[i].follow_scenario(proof.scenario):
                 break
