@@ -7,6 +7,7 @@ What is proved of it, the tool says, and not the page.
 from __future__ import annotations
 
 import importlib
+import inspect
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -130,7 +131,7 @@ class ProofPage:
         title, claim = self.module.headline
         yield f"# {title}"
         yield f"{{.lead}}\n{self.prose(claim)}"
-        of = " and ".join(self.library.link(f.proof.of) for f in self.module.users)
+        of = " and ".join(dict.fromkeys(self.library.link(f.proof.of) for f in self.module.users))
         names = " ".join(dict.fromkeys(f.module for f in self.module.users))
         file = f"{{download}}`{text.file} </../{text.file}>`"
         proved = f" · a proof of {of} · `ballotproof prove {names}`" if names else ""
@@ -226,6 +227,11 @@ class ProofPage:
     def ghosts(self, protocol: ProtocolText) -> Iterator[str]:
         is_proved = any(issubclass(f.proof.of, protocol.cls) for f in self.module.users)
         if is_proved or not protocol.fields:
+            return
+        if self.module.core and not any(
+            issubclass(f.proof.protocol, protocol.cls) for f in self.module.users
+        ):  # it is a specification that the core refines
+            yield from (f"## {protocol.name}", code(inspect.getsource(protocol.cls)))
             return
         yield "## Ghosts"
         yield (
