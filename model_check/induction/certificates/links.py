@@ -32,9 +32,11 @@ ATTEMPTS_BY_READS = (
     ATTEMPTS[0],
     (False, False, True, 3_000_000),
     (True, False, False, 3_000_000),
+    (False, False, True, 6_000_000),
     (False, True, False, 1_000_000),
 )
-"""On the large formulas of a core, building models can take minutes within a higher limit."""
+"""Each attempt has its own tuning of Z3. On the large formulas of a core, building models can
+take minutes within a higher limit."""
 
 MOST_LINKS_WITH_MODELS = 300
 """In a larger proof of code, Z3 may not return from building a model, whatever its limit."""

@@ -218,7 +218,7 @@ class MultiPaxosCore(replicated_log.ReplicatedLog):
                 case host.Deliver(core.SlotChosen(slot, entry)):
                     self.executed.add((slot, entry))
                 case host.Deliver(core.SnapshotInstalled(snapshot)):
-                    self.installed.add((snapshot.through, snapshot.state.image))
+                    self.installed.add((snapshot.through, snapshot.state.image))  # type: ignore[attr-defined]  # it is `Applied`
                 case _:
                     pass
 
@@ -312,7 +312,7 @@ class MultiPaxosCore(replicated_log.ReplicatedLog):
     def history(self) -> replicated_log.History:
         """This core has no reads outside the log."""
         return replicated_log.History(
-            frozenset(e.command for e in self.requested if isinstance(e, wire.Execute)),
+            frozenset(e.command for e in self.requested if isinstance(e, wire.Execute)),  # type: ignore[misc]  # a `Call` is a `Command` here
             frozenset((slot, call_in(e)) for slot, e in self.executed),
             frozenset(self.taken),
             frozenset(self.installed),

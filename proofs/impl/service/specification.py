@@ -9,7 +9,7 @@ executed twice, has the same session and number, and runs no command again.
 """
 
 # The sessions' instance exists only at run time, so type checkers cannot read its classes as types.
-# mypy: disable-error-code="name-defined, no-any-return, valid-type"
+# mypy: disable-error-code="exhaustive-match, name-defined, no-any-return, valid-type"
 # pyright: reportInvalidTypeForm=false
 
 from __future__ import annotations

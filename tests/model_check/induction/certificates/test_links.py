@@ -143,6 +143,85 @@ def test_every_transition_of_paxos_is_possible_and_linked(tmp_path):
             assert Oracle(system.terms).answer(map(system.closed_formula, formulas)) == "sat"
 
 
+BROADCAST = """
+from typing import Self
+
+from ballotproof import *
+
+
+class Node(Sort): ...
+
+
+@record
+class Batch:
+    entries: tuple[int, ...]
+    term: int
+
+
+class Terms(Protocol):
+    term: int
+
+    def init(self) -> None:
+        self.term = 0
+
+    @action
+    def send(self) -> None:
+        self.term += 1
+
+
+class Log(Protocol):
+    term: int
+    log: tuple[int, ...]
+    sent: frozenset[Batch]
+
+    def init(self) -> None:
+        self.term = 0
+        self.log = (0,)
+        self.sent = frozenset()
+
+    @action
+    def send(self) -> None:
+        require(self.term < 2)
+        self.term += 1
+        self.sent |= {Batch(self.log[i:], self.term + self.log[i]) for i in range(len(self.log))}
+
+    @invariant
+    def current(self) -> bool:
+        return all(x <= 0 for x in self.log) and all(m.term <= self.term for m in self.sent)
+
+    @step_invariant
+    def kept(self, after: Self) -> bool:
+        return all(after.log[i] == self.log[i] for i in range(len(self.log)))
+
+    @refines(Terms)
+    def terms(self) -> Terms:
+        return Terms(term=self.term)
+
+
+PROOFS = [
+    Proof(
+        name="p", protocol=Log, of=Log, triggers="reads", refinements=["terms"],
+        instances=[Model(name="m", protocol=Log)],
+    )
+]
+"""
+
+
+def test_a_broadcast_a_step_invariant_and_a_refinement_of_code_are_linked(tmp_path):
+    file, folder = tmp_path / "broadcast.py", tmp_path / "c"
+    file.write_bytes(BROADCAST.encode())
+    code, text = certify(folder, str(file))
+    assert code == 0, text
+    assert read(folder, "system")["unlinked"] == []
+    assert check(folder)[0] == 0
+    edit(
+        folder, "system", lambda s: s["actions"]["send"]["cases"][0]["steps"].update(terms_step=-1)
+    )
+    code, text = check(folder)
+    assert code == 1
+    assert "the link actions/send/0/terms_step" in text
+
+
 def test_a_link_that_is_not_found_is_named_as_trusted(tmp_path, monkeypatch):
     monkeypatch.setattr(links, "ATTEMPTS", ())
     assert "trusted, not derived from the transitions" in certify(tmp_path, example("Mutex"))[1]
