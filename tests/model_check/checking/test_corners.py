@@ -120,7 +120,7 @@ def test_a_limit_of_depth_hides_nothing_within_it(search, shape):
 def test_the_long_run_is_not_judged_on_some_of_the_states(why, tmp_path, monkeypatch):
     """After machine code the interpreter lists the states again, and may be stopped in that."""
     file = tmp_path / f"never_{why.name}.py"
-    text = COUNTER.replace("@invariant", "@eventually").replace("< 3", "> 2")
+    text = COUNTER.replace("@invariant", "@eventually").replace("< 3", "> 1")
     file.write_text(text.replace("integers=(0, 3)", "fairness=[weakly_fair('step')]"))
 
     def stopped(system, claims, _):

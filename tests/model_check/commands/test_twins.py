@@ -133,12 +133,8 @@ def test_check(twin: Twin, options: str, files) -> None:
 def test_simulate(twin: Twin, options: str, files) -> None:
     """The languages draw other walks, so the lengths of their counterexamples may differ."""
     python, tla = run_both(files[twin.name], "simulate", f"{WALKS} {options} --json")
-    if twin.name == "Starved" and "Sane" not in options and "--const" not in options:
-        # Only the walks through a module check liveness, as those of TLC do.
-        assert (python.exit_code, tla.exit_code) == (14, 13)
-        return
     assert summarise(tla, with_steps=False) == summarise(python, with_steps=False)
-    assert python.exit_code in (11, 12, 14)
+    assert python.exit_code in (11, 12, 13, 14)
     assert_same_outputs()
 
 
