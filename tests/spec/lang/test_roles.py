@@ -111,3 +111,47 @@ def test_roles_run_survive_a_kill_and_conform(tmp_path):
     assert code == 0, said
     with pytest.raises(InvalidUsage, match="not started with Client=2"):
         LocalCluster(store.__file__, data=data, sizes=["Client=2"])
+
+
+UNIONS = """
+from ballotproof import *
+class A(Sort): pass
+class B(Sort): pass
+class P(Protocol):
+    last: A | B | None
+    seen: Set[tuple[A | B, bool]]
+    own: frozenset[A]
+    def init(self) -> None:
+        self.last = None
+        self.seen = Set()
+        self.own = frozenset()
+    @action
+    def visit(self, n: A | B) -> None:
+        self.seen.add((n, n in self.own))
+        self.last = n
+        if isinstance(n, A):
+            self.own |= {{n}}
+    @invariant
+    def fine(self) -> bool:
+        return {claim}
+MODELS = [Model(name="m", protocol=P, sizes={{A: 2, B: 2}})]
+"""
+
+
+@pytest.mark.parametrize(
+    ("claim", "holds"),
+    [
+        ("all(self.last != a or a in self.own for a in A)", True),
+        ("not any(a == self.last and self.last == b for a in A for b in B)", True),
+        ("not any((b, True) in self.seen for b in B)", True),
+        ("not any((a, True) in self.seen for a in A)", False),
+        ("(self.last in self.own) == isinstance(self.last, A)", True),
+        ("isinstance(self.last, A) or self.last is None", False),
+        ("len({n for n, _ in self.seen}) < 4", False),
+        ("len(self.seen) > 0 if self.last else len(self.seen) == 0", True),
+    ],
+)
+def test_a_union_of_sorts_means_what_it_does_in_python(claim, holds):
+    with loaded(UNIONS.format(claim=claim)) as (model,):
+        found = compare(model, states=100)
+    assert (found.broken, found.codes) == (set() if holds else {"fine"}, set())
