@@ -1,31 +1,33 @@
 """The first run of a model beside Spin and TLC: whole commands, one thread, CPU time.
 
 ``python -m benchmarks first-run first-run-bounded first-run-long first-run-python twins empty-cache
-long-threads``. The real TLA+ models need the options that :mod:`.real_models` describes. Our cache
-holds the TLA+ kernel and nothing of the model. Spin's time leaves out the compilation of its
-verifier. All tools check the same invariants, and must find the same number of states.
+long-threads``. The real TLA+ models need the options that :mod:`.real_models` describes. Ours is a
+fresh installation with an empty cache, and a row is the median of ``--repeats`` runs. All tools
+check the same invariants, and must find the same number of states.
 """
 
 from __future__ import annotations
 
 import json
 import re
-import shutil
 import statistics
-import sys
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
+from operator import itemgetter
 from pathlib import Path
 
 from ballotproof.model_check.explore.search import StopReason
 
 from . import real_models, spin, tlc
-from .models import MODELS, paxos_for_tlc, raft_for_tlc, two_phase_for_tlc
-from .process import ROOT, Failed, Took, ours, run
+from .installation import first_run
+from .models import MODELS, Peer, paxos_for_tlc, raft_for_tlc, two_phase_for_tlc
+from .process import Failed, Took
 from .real_models import SEARCHED, RealModel
-from .row import Row, Settings
+from .row import RELATIVE_TUNED, TUNED, Row, Settings
+from .spread import Spread, median_run
 
 __all__ = [
     "bounded_searches",
@@ -46,7 +48,7 @@ PROMELA: dict[str, tuple[str, dict[str, int]]] = {
     "raft-2x3": ("raft", {"SERVERS": 2, "TERMS": 2}),
     "raft-3x2": ("raft", {"SERVERS": 3, "TERMS": 1}),
 }
-PYTHON = "Python, complete search, nothing cached"
+PYTHON = "Python, complete search, empty cache"
 BESIDE_SPIN = {
     "paxos-4": (24, "agreement"),
     "two-phase-8": (22, "agreement commit_validity"),
@@ -62,39 +64,26 @@ BESIDE_TLC = {
 }
 DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 17), (2, 23), (7, 21))]
 """Their levels grow so slowly that some depth takes TLC five to six minutes on a 2 GHz Xeon."""
-WARM_UP = """
-from ballotproof.model_check.native.program.batch_store import build_store_program
-from ballotproof.model_check.native.tla import kernel_loader
-kernel_loader.switch_to_optimised_kernel()
-kernel_loader.load_packed_state_kernel()
-build_store_program(1, 1, 1).load().switch_to_best_tier()
-"""
+TWINS = sorted(Path(__file__).with_name("twins").glob("[a-z]*.py"))
+TUNING_OF_TWINS = {"paxos": TUNED, "two_phase": RELATIVE_TUNED, "pull_raft": RELATIVE_TUNED}
+RUNS_TO_FILL_CACHE = 2
+"""A later run may compile better code than the first."""
 
 
-@contextmanager
-def cache_with_kernel() -> Iterator[str]:
-    with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as folder:
-        run([sys.executable, "-c", WARM_UP], variables={"BALLOTPROOF_CACHE": folder})
-        yield folder
-
-
-def run_check(target: Path, cache: str | None, *options: str) -> tuple[int, Took]:
-    """Return the states and the cost of a check that starts with a copy of this cache."""
-    with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as own:
-        if cache is not None:
-            shutil.copytree(cache, own, dirs_exist_ok=True)
-        variables = {"BALLOTPROOF_CACHE": own, "PYTHONPATH": str(ROOT)}
-        given = "check", str(target), "--no-deadlock", "--json", *options
-        took = ours(*given, variables=variables, accepted=real_models.NO_VIOLATION)
+def run_check(target: Path, *options: str, cache: str | None = None) -> tuple[int, Took]:
+    """Return the states and the cost of a check with this cache, or else an empty one."""
+    variables = {} if cache is None else {"BALLOTPROOF_CACHE": cache}
+    given = "check", str(target), "--no-deadlock", "--json", *options
+    took = first_run(*given, variables=variables, accepted=real_models.NO_VIOLATION)
     report, _ = json.JSONDecoder().raw_decode(took.output, took.output.index("{\n"))
     if report["models"][0].get("why") == StopReason.TIME.value:
         raise Failed("ours takes longer than its peer")
     return report["models"][0]["states"], took
 
 
-def check_once(target: Path, cache: str | None, *options: str) -> tuple[int, float]:
+def check_once(target: Path, *options: str, cache: str | None = None) -> tuple[int, float]:
     """Return the states and the CPU time of such a check on one thread."""
-    states, took = run_check(target, cache, "--threads=1", *options)
+    states, took = run_check(target, "--threads=1", *options, cache=cache)
     return states, took.cpu_s
 
 
@@ -109,7 +98,7 @@ def file_of_python_model(name: str) -> Iterator[Path]:
 
 def check_python_model(name: str, invariants: Iterable[str]) -> tuple[int, float]:
     with file_of_python_model(name) as file:
-        return check_once(file, None, "--no-symmetry", *(f"--property={x}" for x in invariants))
+        return check_once(file, "--no-symmetry", *(f"--property={x}" for x in invariants))
 
 
 def states_and_time_of_tlc(took: Took) -> tuple[int, float]:
@@ -125,28 +114,45 @@ def compare(mine: tuple[int, float], peer: str, theirs: tuple[int, float]) -> tu
     return theirs[1] / mine[1], f"{mine[1]:.2f} s, {peer} {theirs[1]:.1f} s; {mine[0]:,} states"
 
 
-def python_models(_: Settings) -> Iterator[Row]:
-    def make_row(name: str, invariants: Iterable[str], peer: str, theirs: tuple[int, float]) -> Row:
-        ratio, details = compare(check_python_model(name, invariants), peer, theirs)
-        ratios.append(ratio)
-        return Row(f"{PYTHON}: {MODELS[name].name}", f"{ratio:.1f} times in CPU time: {details}")
+def race_spin(name: str, bits: int, invariants: str) -> list[tuple[float, str]]:
+    """Return the comparison without Spin's compilation, and with it. Ours always counts."""
+    found = spin.verify(*PROMELA[name], table_bits=bits)
+    mine = check_python_model(name, invariants.split())
+    times_s = found.cpu_s, found.cpu_s + found.compile_cpu_s
+    return [compare(mine, "Spin", (found.states, seconds)) for seconds in times_s]
+
+
+def race_tlc(name: str, peer: Peer) -> tuple[float, str]:
+    invariants = [re.sub(r"\B([A-Z])", r"_\1", x).lower() for x in peer.invariants]
+    theirs = states_and_time_of_tlc(tlc.searched(peer, 1, None))
+    return compare(check_python_model(name, invariants), "TLC", theirs)
+
+
+def python_models(settings: Settings) -> Iterator[Row]:
+    def make_row(name: str, ratio: float, details: str, note: str = "") -> Row:
+        what = f"{PYTHON}: {MODELS[name].name} ({TUNED})"
+        return Row(what, f"{ratio:.1f} times in CPU time: {details}", note=note)
 
     def beside_spin(models: Mapping[str, tuple[int, str]]) -> Iterator[Row]:
-        for name, (bits, invariants) in models.items():
-            found = spin.verify(*PROMELA[name], table_bits=bits)
-            yield make_row(name, invariants.split(), "Spin", (found.states, found.cpu_s))
+        for name, options in models.items():
+            runs = [race_spin(name, *options) for _ in range(settings.repeats)]
+            for how, results in zip(ratios, zip(*runs, strict=True), strict=True):
+                ratio, details = statistics.median_low(results)
+                ratios[how].append(ratio)
+                yield make_row(name, ratio, details, how)
 
     if not (spin.found() and tlc.found()):
         yield Row(PYTHON, "not measured: needs Spin and TLC")
         return
-    ratios = list[float]()
+    ratios = {f"Spin {x} its compilation": list[float]() for x in ("without", "with")}
     yield from beside_spin(BESIDE_SPIN)
-    median = f"{statistics.median(ratios):.1f} times in CPU time"
-    yield Row(f"{PYTHON}: beside Spin, median of the first {len(ratios)}", median, "7 times")
+    for how, found in ratios.items():
+        median = f"{statistics.median(found):.1f} times in CPU time"
+        yield Row(f"{PYTHON}: beside {how}, median of the first {len(found)}", median)
     yield from beside_spin(LONGER_BESIDE_SPIN)
     for name, peer in BESIDE_TLC.items():
-        names = [re.sub(r"\B([A-Z])", r"_\1", x).lower() for x in peer.invariants]
-        yield make_row(name, names, "TLC", states_and_time_of_tlc(tlc.searched(peer, 1, None)))
+        once = partial(race_tlc, name, peer)
+        yield make_row(name, *median_run(once, settings.repeats, itemgetter(0)))
 
 
 def tla_models(
@@ -154,46 +160,62 @@ def tla_models(
 ) -> Iterator[Row]:
     def measure(module: Path, class_path: str) -> tuple[float, str]:
         theirs = real_models.run_tlc(module, class_path, "-lncheck", "final")
-        mine = check_once(module, cache, f"--time={theirs.wall_s + 10:.0f}")
+        mine = check_once(module, f"--time={theirs.wall_s + 10:.0f}")
         return compare(mine, "TLC", states_and_time_of_tlc(theirs))
 
-    with cache_with_kernel() as cache:
-        for row in real_models.measure("beside TLC", bar, models, measure, settings):
-            yield replace(row, what=f"TLA+, {kind}, kernel cached: {row.what}")
+    for row in real_models.measure("beside TLC", bar, models, measure, settings):
+        yield replace(row, what=f"TLA+, {kind}, empty cache: {row.what}")
 
 
 def complete_searches(settings: Settings) -> Iterator[Row]:
     complete = [x for x in (*SEARCHED, *real_models.LIVENESS) if x.depth is None]
-    return tla_models("complete search", "40 times; worst 20", complete, settings)
+    return tla_models("complete search", "45 times; worst 25", complete, settings)
 
 
 def bounded_searches(settings: Settings) -> Iterator[Row]:
     bounded = [x for x in SEARCHED if x.depth is not None]
-    return tla_models("depth bound", "40 times; worst 20", bounded, settings)
+    return tla_models("depth bound", "45 times; worst 25", bounded, settings)
 
 
 def long_searches(settings: Settings) -> Iterator[Row]:
-    return tla_models("larger depth bound", "60 times", DEEPER, settings)
+    return tla_models("larger depth bound", "80 times", DEEPER, settings)
 
 
 def empty_cache(settings: Settings) -> Iterator[Row]:
-    """What the very first check on a machine pays for compiling the kernel."""
-    with cache_with_kernel() as cache:
-        for name in ("PaxosSmall", "Paxos"):
-            module, option = tlc.PEERS / "Paxos.tla", f"--config={tlc.PEERS / name}.cfg"
-            extra_s = statistics.median(
-                check_once(module, None, option)[1] - check_once(module, cache, option)[1]
+    """What a first run pays beyond one with the cache that earlier runs of its model have left."""
+
+    def measure(what: str, target: Path, *options: str) -> Row:
+        with tempfile.TemporaryDirectory(prefix="ballotproof-cache-") as cache:
+            for _ in range(RUNS_TO_FILL_CACHE):
+                check_once(target, *options, cache=cache)
+            pairs = [
+                [check_once(target, *options, cache=x)[1] for x in (None, cache)]
                 for _ in range(settings.repeats)
-            )
-            yield Row(f"{name}.cfg, extra CPU time with an empty cache", f"{extra_s:.2f} s")
+            ]
+        extra = Spread(tuple(first - later for first, later in pairs))
+        later_s = statistics.median(later for _, later in pairs)
+        figure = f"{extra.shown(2, 's')} more than {later_s:.2f} s"
+        return Row(f"{what}, CPU time with an empty cache", figure, "2 s plus 20 %")
+
+    for name in ("PaxosSmall", "Paxos"):
+        option = f"--config={tlc.PEERS / name}.cfg"
+        yield measure(f"{name}.cfg ({TUNED})", tlc.PEERS / "Paxos.tla", option)
+    for file in TWINS:
+        what = f"{file.name} ({TUNING_OF_TWINS[file.stem]})"
+        yield measure(what, file / "natural", "--no-symmetry")
 
 
-def twins(_: Settings) -> Iterator[Row]:
+def twins(settings: Settings) -> Iterator[Row]:
     """The speed of naturally written Python, as a share of that of its tuned twin."""
-    for file in sorted(Path(__file__).with_name("twins").glob("[a-z]*.py")):
-        natural, tuned = (check_once(file / x, None, "--no-symmetry") for x in ("natural", "tuned"))
-        ratio, details = compare(natural, "twin", tuned)
-        yield Row(file.stem, f"{100 * ratio:.0f} %: {details}", "50 %")
+
+    def race(file: Path) -> tuple[float, str]:
+        natural, tuned = (check_once(file / x, "--no-symmetry") for x in ("natural", "tuned"))
+        return compare(natural, "twin", tuned)
+
+    for file in TWINS:
+        ratio, details = median_run(partial(race, file), settings.repeats, itemgetter(0))
+        what = f"{file.stem} ({TUNING_OF_TWINS[file.stem]})"
+        yield Row(what, f"{100 * ratio:.0f} %: {details}", "50 %")
 
 
 def long_threads(settings: Settings) -> Iterator[Row]:
@@ -202,7 +224,7 @@ def long_threads(settings: Settings) -> Iterator[Row]:
 
     def measure(what: str, file: Path, *options: str) -> Row:
         pairs = [
-            [run_check(file, cache, f"--threads={n}", *options) for n in (1, 2)]
+            [run_check(file, f"--threads={n}", *options) for n in (1, 2)]
             for _ in range(settings.repeats)
         ]
         pairs.sort(key=lambda pair: pair[0][1].wall_s / pair[1][1].wall_s)
@@ -210,11 +232,10 @@ def long_threads(settings: Settings) -> Iterator[Row]:
         if states != again:
             raise Failed(f"{what}: one thread finds {states:,} states, and two {again:,}")
         times = f"{one.wall_s:.1f} s, two threads {two.wall_s:.1f} s; {states:,} states"
-        return Row(what, f"{one.wall_s / two.wall_s:.2f} times: {times}", "1.7")
+        return Row(f"{what} ({TUNED})", f"{one.wall_s / two.wall_s:.2f} times: {times}", "1.7")
 
-    with cache_with_kernel() as cache:
-        paxos = tlc.PEERS / "Paxos.tla"
-        yield measure("TLA+, Paxos, depth 23", paxos, "--const=MaxBallot=3", "--depth=23")
-        for name, detail in (("two-phase-10", ""), ("paxos-4x3", ", 3 values")):
-            with file_of_python_model(name) as file:
-                yield measure(f"Python, {MODELS[name].name}{detail}", file, "--no-symmetry")
+    paxos = tlc.PEERS / "Paxos.tla"
+    yield measure("TLA+, Paxos, depth 23", paxos, "--const=MaxBallot=3", "--depth=23")
+    for name, detail in (("two-phase-10", ""), ("paxos-4x3", ", 3 values")):
+        with file_of_python_model(name) as file:
+            yield measure(f"Python, {MODELS[name].name}{detail}", file, "--no-symmetry")

@@ -2,7 +2,8 @@
 
 Each has one claim, no symmetry, and all processors if it takes them unasked, which Spin does not.
 Compiling the model counts, but for Stateright: its example ``2pc`` is built beforehand, by
-``cargo install stateright --version 0.31.0 --example 2pc``, and found on the PATH.
+``cargo install stateright --version 0.31.0 --example 2pc``, and found on the PATH. A row also
+gives the ratio without the peer's compilation. Ours is a fresh installation with an empty cache.
 """
 
 from __future__ import annotations
@@ -17,8 +18,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import spin
-from .process import Failed, Took, ours, run
-from .row import Row, Settings
+from .installation import first_run
+from .process import Failed, Took, run
+from .row import TUNED, Row, Settings
 from .spread import Spread
 
 __all__ = ["beside_rumur", "beside_spin", "beside_stateright"]
@@ -36,11 +38,12 @@ OURS = {
 
 @dataclass(frozen=True)
 class Checked:
-    """Distinct states, and the seconds of all commands that it took."""
+    """Distinct states, and the seconds of all commands that it took, and of the last one."""
 
     states: int
     wall_s: float
     cpu_s: float
+    last_wall_s: float
 
     @staticmethod
     def of(pattern: str, commands: Sequence[Took]) -> Checked:
@@ -48,18 +51,18 @@ class Checked:
         said = re.search(pattern, commands[-1].output, re.DOTALL)
         if said is None:
             raise Failed(f"a peer did not end as it should:\n{commands[-1].output[-2000:]}")
-        return Checked(
-            int(said[1]), sum(x.wall_s for x in commands), sum(x.cpu_s for x in commands)
-        )
+        wall_s, cpu_s = sum(x.wall_s for x in commands), sum(x.cpu_s for x in commands)
+        return Checked(int(said[1]), wall_s, cpu_s, commands[-1].wall_s)
 
 
 def by_ours(name: str, size: int) -> Checked:
     target, sort, claim = OURS[name]
-    took = ours(
+    took = first_run(
         "check", target, f"--size={sort}={size}", f"--property={claim}", "--engine=native",
-        "--no-symmetry", "--no-cache", "--json",
+        "--no-symmetry", "--json",
     )  # fmt: skip
-    return Checked(json.loads(took.output)["models"][0]["states"], took.wall_s, took.cpu_s)
+    states = json.loads(took.output)["models"][0]["states"]
+    return Checked(states, took.wall_s, took.cpu_s, took.wall_s)
 
 
 def by_spin(name: str, size: int, *, reduced: bool = True) -> Checked:
@@ -109,9 +112,11 @@ def race(
         agreed(name, mine, theirs)
     wall = Spread(tuple(b.wall_s / a.wall_s for a, b in pairs))
     cpu = Spread(tuple(b.cpu_s / a.cpu_s for a, b in pairs))
+    bare = Spread(tuple(b.last_wall_s / a.wall_s for a, b in pairs))
     return Row(
-        f"{name} of size {size}, {mine.states:,} states, text to verdict, beside {peer}",
-        f"{wall.shown(1, 'times')} in wall time, {cpu.median:.1f} in CPU time",
+        f"{name} of size {size}, {mine.states:,} states ({TUNED}), text to verdict, beside {peer}",
+        f"{wall.shown(1, 'times')} in wall time, {cpu.median:.1f} in CPU time; "
+        f"{bare.median:.1f} in wall time without its compilation",
         "3 times",
         "10 times",
         f"it visits {theirs.states:,}" if mine.states != theirs.states else "",

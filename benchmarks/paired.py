@@ -6,7 +6,7 @@ are checkouts of this project, and FOLDER is a copy of tlaplus/Examples. The mod
 
 Each model is a whole ``check`` command, with the options of its benchmark. The checkouts run it in
 alternating order, and must count the same states. *Speed* is the CPU time of OLD divided by that of
-NEW: the median over the pairs of runs.
+NEW: the median over the pairs of runs. The cache of each holds what its earlier checks have left.
 """
 
 from __future__ import annotations
@@ -34,16 +34,6 @@ MODEL_S, MOST_PAIRS = 5.0, 7
 MEDIAN_BAR, WORST_BAR = 0.95, 0.80
 STATES = re.compile(r"^  ([\d,]+) states?, depth", re.MULTILINE)
 MAIN = "import sys; from ballotproof.model_check.cli import main; sys.exit(main())"
-WARM_UP = """
-try:
-    from ballotproof.model_check.native.tla.kernel_loader import load_packed_state_kernel
-    from ballotproof.model_check.native.tla.kernel_loader import switch_to_optimised_kernel
-except ImportError:  # the names at 29efbe8
-    from ballotproof.model_check.native.tla.library import optimise as switch_to_optimised_kernel
-    from ballotproof.model_check.native.tla.library import packed_engine as load_packed_state_kernel
-switch_to_optimised_kernel()
-load_packed_state_kernel()
-"""
 
 
 @dataclass(frozen=True)
@@ -117,7 +107,9 @@ def compare(old: Checkout, new: Checkout, command: Command, most_s: float) -> tu
         )
     speed = statistics.median(a.cpu_s / b.cpu_s for a, b in pairs)
     old_s, new_s = (statistics.median(pair[i].cpu_s for pair in pairs) for i in (0, 1))
-    old_mib, new_mib = (min(pair[i].peak_bytes for pair in pairs) >> 20 for i in (0, 1))
+    old_mib, new_mib = (
+        statistics.median_high(x[i].peak_bytes >> 20 for x in pairs) for i in (0, 1)
+    )
     figures = f"{speed:5.0%} {old_s:6.2f} {new_s:6.2f} {old_mib:7} {new_mib:7} {len(pairs):5}"
     return speed, f"{figures}  {command.name}"
 
@@ -126,8 +118,6 @@ def measure(
     old: Checkout, new: Checkout, commands: Sequence[Command], most_s: float
 ) -> list[float]:
     """Print a line for each model, and return the speeds. **Errors** Failed."""
-    for checkout in (old, new):
-        checkout.run_python(WARM_UP)
     print("speed  old s  new s old MiB new MiB pairs  model", flush=True)
     speeds = []
     for command in commands:

@@ -2,13 +2,15 @@
 
 ``python -m benchmarks real-search real-liveness real-simulation real-trace real-memory --checkouts
 FOLDER --tlc-class-path JARS``. FOLDER has a copy of each repository that a model below names, as
-``owner+name``. JARS are ``tla2tools.jar`` and ``CommunityModules.jar``. Each tool runs once, a
-search on one thread. Neither checks for deadlocks, and TLC checks liveness only at the end.
+``owner+name``. JARS are ``tla2tools.jar`` and ``CommunityModules.jar``. A row is the median of
+``--repeats`` runs of both tools, a search on one thread. Ours is a fresh installation with an empty
+cache. Neither checks for deadlocks, and TLC checks liveness only at the end.
 
 **Tuning.** The engine was tuned on etcd's model, on searches of three SIMULATED models, and on
 relatives of three SEARCHED ones: another instance of DistributedTransaction, and later versions of
-the Kafka and VSR specifications. Their rows say so. The phases of the POOL's other folders were
-timed, earlier versions of ``ceph`` among them, but nothing was tuned.
+the Kafka and VSR specifications. ConcurrentPercolator and CollapseRollbacks are variants of the
+tuned Percolator. Their rows say so. The phases of the POOL's other folders were timed, earlier
+versions of ``ceph`` among them, but nothing was tuned.
 
 **Selection.** No model was chosen by our speed. The candidates are the files ``X.cfg`` beside an
 ``X.tla`` in the POOL, in the order of the SHA-256 of their paths. One is left out if it is refused,
@@ -43,14 +45,12 @@ from typing import Any
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.search import StopReason
-from ballotproof.model_check.native.tla.kernel_loader import (
-    load_packed_state_kernel,
-    switch_to_optimised_kernel,
-)
 
 from . import tlc
+from .installation import first_run
 from .process import Failed, Took, ours, run
-from .row import Row, Settings
+from .row import RELATIVE_TUNED, TUNED, Row, Settings
+from .spread import median_run
 
 __all__ = ["liveness", "memory", "search", "simulation", "trace_validation"]
 
@@ -116,7 +116,6 @@ EXTENDS {}, Naturals, TLC
 WithinDepth == TLCGet("level") <= {}
 ====
 """
-TUNED, RELATIVE_TUNED = "tuned", "tuned on a relative"
 SEARCHED = (
     RealModel(
         "Vanlightly+kafka-tlaplus/kafka_data_replication/kraft/v3.5/kafka_replication_v3_5",
@@ -124,7 +123,7 @@ SEARCHED = (
         tuning=RELATIVE_TUNED,
     ),
     RealModel("pingcap+tla-plus/DistributedTransaction/Test2", depth=13, tuning=RELATIVE_TUNED),
-    RealModel("pingcap+tla-plus/ConcurrentPercolator/Test1", depth=14),
+    RealModel("pingcap+tla-plus/ConcurrentPercolator/Test1", depth=14, tuning=RELATIVE_TUNED),
     RealModel(
         "Vanlightly+vsr-tlaplus/vsr-revisited/paper/analysis/03-state-transfer/VR_STATE_TRANSFER",
         depth=9,
@@ -159,7 +158,7 @@ LIVENESS = (
     ),
 )
 SIMULATED = (
-    RealModel("pingcap+tla-plus/CollapseRollbacks/Test2"),
+    RealModel("pingcap+tla-plus/CollapseRollbacks/Test2", tuning=RELATIVE_TUNED),
     RealModel("pingcap+tla-plus/Percolator/Test2", tuning=TUNED),
     RealModel("Cjen1+consensus-tlaplus/Paxos/MC"),
     RealModel("Vanlightly+table-formats-tlaplus/hudi/v5_spec/basic_cow/hudi", tuning=TUNED),
@@ -181,13 +180,10 @@ Measurement = Callable[[Path, str], tuple[float, str]]
 def run_ours(
     command: str, module: Path, *options: str, variables: Variables = None, limit: int | None = None
 ) -> tuple[dict[str, Any], Took]:
-    """Return the JSON of the model, and the cost. The kernel is in the cache."""
-    switch_to_optimised_kernel()
-    load_packed_state_kernel()
+    """Return the JSON of the model, and the cost of a first run."""
     given = command, str(module), "--no-deadlock", *options
-    ours(*given, "--max-states=20000", variables=variables, accepted=NO_VIOLATION)
     limits = [] if limit is None else [f"--max-states={limit}"]
-    took = ours(*given, *limits, "--json", variables=variables, accepted=NO_VIOLATION)
+    took = first_run(*given, *limits, "--json", variables=variables, accepted=NO_VIOLATION)
     report, _ = json.JSONDecoder().raw_decode(took.output, took.output.index("{\n"))
     return report["models"][0], took
 
@@ -266,24 +262,31 @@ def measure(
     unit: str = "times in CPU time",
     worst: Callable[[Sequence[float]], float] = min,
 ) -> Iterator[Row]:
-    """Yield a row for each model, and their median. **Errors** Failed after the last row, if a
-    model has failed."""
+    """Yield a row for each model, their median, and that of the models without a part in tuning.
+
+    **Errors** Failed after the last row, if a model has failed.
+    """
     if settings.checkouts is None or settings.tlc_class_path is None:
         yield Row(what, "not measured: needs --checkouts and --tlc-class-path")
         return
-    figures = list[float]()
+    sign = 1 if worst is min else -1  # of an even number of runs, the worse middle one counts
+    figures, untuned = list[float](), list[float]()
     for model in models:
         try:
             with model.copy_from(settings.checkouts.resolve()) as module:
-                figure, details = measurement(module, settings.tlc_class_path)
+                once = partial(measurement, module, settings.tlc_class_path)
+                figure, details = median_run(once, settings.repeats, lambda x: sign * x[0])
         except (Failed, OSError) as failure:
             yield Row(str(model), f"FAILED: {failure}")
         else:
             figures.append(figure)
+            untuned += [] if model.tuning else [figure]
             yield Row(str(model), f"{figure:.0f} {unit}: {details}", bar * (len(models) == 1))
-    if len(figures) > 1:
-        median = f"{statistics.median(figures):.0f} {unit}; worst {worst(figures):.0f}"
-        yield Row(f"{what}, median of {len(figures)}", median, bar)
+    groups = {"": figures} | ({" not used for tuning": untuned} if untuned != figures else {})
+    for which, group in groups.items():
+        if len(group) > 1:
+            median = f"{statistics.median(group):.0f} {unit}; worst {worst(group):.0f}"
+            yield Row(f"{what}, median of {len(group)}{which}", median, bar)
     if len(figures) < len(models):
         raise Failed(f"{what}: {len(models) - len(figures)} of {len(models)} models failed")
 

@@ -5,7 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from pathlib import Path
 
-__all__ = ["Row", "Settings"]
+__all__ = ["RELATIVE_TUNED", "TUNED", "Row", "Settings"]
+
+TUNED, RELATIVE_TUNED = "tuned", "tuned on a relative"
+"""The marks of a row whose model had a part in tuning the engine, or another instance, version or
+variant of it. Such a row is no evidence of the speed on other models."""
 
 
 @dataclass(frozen=True)

@@ -21,7 +21,8 @@ DEPTH = re.compile(r"depth reached (\d+), errors: 0")
 @dataclass(frozen=True)
 class Explored:
     """What a verifier found. ``transitions`` leaves out the one that Spin counts for the initial
-    state, ``depth`` counts states. **Units** ``cpu_s`` of the verifier alone, without its making.
+    state, ``depth`` counts states. **Units** ``cpu_s`` of the verifier alone, without its making;
+    ``compile_cpu_s`` of generating and compiling it.
     """
 
     states: int
@@ -30,6 +31,7 @@ class Explored:
     cpu_s: float
     wall_s: float
     peak_bytes: int
+    compile_cpu_s: float
 
 
 def found() -> bool:
@@ -52,16 +54,17 @@ def verify(
     with tempfile.TemporaryDirectory(prefix="ballotproof-spin-") as name:
         folder = Path(name)
         defined = [f"-D{macro}={size}" for macro, size in sizes.items()]
-        run(["spin", *defined, "-a", MODEL.with_stem(model)], folder=folder)
+        generated = run(["spin", *defined, "-a", MODEL.with_stem(model)], folder=folder)
         how = ["-DBFS"] if breadth_first else []
         options = ["-O2", "-w", "-DSAFETY", "-DNOREDUCE", "-DMEMLIM=8000", *how]
-        run(["gcc", *options, "-o", "pan", "pan.c"], folder=folder)
+        compiled = run(["gcc", *options, "-o", "pan", "pan.c"], folder=folder)
         places = [] if breadth_first else ["-m1000000", f"-w{table_bits}"]
         took = run([folder / "pan", "-n", *places], folder=folder)
         numbers = [x.search(took.output) for x in (STORED, TRANSITIONS, DEPTH)]
         states, transitions, depth = (int(float(m[1])) if m else -1 for m in numbers)
         if -1 in (states, transitions, depth):
             raise Failed(f"Spin did not end as it should:\n{took.output[-2000:]}")
+        compile_s = generated.cpu_s + compiled.cpu_s
         return Explored(
-            states, transitions - 1, depth + 1, took.cpu_s, took.wall_s, took.peak_bytes
+            states, transitions - 1, depth + 1, took.cpu_s, took.wall_s, took.peak_bytes, compile_s
         )

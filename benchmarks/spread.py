@@ -5,8 +5,11 @@ from __future__ import annotations
 import statistics
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import TypeVar
 
-__all__ = ["Spread", "ratio", "repeated"]
+__all__ = ["Spread", "median_run", "ratio", "repeated"]
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -41,6 +44,16 @@ class Spread:
 def repeated(measure: Callable[[], float], times: int) -> Spread:
     """The same measurement so many times."""
     return Spread(tuple(measure() for _ in range(times)))
+
+
+def median_run(measure: Callable[[], T], times: int, figure: Callable[[T], float]) -> T:
+    """Measure so many times, and return the run with the median figure. Of two in the middle it is
+    the lower, so the figure should be one of which more is better.
+
+    >>> median_run([30, 10, 40, 20].pop, 4, float)
+    20
+    """
+    return sorted((measure() for _ in range(times)), key=figure)[(times - 1) // 2]
 
 
 def ratio(above: Spread, below: Spread) -> Spread:

@@ -2,8 +2,8 @@
 
 ``python -m benchmarks ten-short ten-long --examples FOLDER``, with a copy of tlaplus/Examples. Five
 of each ten are ours, of which TLC gets the same transition system with fewer claims; five are
-public modules, which both read. Ours is the median of ``--repeats`` runs: our specifications are
-compiled each time, the kernel for TLA+ is in the cache. TLC runs once.
+public modules, which both read. Ours is the median of ``--repeats`` runs of a fresh installation
+with an empty cache. TLC runs once. The engine was tuned on all these models.
 
 The long ones follow a rule that was fixed before packing was tuned on them. Ours are the three of
 the row ``tlc``, and the two larger instances in :mod:`.models` with a module for TLC. Of the public
@@ -26,8 +26,9 @@ from functools import partial
 from pathlib import Path
 
 from . import tla, tlc
+from .installation import first_run
 from .models import Peer, paxos_for_tlc, raft_for_tlc, two_phase_for_tlc
-from .process import Failed, Took, ours
+from .process import Failed, Took
 from .row import Row, Settings
 
 __all__ = ["long", "middle", "short"]
@@ -92,8 +93,8 @@ def paired(name: str, states: int, steps: int, mine: Took, theirs: Took, most_s:
 
 
 def of_ours(target: str, peer: Peer, repeats: int, most_s: float) -> Pair:
-    options = ("--engine=native", "--threads=2", "--no-symmetry", "--no-cache", "--json")
-    mine = tla.middle([ours("check", *target.split(), *options) for _ in range(repeats)])
+    options = ("--engine=native", "--threads=2", "--no-symmetry", "--json")
+    mine = tla.middle([first_run("check", *target.split(), *options) for _ in range(repeats)])
     said = json.JSONDecoder().raw_decode(mine.output, mine.output.index("{"))[0]["models"][0]
     theirs = tlc.searched(peer, 2, most_s)
     return paired(target, said["states"], said["transitions"], mine, theirs, most_s)

@@ -16,7 +16,7 @@ Made by `python -m benchmarks first-run-bounded --repeats 1` on Linux, AMD EPYC,
 | --- | --- |
 | TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5, depth 10 (tuned on a relative) | 11 times in CPU time: 1.24 s, TLC 14.0 s; 30,907 states |
 | TLA+, depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 13 (tuned on a relative) | 38 times in CPU time: 0.64 s, TLC 24.1 s; 70,059 states |
-| TLA+, depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 | 40 times in CPU time: 0.70 s, TLC 27.7 s; 235,751 states |
+| TLA+, depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 14 (tuned on a relative) | 40 times in CPU time: 0.70 s, TLC 27.7 s; 235,751 states |
 | TLA+, depth bound, kernel cached: Vanlightly+vsr-tlaplus: 03-state-transfer/VR_STATE_TRANSFER, depth 9 (tuned on a relative) | 26 times in CPU time: 0.70 s, TLC 18.3 s; 36,564 states |
 | TLA+, depth bound, kernel cached: Vanlightly+kafka-tlaplus: kip_996/kraft_kip_996, depth 2 | 24 times in CPU time: 2.59 s, TLC 62.0 s; 916 states |
 | TLA+, depth bound, kernel cached: afonsonf+ceph-consensus-spec: src/ceph, depth 21 | 9 times in CPU time: 1.98 s, TLC 18.7 s; 73,550 states |
@@ -30,7 +30,7 @@ Made by `python -m benchmarks first-run-long --repeats 1` on Linux, AMD EPYC, Py
 | what | measured |
 | --- | --- |
 | TLA+, larger depth bound, kernel cached: pingcap+tla-plus: DistributedTransaction/Test2, depth 17 (tuned on a relative) | 87 times in CPU time: 1.59 s, TLC 137.9 s; 434,582 states |
-| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 23 | 74 times in CPU time: 2.04 s, TLC 151.2 s; 1,638,964 states |
+| TLA+, larger depth bound, kernel cached: pingcap+tla-plus: ConcurrentPercolator/Test1, depth 23 (tuned on a relative) | 74 times in CPU time: 2.04 s, TLC 151.2 s; 1,638,964 states |
 | TLA+, larger depth bound, kernel cached: Cjen1+consensus-tlaplus: LogPaxos/MC, depth 21 | 50 times in CPU time: 2.96 s, TLC 146.6 s; 481,044 states |
 | TLA+, larger depth bound, kernel cached: beside TLC, median of 3 | 74 times in CPU time; worst 50 |
 
@@ -38,48 +38,37 @@ Made by `python -m benchmarks first-run-python --repeats 1` on Linux, AMD EPYC, 
 
 | what | measured |
 | --- | --- |
-| Python, complete search, nothing cached: Paxos, 4 ballots | 4.7 times in CPU time: 2.79 s, Spin 13.2 s; 8,220,065 states |
-| Python, complete search, nothing cached: two-phase commit, 8 managers | 2.0 times in CPU time: 1.50 s, Spin 3.0 s; 1,745,408 states |
-| Python, complete search, nothing cached: Raft, 3 servers, 2 terms | 1.1 times in CPU time: 3.02 s, Spin 3.2 s; 749,785 states |
-| Python, complete search, nothing cached: beside Spin, median of the first 3 | 2.0 times in CPU time |
-| Python, complete search, nothing cached: two-phase commit, 9 managers | 5.0 times in CPU time: 5.51 s, Spin 27.7 s; 10,340,352 states |
-| Python, complete search, nothing cached: two-phase commit, 7 managers | 31.3 times in CPU time: 0.66 s, TLC 20.7 s; 296,448 states |
-| Python, complete search, nothing cached: Raft, 2 servers, 3 terms | 3.3 times in CPU time: 2.48 s, TLC 8.2 s; 8,407 states |
-| Python, complete search, nothing cached: Paxos, 3 ballots | 60.9 times in CPU time: 0.66 s, TLC 40.3 s; 185,369 states |
+| Python, complete search, nothing cached: Paxos, 4 ballots (tuned) | 4.7 times in CPU time: 2.79 s, Spin 13.2 s; 8,220,065 states |
+| Python, complete search, nothing cached: two-phase commit, 8 managers (tuned) | 2.0 times in CPU time: 1.50 s, Spin 3.0 s; 1,745,408 states |
+| Python, complete search, nothing cached: Raft, 3 servers, 2 terms (tuned) | 1.1 times in CPU time: 3.02 s, Spin 3.2 s; 749,785 states |
+| Python, complete search, nothing cached: beside Spin without its compilation, median of the first 3 | 2.0 times in CPU time |
+| Python, complete search, nothing cached: two-phase commit, 9 managers (tuned) | 5.0 times in CPU time: 5.51 s, Spin 27.7 s; 10,340,352 states |
+| Python, complete search, nothing cached: two-phase commit, 7 managers (tuned) | 31.3 times in CPU time: 0.66 s, TLC 20.7 s; 296,448 states |
+| Python, complete search, nothing cached: Raft, 2 servers, 3 terms (tuned) | 3.3 times in CPU time: 2.48 s, TLC 8.2 s; 8,407 states |
+| Python, complete search, nothing cached: Paxos, 3 ballots (tuned) | 60.9 times in CPU time: 0.66 s, TLC 40.3 s; 185,369 states |
 
 Made by `python -m benchmarks twins --repeats 1` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| paxos | 65 %: 5.00 s, twin 3.2 s; 8,220,065 states |
-| pull_raft | 75 %: 2.64 s, twin 2.0 s; 2,155,474 states |
-| two_phase | 91 %: 5.14 s, twin 4.7 s; 10,340,352 states |
+| paxos (tuned) | 65 %: 5.00 s, twin 3.2 s; 8,220,065 states |
+| pull_raft (tuned on a relative) | 75 %: 2.64 s, twin 2.0 s; 2,155,474 states |
+| two_phase (tuned on a relative) | 91 %: 5.14 s, twin 4.7 s; 10,340,352 states |
 
 Made by `python -m benchmarks long-threads` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| TLA+, Paxos, depth 23 | 1.65 times: 29.7 s, two threads 17.9 s; 6,398,327 states |
-| Python, two-phase commit, 10 managers | 1.71 times: 29.4 s, two threads 17.2 s; 61,515,776 states |
-| Python, Paxos, 4 ballots, 3 values | 1.29 times: 7.2 s, two threads 5.6 s; 17,436,705 states |
+| TLA+, Paxos, depth 23 (tuned) | 1.65 times: 29.7 s, two threads 17.9 s; 6,398,327 states |
+| Python, two-phase commit, 10 managers (tuned) | 1.71 times: 29.4 s, two threads 17.2 s; 61,515,776 states |
+| Python, Paxos, 4 ballots, 3 values (tuned) | 1.29 times: 7.2 s, two threads 5.6 s; 17,436,705 states |
 
 Made by `python -m benchmarks empty-cache` on Linux, AMD EPYC, Python 3.11.2:
 
 | what | measured |
 | --- | --- |
-| PaxosSmall.cfg, extra CPU time with an empty cache | 0.56 s |
-| Paxos.cfg, extra CPU time with an empty cache | 1.18 s |
-
-Made by `python -m benchmarks real-simulation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
-
-| what | measured |
-| --- | --- |
-| pingcap+tla-plus: CollapseRollbacks/Test2 | 147 times in CPU time: 3,044,938 steps a second, TLC 20,741 |
-| pingcap+tla-plus: Percolator/Test2 (tuned) | 149 times in CPU time: 1,405,152 steps a second, TLC 9,440 |
-| Cjen1+consensus-tlaplus: Paxos/MC | 15 times in CPU time: 1,095,138 steps a second, TLC 71,583 |
-| Vanlightly+table-formats-tlaplus: basic_cow/hudi (tuned) | 384 times in CPU time: 968,010 steps a second, TLC 2,519 |
-| pingcap+tla-plus: DistributedTransaction/Test5 (tuned) | 38 times in CPU time: 159,372 steps a second, TLC 4,167 |
-| simulation, median of 5 | 147 times in CPU time; worst 15 |
+| PaxosSmall.cfg (tuned), extra CPU time with an empty cache | 0.56 s |
+| Paxos.cfg (tuned), extra CPU time with an empty cache | 1.18 s |
 
 Made by `python -m benchmarks real-trace --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
@@ -93,7 +82,7 @@ Made by `python -m benchmarks real-memory --repeats 1` on Linux, Intel(R) Xeon(R
 | --- | --- |
 | Vanlightly+kafka-tlaplus: v3.5/kafka_replication_v3_5 (tuned on a relative) | 128 bytes a state: 244 MiB for 2,000,000 states |
 | pingcap+tla-plus: DistributedTransaction/Test2 (tuned on a relative) | 86 bytes a state: 164 MiB for 2,000,000 states |
-| pingcap+tla-plus: ConcurrentPercolator/Test1 | 208 bytes a state: 378 MiB for 1,905,970 states |
+| pingcap+tla-plus: ConcurrentPercolator/Test1 (tuned on a relative) | 208 bytes a state: 378 MiB for 1,905,970 states |
 | peak memory, median of 3 | 128 bytes a state; worst 208 |
 
 Made by `python -m benchmarks validation --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.00GHz, Python 3.11.2:
