@@ -9,7 +9,7 @@ __all__ = ["blank_comments", "comment_above", "find_end_of_comment", "strip_comm
 
 MODULE_START = re.compile(r"-{4,} *MODULE\b")
 LANDMARK = re.compile(
-    r'"(?:[^"\\\n]|\\.)*"(?P<string>)|\\\*.*(?P<line>)|\(\*(?P<block>)|====+(?P<end>)'
+    r'"[^"\\\n]*(?:\\.[^"\\\n]*)*"(?P<string>)|\\\*.*(?P<line>)|\(\*(?P<block>)|====+(?P<end>)'
     r"|----+ *MODULE\b(?P<start>)"
 )
 """Each alternative begins with a literal, which lets ``re`` skip quickly to the next candidate."""
@@ -70,9 +70,9 @@ def comment_above(rows: Sequence[str], row: int) -> str:
                 first -= 1
         if not rows[first].strip().startswith(("\\*", "(*")):
             break
-        found.insert(0, "\n".join(rows[first : end + 1]))
+        found.append("\n".join(rows[first : end + 1]))
         row = first
-    return "\n".join(filter(None, map(strip_comment_marks, found)))
+    return "\n".join(filter(None, map(strip_comment_marks, reversed(found))))
 
 
 def strip_comment_marks(text: str) -> str:

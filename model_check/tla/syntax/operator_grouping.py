@@ -27,6 +27,7 @@ class OperatorGrouping:
     ) -> None:
         self.span_of, self.operator_name = span_of, operator_name
         self.moved_prefixes: set[int] = set()
+        self._correct: set[int] = set()  # or each link of a chain would look at all before it
 
     def move_misparsed_prefix_operator(self, node: Node) -> str | None:
         r"""Mark and return the prefix operator at the start of ``node`` if it extends over all of
@@ -35,19 +36,25 @@ class OperatorGrouping:
         The grammar reads ``~(a) \in S`` as if ``~(a)`` were a call. It means ``~((a) \in S)``.
         A prefix operator in front of that one, as in ``<>~(a) \in S``, extends equally far.
         """
+        if node.id in self._correct:
+            return None
+        links: list[int] = []
         first, symbols = self.skip_moved_prefixes(node), list["Node | None"]()
         while first.type in (*SELECTIONS, "bound_infix_op", "bound_postfix_op"):
+            links.append(first.id)
             symbols.append(first.child_by_field_name("symbol"))
             first = self.skip_moved_prefixes(first.children[0])
         call = first
         while call.type in (*SELECTIONS, "bound_prefix_op", "bound_postfix_op"):
             call = call.children[-1 if call.type == "bound_prefix_op" else 0]
         if not (symbols and (name := self.prefix_operator_parsed_as_call(call))):
+            self._correct.update(links)
             return None
         looser = [x for x in symbols if x and not binds_tighter(OPERATORS[x.type], name)]
         if looser and not binds_tighter(name, outer := OPERATORS[looser[-1].type]):
             raise ambiguous_precedence_error(name, outer, self.span_of(call.children[0]))
         if looser:
+            self._correct.update(links[: symbols.index(looser[-1]) + 1])
             return None
         self.moved_prefixes.add(first.id)
         return name if first is call else OPERATORS[first.children[0].type]
@@ -61,7 +68,7 @@ class OperatorGrouping:
 
     def skip_moved_prefixes(self, node: Node) -> Node:
         """Return the operand that remains of a prefix operation whose operators were moved."""
-        while node.type == "bound_prefix_op" and node.id in self.moved_prefixes:
+        while node.id in self.moved_prefixes and node.type == "bound_prefix_op":
             node = node.children[-1]
         return node
 

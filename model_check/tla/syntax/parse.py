@@ -19,10 +19,12 @@ from ....spec.lang.errors import Span, UsageError
 from .. import syntax as s
 from ..errors import TlaError
 from .comments import blank_comments
+from .large_literals import find_large_literals, hollow_out
+from .long_lines import LineWrapping
 from .tree_builder import TAB_PADDING, SyntaxTreeBuilder, replace_tabs_with_spaces
 
 if TYPE_CHECKING:
-    from tree_sitter import Node, Parser
+    from tree_sitter import Node, Parser, Tree
 
 __all__ = ["parse", "parse_expression"]
 
@@ -43,17 +45,32 @@ def load_parser() -> Parser:
         return t.Parser(t.Language(grammar.language()))
 
 
+CHUNK_BYTES = 1 << 16
+
+
+def run_parser(source: bytes) -> Tree:
+    """Run tree-sitter. It reads a large text in chunks, between which Ctrl-C and a time limit can
+    stop it."""
+    if len(source) <= CHUNK_BYTES:
+        return load_parser().parse(source)
+    return load_parser().parse(lambda offset, _: source[offset : offset + CHUNK_BYTES])
+
+
 def parse(text: str, file: str) -> list[s.Module]:
     """Parse the modules in a text, usually one. **Errors** TlaError for a syntax error."""
     source = normalise_whitespace(text)
+    bare = blank_comments(replace_tabs_with_spaces(source))
+    literals = [x for x in find_large_literals(bare, file) if source.find("\t", x.start, x.end) < 0]
+    source, bare = hollow_out(source, literals), hollow_out(bare, literals)
+    wrapping = LineWrapping(bare)
+    bare = wrapping.wrap(bare)
     # SANY counts a supplementary character as two columns. Replacing it with two characters of two
     # bytes each does the same and preserves all byte offsets.
-    bare = blank_comments(replace_tabs_with_spaces(source))
     aligned = SUPPLEMENTARY.sub("\xe9\xe9", bare).encode()
-    tree = load_parser().parse(aligned)
+    tree = run_parser(aligned)
     if tree.root_node.has_error:  # the grammar reserves these names, but fields may use them
-        tree = load_parser().parse(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
-    reader = SyntaxTreeBuilder(source, file)
+        tree = run_parser(re.sub(rb"\b(Nat|Int|Real)\b", lambda m: m[0].lower(), aligned))
+    reader = SyntaxTreeBuilder(source, file, wrapping, [x.value for x in literals])
     modules = [n for n in tree.root_node.children if n.type == "module"]
     if not modules and "MODULE" not in text:
         raise TlaError(
@@ -62,7 +79,9 @@ def parse(text: str, file: str) -> list[s.Module]:
             Span(file, 1, 0, 1, 0),
         )
     if not modules or any(module.has_error for module in modules):
-        raise locate_syntax_error(bare, file)
+        error = locate_syntax_error(bare, file)
+        error.span = error.span and wrapping.restore(error.span)
+        raise error
     return [reader.parse_module(module) for module in modules]
 
 
@@ -94,11 +113,10 @@ def normalise_whitespace(text: str) -> str:
 
 
 def pad_tabs(line: str) -> str:
-    padded, *pieces = line.split("\t")
-    for piece in pieces:
-        column = len(padded) + len(SUPPLEMENTARY.findall(padded))
-        padded += "\t" + TAB_PADDING * (7 - column % 8) + piece
-    return padded
+    *pieces, last = line.split("\t")
+    widths = (len(piece) + len(SUPPLEMENTARY.findall(piece)) for piece in pieces)
+    pairs = zip(pieces, widths, strict=True)  # each piece starts at a multiple of eight
+    return "".join(f"{piece}\t{TAB_PADDING * (7 - width % 8)}" for piece, width in pairs) + last
 
 
 SUPPLEMENTARY = re.compile("[\U00010000-\U0010ffff]")
@@ -125,7 +143,7 @@ def locate_syntax_error(text: str, file: str) -> TlaError:
     for start, end in itertools.pairwise([*starts, len(text)]):
         unit = re.split(r"^(?:----|====)", text[start:end], maxsplit=1, flags=re.MULTILINE)[0]
         source = f"---- MODULE It ----\n{unit}\n====".encode()
-        root = load_parser().parse(source).root_node
+        root = run_parser(source).root_node
         if not root.has_error:
             continue
         first = text.count("\n", 0, start) + 1
@@ -147,7 +165,7 @@ def locate_syntax_error(text: str, file: str) -> TlaError:
             at,
             "TLA101",
         )
-    ended = load_parser().parse(f"{text}\n====".encode()).root_node
+    ended = run_parser(f"{text}\n====".encode()).root_node
     if not ended.has_error or (re.search(r"----\s*MODULE", text) and "====" not in text):
         lines = text.rstrip().split("\n")
         last = Span(file, len(lines), 0, len(lines), len(lines[-1]))

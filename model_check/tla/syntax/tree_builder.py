@@ -7,14 +7,15 @@ The strings matched here are the node types of tree-sitter-tlaplus
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
-from dataclasses import replace
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING, Any
 
+from ....spec.lang.classes import replace
 from ....spec.lang.errors import Span
 from .. import syntax as s
 from ..errors import TlaError, unsupported_construct_error
 from .comments import comment_above, strip_comment_marks
+from .long_lines import LineWrapping
 from .operator_grouping import OperatorGrouping
 from .spellings import OPERATORS
 
@@ -26,6 +27,11 @@ __all__ = ["TAB_PADDING", "SyntaxTreeBuilder", "replace_tabs_with_spaces"]
 SYMBOLS = ("prefix_op_symbol", "infix_op_symbol", "postfix_op_symbol")
 LONGER_TOKEN = re.compile(rb"<-|\\(?:[bB][01]|[oO][0-7]|[hH][0-9a-fA-F])")
 """Tokens of SANY that the grammar splits into an operator and the start of its operand."""
+MAY_BEGIN_WITH_PREFIX = frozenset(b"~-[<\\DESU") | frozenset(range(128, 256))
+"""The first bytes of the prefix operators."""
+JUNCTIONS = ("/\\", "\\/")
+ESCAPE = re.compile(r"\\(.)", re.DOTALL)
+ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "f": "\f"}
 SETS = {
     "nat_number_set": "Nat",
     "int_number_set": "Int",
@@ -47,29 +53,33 @@ def replace_tabs_with_spaces(padded: str) -> str:
 
 
 class SyntaxTreeBuilder:
-    """Converts the tree-sitter nodes of one file into the nodes of :mod:`.`."""
+    """Converts the tree-sitter nodes of one file into the nodes of :mod:`.`. The ``literals`` have
+    been read already, and take the place of the empty brackets with their spans."""
 
-    def __init__(self, padded: str, file: str) -> None:
+    def __init__(
+        self, padded: str, file: str, wrapping: LineWrapping, literals: Iterable[s.Expr]
+    ) -> None:
+        self.literals = {x.at: x for x in literals}
+        self.rows = replace_tabs_with_spaces(padded).split("\n")
+        self.wrapping = wrapping or None
+        padded = wrapping.wrap(padded)
         self.source_with_tabs = padded.encode()
         self.source = source = replace_tabs_with_spaces(padded).encode()
         self.file = file
         self.ascii = source.isascii()
         self.lines = [] if self.ascii else source.split(b"\n")
-        self.rows = source.decode().split("\n")
         self.grouping = OperatorGrouping(self.span_of, self.operator_name)
 
     # ---------------------------------------------------------------------------- places
     def span_of(self, node: Node) -> Span:
-        start, end = node.start_point, node.end_point
-        if self.ascii:
-            return Span(self.file, start[0] + 1, start[1], end[0] + 1, end[1])
-        return Span(
-            self.file,
-            start[0] + 1,
-            self.character_column(*start),
-            end[0] + 1,
-            self.character_column(*end),
-        )
+        (row, column), (end_row, end_column) = node.start_point, node.end_point
+        if not self.ascii:
+            column = self.character_column(row, column)
+            end_column = self.character_column(end_row, end_column)
+        if self.wrapping is not None:
+            row, column = self.wrapping.locate(row, column)
+            end_row, end_column = self.wrapping.locate(end_row, end_column)
+        return Span(self.file, row + 1, column, end_row + 1, end_column)
 
     def character_column(self, row: int, byte: int) -> int:
         return len(self.lines[row][:byte].decode(errors="replace"))
@@ -89,28 +99,29 @@ class SyntaxTreeBuilder:
         }  # fmt: skip
         comment: list[str] = []
         header: list[str] = []
-        last = -1
+        last = 0  # the last line of the latest unit
         recent: list[str] = []
         for child in node.children:
             if child.type in COMMENTS:
                 words = strip_comment_marks(self.source_text(child))
-                below = child.start_point[1] > 0 and child.start_point[0] == last + 1
+                at = self.span_of(child)
+                below = at.column > 0 and at.line == last + 1
                 if words and below and parts["definitions"] and recent:
                     said = parts["definitions"][-1]
                     if said.name == recent[-1] and not said.comment:
                         parts["definitions"][-1] = replace(said, comment=words)
-                elif words and child.start_point[0] > last:
+                elif words and at.line > last:
                     comment.append(words)
                 elif words and recent:
                     parts["remarks"].append((recent[-1], words))
                 continue
-            if child.type not in ("header_line", "identifier", "MODULE") and last < 0:
+            if child.type not in ("header_line", "identifier", "MODULE") and not last:
                 header, comment = comment, []
             recent = self.parse_unit(child, parts, "\n".join(comment)) or recent
             if child.type not in ("header_line", "identifier", "MODULE", "extends"):
                 comment = []
             if child.type not in ("header_line", "identifier", "MODULE"):
-                last = child.end_point[0]
+                last = self.span_of(child).end_line
         name = node.child_by_field_name("name")
         assert name is not None
         contents: dict[str, Any] = {k: tuple(v) for k, v in parts.items()}
@@ -138,8 +149,10 @@ class SyntaxTreeBuilder:
                 return [c.name for c in found]
             case "operator_definition" | "function_definition" | "module_definition":
                 made = self.parse_definition(node)
-                said = comment_above(self.rows, node.start_point[0]) or made.comment or comment
-                made = replace(made, local=local, comment=said)
+                row = self.span_of(node).line - 1
+                said = comment_above(self.rows, row) or made.comment or comment
+                if local or said != made.comment:
+                    made = replace(made, local=local, comment=said)
                 parts["definitions"].append(made)
                 return [made.name]
             case "recursive_declaration":
@@ -253,7 +266,7 @@ class SyntaxTreeBuilder:
 
     # ----------------------------------------------------------------------- expressions
     def named_children(self, node: Node) -> list[Node]:
-        return [c for c in node.children if c.is_named and c.type not in COMMENTS]
+        return [c for c in node.named_children if c.type not in COMMENTS]
 
     def parse_child(self, node: Node, name: str) -> s.Expr:
         child = node.child_by_field_name(name)
@@ -281,11 +294,10 @@ class SyntaxTreeBuilder:
         return tuple(self.parse_bound(c) for c in nodes if c.type == "quantifier_bound")
 
     def convert_expression(self, node: Node) -> s.Expr:
-        node = self.grouping.skip_moved_prefixes(node)
-        start = node.start_byte
-        is_name = self.source[start : start + 1].islower()  # no prefix operator begins like that
-        if not is_name and (name := self.grouping.move_misparsed_prefix_operator(node)):
-            return s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
+        if self.source[node.start_byte] in MAY_BEGIN_WITH_PREFIX:
+            node = self.grouping.skip_moved_prefixes(node)
+            if moved := self.convert_under_moved_prefix(node):
+                return moved
         read = READERS.get(node.type)
         if read is not None:
             return read(self, node)
@@ -293,6 +305,15 @@ class SyntaxTreeBuilder:
             f"`{self.source_text(node).splitlines()[0][:40]}` ({node.type.replace('_', ' ')})",
             "write the expression out, or define an operator for it",
             self.span_of(node),
+        )
+
+    def convert_under_moved_prefix(self, node: Node) -> s.Expr | None:
+        """Convert an expression whose first operator extends further than the grammar says."""
+        name = self.grouping.move_misparsed_prefix_operator(node)
+        return (
+            None
+            if name is None
+            else s.Apply(name, (self.convert_expression(node),), at=self.span_of(node))
         )
 
     def reject_ambiguous_binder_syntax(self, *items: Node, may_be_all: bool = False) -> None:
@@ -315,20 +336,14 @@ class SyntaxTreeBuilder:
         return s.Number(int(self.source_text(node)[2:], base), at=self.span_of(node))
 
     def parse_string(self, node: Node) -> s.Expr:
-        escapes = {"n": "\n", "t": "\t", "r": "\r", "f": "\f"}
-        quoted = self.source_with_tabs[node.start_byte : node.end_byte].decode()
-        text, value, i = quoted[1:-1].replace(TAB_PADDING, ""), "", 0
-        while i < len(text):
-            if text[i] == "\\":
-                i += 1
-                if text[i] == "\t":
-                    what = "a tab cannot follow a backslash in a string"
-                    raise TlaError(what, "write `\\t`", self.span_of(node), "TLA101")
-                value += escapes.get(text[i], text[i])
-            else:
-                value += text[i]
-            i += 1
-        return s.String(value, at=self.span_of(node))
+        text = self.source_with_tabs[node.start_byte + 1 : node.end_byte - 1].decode()
+        text = text.replace(TAB_PADDING, "")
+        if "\\" in text:
+            if "\t" in ESCAPE.findall(text):
+                what = "a tab cannot follow a backslash in a string"
+                raise TlaError(what, "write `\\t`", self.span_of(node), "TLA101")
+            text = ESCAPE.sub(lambda found: ESCAPES.get(found[1], found[1]), text)
+        return s.String(text, at=self.span_of(node))
 
     def parse_name(self, node: Node) -> s.Expr:
         return s.Apply(SETS.get(node.type) or self.source_text(node), at=self.span_of(node))
@@ -411,27 +426,47 @@ class SyntaxTreeBuilder:
             self.span_of(node),
         )
 
-    def parse_operation(self, node: Node) -> s.Expr:
-        """Convert a prefix, infix or postfix operation. A chain of conjunctions becomes one
-        node."""
+    def read_operator(self, node: Node) -> tuple[str, Node | None, Node | None]:
+        """Return the name and the operands of an operation. **Errors** TlaError."""
         symbol = node.child_by_field_name("symbol")
         assert symbol is not None
         name = OPERATORS[symbol.type]
         if token := LONGER_TOKEN.match(self.source, symbol.start_byte):
             what = f"`{token[0].decode()}` is one token in TLA+"
             raise TlaError(what, f"put a space after `{name}`", self.span_of(symbol), "TLA101")
-        sides = [node.child_by_field_name(side) for side in ("lhs", "rhs")]
-        self.grouping.check_precedence(name, *sides)
-        args = [self.convert_expression(side) for side in sides if side is not None]
-        if name in ("/\\", "\\/") and isinstance(args[0], s.Apply) and args[0].name == name:
-            left = sides[0]
-            if left is not None and left.type == "bound_infix_op":
-                args[0:1] = args[0].args
-        if name == "\\X" and isinstance(args[0], s.Apply) and args[0].name == name:
-            left = sides[0]
-            if left is not None and left.type == "bound_infix_op":
-                args[0:1] = args[0].args
-        return s.Apply(name, tuple(args), infix=name in ("/\\", "\\/"), at=self.span_of(node))
+        left, right = node.child_by_field_name("lhs"), node.child_by_field_name("rhs")
+        self.grouping.check_precedence(name, left, right)
+        return name, left, right
+
+    def parse_unary_operation(self, node: Node) -> s.Expr:
+        name, left, right = self.read_operator(node)
+        operand = left or right
+        assert operand is not None
+        return s.Apply(name, (self.convert_expression(operand),), at=self.span_of(node))
+
+    def parse_infix_operation(self, node: Node) -> s.Expr:
+        """Convert a chain of infix operations, without recursion along it. A chain of conjunctions,
+        of disjunctions or of Cartesian products becomes one node."""
+        links: list[tuple[Node, str, Node]] = []
+        while True:
+            name, left, right = self.read_operator(node)
+            assert left is not None
+            assert right is not None
+            links.append((node, name, right))
+            if left.type != "bound_infix_op":
+                first = self.convert_expression(left)
+                break
+            if moved := self.convert_under_moved_prefix(left):
+                first = moved
+                break
+            node = left
+        args = [first]
+        while links:
+            node, name, right = links.pop()
+            args.append(self.convert_expression(right))
+            if not (links and links[-1][1] == name and name in (*JUNCTIONS, "\\X")):
+                args = [s.Apply(name, tuple(args), infix=name in JUNCTIONS, at=self.span_of(node))]
+        return args[0]
 
     def parse_junction_list(self, node: Node) -> s.Expr:
         name = "/\\" if node.type == "conj_list" else "\\/"
@@ -476,11 +511,15 @@ class SyntaxTreeBuilder:
 
     def parse_set_literal(self, node: Node) -> s.Expr:
         items = self.named_children(node)
+        if not items and (read := self.literals.get(self.span_of(node))):
+            return read
         self.reject_ambiguous_binder_syntax(*items, may_be_all=True)
         return s.SetLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
 
     def parse_tuple_literal(self, node: Node) -> s.Expr:
         items = [c for c in self.named_children(node) if "bracket" not in c.type]
+        if not items and (read := self.literals.get(self.span_of(node))):
+            return read
         return s.TupleLiteral(tuple(map(self.convert_expression, items)), at=self.span_of(node))
 
     def parse_set_filter(self, node: Node) -> s.Expr:
@@ -638,9 +677,9 @@ READERS: dict[str, Callable[[SyntaxTreeBuilder, Any], s.Expr]] = {
     "bound_op": SyntaxTreeBuilder.parse_application,
     "bound_nonfix_op": SyntaxTreeBuilder.parse_nonfix_application,
     "prefixed_op": SyntaxTreeBuilder.parse_instance_member,
-    "bound_prefix_op": SyntaxTreeBuilder.parse_operation,
-    "bound_infix_op": SyntaxTreeBuilder.parse_operation,
-    "bound_postfix_op": SyntaxTreeBuilder.parse_operation,
+    "bound_prefix_op": SyntaxTreeBuilder.parse_unary_operation,
+    "bound_infix_op": SyntaxTreeBuilder.parse_infix_operation,
+    "bound_postfix_op": SyntaxTreeBuilder.parse_unary_operation,
     "bounded_quantification": SyntaxTreeBuilder.parse_quantifier,
     "unbounded_quantification": SyntaxTreeBuilder.parse_quantifier,
     "choose": SyntaxTreeBuilder.parse_choose,
