@@ -8,10 +8,9 @@ from ballotproof.spec.nodes.raft import Command, Id, Raft, RaftCluster
 
 
 class PipeliningNode(Raft):
-    def send_append_entries(self, peer: Id) -> None:
-        super().send_append_entries(peer)
-        if self.next_index[peer] <= len(self.log):
-            self.next_index[peer] += 1
+    def replicate(self) -> None:
+        super().replicate()
+        self.next_index = {s: min(self.next_index[s] + 1, len(self.log) + 1) for s in Id}
 
 
 class Pipelining(RaftCluster, Cluster[PipeliningNode]): ...
