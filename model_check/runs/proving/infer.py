@@ -555,19 +555,18 @@ class _InferenceRun:
     def next_instance_sizes(
         self, search: LemmaSearch, result: ProofResult | None
     ) -> Iterator[InstanceSizes]:
-        """Yield the sizes of the models that the prover has found, and then larger ones."""
-        largest = max((x.bounds for x in search.instances), key=lambda x: sum(x.sizes.values()))
-        if result is not None:
-            if (broken := result.witnesses.broken) is not None:
-                pools = broken.model.universe().elements
-                yield sizes_from_solver_model(
-                    largest, {x.__name__: len(pool) for x, pool in pools.items()}
-                )
-            for sizes in dict.fromkeys(r.model_sizes for r in result.unproved if r.model_sizes):
-                yield sizes_from_solver_model(largest, dict(sizes))
-        yield from next_larger_sizes(
-            [x.bounds for x in search.instances], search.vocabulary.protocol
-        )
+        """Yield the sizes of the models that the prover has found, and larger ones. A model need
+        not be minimal, so one that is far larger than all instances comes last."""
+        known = [x.bounds for x in search.instances]
+        largest = max(known, key=lambda x: sum(x.sizes.values()))
+        sizes = [dict(r.model_sizes) for r in (result.unproved if result else ()) if r.model_sizes]
+        if result is not None and (broken := result.witnesses.broken) is not None:
+            pools = broken.model.universe().elements
+            sizes.insert(0, {x.__name__: len(pool) for x, pool in pools.items()})
+        models = [sizes_from_solver_model(largest, x) for x in sizes]
+        yield from (x for x in models if sum(x.sizes.values()) <= sum(largest.sizes.values()) + 2)
+        yield from next_larger_sizes(known, search.vocabulary.protocol)
+        yield from models
 
     def lemmas_to_proof_source(
         self, search: LemmaSearch, hard: Collection[str] = ()
