@@ -150,6 +150,13 @@ def test_a_sample_is_a_valid_trace(files) -> None:
     assert [run("replay", name).exit_code for name in ("out0", "out1")] == [0, 0]
 
 
+def test_each_written_walk_is_a_valid_trace(files) -> None:
+    for result in run_both(files["Tank"], "simulate", f"{WALKS} --traces OUT"):
+        assert result.exit_code == 0
+    for name in ("out0", "out1"):
+        assert run("replay", str(min(Path(name).iterdir()))).exit_code == 0
+
+
 def test_coverage_counts_the_evaluations_of_a_guard(files) -> None:
     for result in run_both(files["Stuck"], "check", "--coverage --no-deadlock"):
         assert re.search(r"\n +4 +\d+ .*level > 3", result.stdout), result.output
@@ -177,7 +184,8 @@ def test_an_option_of_the_other_language_is_refused_by_name(
 
 
 @pytest.mark.parametrize(
-    ("command", "covered"), [("check", CHECK), ("simulate", [*SIMULATE, WALKS, "--sample"])]
+    ("command", "covered"),
+    [("check", CHECK), ("simulate", [*SIMULATE, WALKS, "--sample", "--traces"])],
 )
 def test_every_option_is_covered_or_refused(command: str, covered: list[str]) -> None:
     listed = " ".join([*covered, *PYTHON_ONLY[command], *TLA_ONLY[command]]).split()
