@@ -104,8 +104,8 @@ class Evidence:
     **Resources** ``memory_bytes`` is the peak of the whole process, or 0 if it was not measured.
     ``disk_bytes`` is the size of the states that did not fit into memory. ``checkpoint`` is the
     directory from which the search can be resumed. ``stopped_by`` is the operating system's message
-    if it refused something. ``fingerprint`` is set if fingerprints were requested, in which case a
-    state may have been omitted.
+    if it refused something, or the stage in which time ran out. ``fingerprint`` is set if
+    fingerprints were requested, in which case a state may have been omitted.
 
     **Engines** ``engine`` names the engines that did the work, and ``engine_note`` says why another
     did not. ``found_by_walk`` is the number of the random walk that found a violation.

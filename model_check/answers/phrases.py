@@ -35,7 +35,7 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
         case StopReason.STATES:
             return "stopped at the state limit"
         case StopReason.TIME:
-            return "stopped at the time limit"
+            return f"stopped at the time limit{by}"
         case StopReason.MEMORY:
             return f"out of memory{by}"
         case StopReason.WORKERS:
@@ -43,7 +43,7 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
         case StopReason.DISK:
             return f"the disk cannot be written{by}"
         case StopReason.INTERRUPTED:
-            return "interrupted"
+            return f"interrupted{by}"
         case StopReason.DEPTH:
             depth = "the depth limit" if evidence.depth is None else f"depth {evidence.depth}"
             return f"nothing violated up to {depth}"

@@ -6,6 +6,7 @@ What depends on the language is in :mod:`.languages`.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -19,13 +20,15 @@ from ...spec.lang.protocol import methods_of
 from ...spec.lang.reflection_cache import caching_reflection
 from ...spec.lang.stack import with_deep_stack
 from ..answers.counterexample import Behaviour, behaviour_from_path
-from ..answers.evidence import software_versions
+from ..answers.evidence import Evidence, software_versions
+from ..answers.instance_bounds import InstanceBounds
 from ..answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from ..discovery.system_loading import Engine, build_transition_system
 from ..discovery.tla_model import AnyModel, TlaModel, run_with_large_stack_if_tla
 from ..explore.property_checks import PropertyKind
 from ..explore.search import (
     NO_LIMITS,
+    NOT_VALIDATED,
     Exploration,
     LimitReached,
     Limits,
@@ -38,7 +41,13 @@ from ..explore.system import TemporalOperator
 from ..support.resources import NO_RESOURCES, Resources
 from ..support.time_limit import Deadline
 from .early_cycles import EarlyCycleSearch
-from .languages.base import ABORTED, LoadedModel, RuntimeErrorWithTrace, discard_checkpoint
+from .languages.base import (
+    ABORTED,
+    LoadedModel,
+    RuntimeErrorWithTrace,
+    discard_checkpoint,
+    run_within_deadline,
+)
 from .search_plan import Plan, SearchOrder, validate_plan_and_choose_engine
 
 __all__ = [
@@ -68,6 +77,7 @@ def check(
     engine: Engine = Engine.AUTO,
     order: SearchOrder = SearchOrder.BREADTH_FIRST,
     limits: Limits = NO_LIMITS,
+    deadline: Deadline | None = None,
     keep_going: bool = False,
     cache: bool = True,
     checked: bool = False,
@@ -81,7 +91,8 @@ def check(
     With ``cache``, native code is kept between runs; with ``checked``, it tests every index and
     bound. ``resources`` are for the engine native, and make AUTO choose it. With ``coverage``, the
     warnings name lines that are never reached. With ``reduces``, neither the engine nor a limit
-    on states turns the reductions of node code off.
+    on states turns the reductions of node code off. The time in ``limits`` is that of the search;
+    a ``deadline`` also ends loading, translation and validation.
 
     **Errors** SpecError when the specification cannot be read; Mistake when it has a run-time
     error; UsageError and Unsupported for options that do not fit.
@@ -91,6 +102,7 @@ def check(
         engine=engine,
         order=order,
         limits=limits,
+        deadline=deadline,
         keep_going=keep_going,
         cache=cache,
         checked=checked,
@@ -101,7 +113,7 @@ def check(
     )
     plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(
-        model, lambda: run_check_stages(_load_model(model, plan), _search_states_and_check_liveness)
+        model, lambda: _load_and_run(model, plan, _search_states_and_check_liveness)
     )
     evidence = verdict.evidence
     if isinstance(verdict, Holds) and not (evidence.states or evidence.remarks.assumptions_only):
@@ -115,6 +127,7 @@ def simulate(
     *,
     engine: Engine = Engine.AUTO,
     limits: Limits = NO_LIMITS,
+    deadline: Deadline | None = None,
     keep_going: bool = False,
     cache: bool = True,
     checked: bool = False,
@@ -130,6 +143,7 @@ def simulate(
         engine=engine,
         walks=walks,
         limits=limits,
+        deadline=deadline,
         keep_going=keep_going,
         cache=cache,
         checked=checked,
@@ -137,7 +151,7 @@ def simulate(
     )
     plan = validate_plan_and_choose_engine(model, plan)
     return run_with_large_stack_if_tla(
-        model, lambda: run_check_stages(_load_model(model, plan), _walk_randomly_and_check)
+        model, lambda: _load_and_run(model, plan, _walk_randomly_and_check)
     )
 
 
@@ -185,17 +199,36 @@ def sample_random_behaviours(
 
 
 # ------------------------------------------------------------------------------------- stages
+def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Exploration]) -> Verdict:
+    start_s = time.monotonic()
+    try:
+        loaded = run_within_deadline(plan, lambda: _load_model(model, plan))
+    except LimitReached as stop:
+        evidence = Evidence(
+            model=model.name,
+            protocol=model.name if isinstance(model, TlaModel) else model.protocol.__name__,
+            bounds=InstanceBounds(sizes=()),
+            engine=plan.engine.value,
+            search=plan.order.value if plan.walks is None else "random walks",
+            seconds=time.monotonic() - start_s,
+            stopped_by="while the model was read",
+            versions=software_versions(),
+        )
+        return Unknown(evidence, stop.why)
+    return run_check_stages(loaded, search)
+
+
 def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
     """Check the assumptions, search, validate the search, and report. **Errors** Mistake."""
     return loaded.run(lambda: _run_stages(loaded, search))
 
 
 def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
-    if (verdict := loaded.check_assumptions()) is not None:
-        return verdict
     try:
+        if (verdict := run_within_deadline(loaded.plan, loaded.check_assumptions)) is not None:
+            return verdict
         with loaded.enforce_time_limit():
-            loaded.compile()
+            run_within_deadline(loaded.plan, loaded.compile)
             found = with_deep_stack(search, loaded)
     except LimitReached as stop:  # outside a search, which would have returned its counts
         return Unknown(loaded.build_evidence_before_search(), stop.why)
@@ -206,8 +239,18 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
     if loaded.early is not None and found.stopped in LIMITS and not found.findings:
         with_deep_stack(_add_early_cycles, loaded, loaded.early, found)
     if found.expanded and not found.halted and found.stopped not in ABORTED:
-        with_deep_stack(loaded.cross_check_search, found)
+        _validate(loaded, found)
     return _build_verdict(loaded, found)
+
+
+def _validate(loaded: Loaded, found: Exploration) -> None:
+    """Validate a search. If that is cut short, the search counts as stopped, so nothing holds."""
+    try:
+        run_within_deadline(loaded.plan, lambda: with_deep_stack(loaded.cross_check_search, found))
+    except LimitReached as stop:
+        found.stopped, found.stopped_by = stop.why, NOT_VALIDATED
+    except KeyboardInterrupt:
+        found.stopped, found.stopped_by = StopReason.INTERRUPTED, NOT_VALIDATED
 
 
 def _add_early_cycles(loaded: Loaded, early: EarlyCycleSearch, found: Exploration) -> None:

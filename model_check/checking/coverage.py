@@ -7,11 +7,12 @@ the interpreter, whichever engine checked the model; a few states usually reach 
 from __future__ import annotations
 
 import linecache
+import math
 import time
-from collections.abc import Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Generator, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import field, replace
-from itertools import chain, combinations_with_replacement
+from itertools import chain, combinations_with_replacement, islice
 from typing import cast
 
 from ...spec.lang.classes import dataclass
@@ -33,6 +34,7 @@ from ..explore.system import State, System, UnusedCodeWarning
 
 __all__ = [
     "LineCoverage",
+    "find_covering_instances",
     "find_smallest_covering_instance",
     "format_coverage_table",
     "measure_coverage_of_run",
@@ -49,6 +51,12 @@ STRIDE = 61
 """States are sampled this far apart, because neighbouring states reach the same lines."""
 
 LONGEST_TEXT = 60
+
+ADVICE_STEPS, MOST_ADVICE_STEPS, STEPS_FOR_ONE_MORE = 8_000, 200_000, 200
+"""The search for instances that reach unreached lines takes this many steps, about 40 ms, and one
+more for so many steps of the check. It is only advice, and must not take longer than the check."""
+STEPS_TO_INSTRUMENT = 20
+"""Preparing an instance costs as much as this many steps for each coverage point."""
 
 
 @dataclass(frozen=True)
@@ -146,7 +154,7 @@ def measure_exhaustive_line_coverage(model: Model) -> LineCoverage:
     system = build_transition_system(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
     marked = InstrumentedInterpreter(system)
-    number, whole = _explore_until_covered(marked, wanted=None, every=True)
+    number, whole = _explore_until_covered(marked, every=True)
     return LineCoverage(tuple(marked.coverage_points()), number, whole)
 
 
@@ -154,36 +162,38 @@ def _explore_until_covered(
     marked: InstrumentedInterpreter,
     *,
     most: int | None = None,
-    until_s: float | None = None,
-    wanted: Iterable[Span] | None = None,
     every: bool = False,
 ) -> tuple[int, bool]:
-    """Explore until all ``wanted`` locations are reached, or through ``every`` state. Return the
+    """Explore until all locations are reached, or through ``every`` state. Return the
     number of states examined, and whether nothing more can be reached."""
     states = ReachableStates(
         marked.initial(), marked.successors, within=marked.of.is_within_constraints
     )
     for number, _ in enumerate(states, 1):
-        if not every and marked.is_covered(wanted):
+        if not every and marked.is_covered():
             return number, True
-        if number == most or (until_s is not None and time.monotonic() > until_s):
+        if number == most:
             return number, False
     return len(states), True
 
 
 def unreached_line_warnings(
-    model: Model, coverage: LineCoverage, *, seconds: float = 1.0
+    model: Model, coverage: LineCoverage, *, seconds: float = 1.0, transitions: int = 0
 ) -> list[UnusedCodeWarning]:
     """Warn about unreached locations in the protocol's own file (for a variant, its changes). Each
-    warning names the smallest instance that reaches the location, if one is found in time."""
-    until_s = time.monotonic() + seconds
+    warning names the smallest instance that reaches the location, if one is found in time, with an
+    effort that suits a check of this many ``transitions``."""
+    places = uncovered_locations_in_protocol_file(model, coverage)
+    steps = min(ADVICE_STEPS + transitions // STEPS_FOR_ONE_MORE, MOST_ADVICE_STEPS)
+    spans = [place.span for place in places]
+    instances = find_covering_instances(model, spans, time.monotonic() + seconds, steps)
     found = []
-    for place in uncovered_locations_in_protocol_file(model, coverage):
+    for place in places:
         text = text_of(place.span)
         if text.isidentifier() and not place.part:  # a statement located by the object it changes
             text = linecache.getline(place.span.file, place.span.line).strip()
         shown = text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}..."
-        larger = find_smallest_covering_instance(model, place.span, until_s=until_s)
+        larger = instances.get(place.span)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"
         found.append(UnusedCodeWarning(f"`{shown}` is never reached", place.span, advice))
     return found
@@ -220,19 +230,34 @@ def find_smallest_covering_instance(model: Model, span: Span, *, until_s: float)
     """Return the options for the smallest instance that reaches a location: one or two more
     elements of a sort, a larger constant, or a restart. None if no such instance is found in
     time."""
+    return find_covering_instances(model, [span], until_s).get(span)
+
+
+def find_covering_instances(
+    model: Model, spans: Sequence[Span], until_s: float, steps: float = math.inf
+) -> dict[Span, str]:
+    """Do that for several locations at once, within a number of steps."""
+    found: dict[Span, str] = {}
     for options, larger in _larger_instances(model):
-        if time.monotonic() > until_s:
-            return None
+        wanted = [span for span in spans if span not in found]
+        if not wanted or steps <= 0 or time.monotonic() > until_s:
+            break
         try:
             system = build_transition_system(larger, Engine.INTERPRET)
             assert isinstance(system, Interpreter)
             marked = InstrumentedInterpreter(system)
-            _explore_until_covered(marked, most=MOST_STATES, until_s=until_s, wanted=[span])
+            steps -= STEPS_TO_INSTRUMENT * len(marked.places)
+            states = ReachableStates(
+                marked.initial(), marked.successors, within=system.is_within_constraints
+            )
+            for visit in islice(states, MOST_STATES):
+                if steps <= 0 or marked.is_covered(wanted) or time.monotonic() > until_s:
+                    break
+                steps -= 1 + len(states.expand(visit))
         except (BallotproofError, ArithmeticError, LookupError, TypeError):
             continue  # not a valid instance, or one with an error of its own
-        if marked.is_covered([span]):
-            return options
-    return None
+        found |= {span: options for span in wanted if marked.is_covered([span])}
+    return found
 
 
 def _larger_instances(model: Model) -> Iterator[tuple[str, Model]]:

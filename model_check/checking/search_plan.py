@@ -12,6 +12,7 @@ from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, TlaModel
 from ..explore.search import NO_LIMITS, Limits, Report, SimulationSettings
 from ..support.resources import NO_RESOURCES, Resources
+from ..support.time_limit import Deadline
 
 __all__ = [
     "Plan",
@@ -36,6 +37,8 @@ class Plan:
     order: SearchOrder = SearchOrder.BREADTH_FIRST
     walks: SimulationSettings | None = None
     limits: Limits = NO_LIMITS
+    deadline: Deadline | None = None
+    """The end of all stages. The time in ``limits`` is that of the search alone."""
     keep_going: bool = False
     cache: bool = True
     checked: bool = False

@@ -57,6 +57,7 @@ from ..runs.settings import (
     search_limits_from_options,
     simulation_settings_from_options,
 )
+from ..support.time_limit import GRACE_S
 from .common import (
     default_to_project,
     echo_json,
@@ -294,7 +295,11 @@ class ModelCommandRunner:
         try:
             options = locate_resumed_files(self.options)
             self.options = self.models.options = replace(self.options, config=options.config)
-            found, left_out = select_models(options, in_folders=self.command != "bound")
+            try:
+                with self.models.deadline.enforce(GRACE_S):  # importing a file runs its code
+                    found, left_out = select_models(options, in_folders=self.command != "bound")
+            except TimeoutError:
+                return self.report_timeout_of_import()
             for option in ("itf", "html", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
@@ -306,6 +311,14 @@ class ModelCommandRunner:
             _, code = error_message_and_exit_code(error)
             self.print_json(code, error)
             return code
+
+    def report_timeout_of_import(self) -> int:
+        if self.options.json:
+            self.print_json(ExitCode.LIMIT)
+        else:
+            what = ", ".join(self.options.targets) or "the shipped models"
+            echo_lines(f"unknown: stopped at the time limit in the import of {what}; raise --time")
+        return int(ExitCode.LIMIT)
 
     def check_and_report(
         self, found: Sequence[FoundModel | DiscoveredTlaModel], left_out: int

@@ -19,6 +19,7 @@ from .property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from .system import LivenessInstance, State, System, Transition
 
 __all__ = [
+    "NOT_VALIDATED",
     "ActionCount",
     "DeadEnd",
     "Exploration",
@@ -297,6 +298,10 @@ class RuntimeErrorFound(Exception):
         super().__init__(str(error))
         self.error = error
         self.path = path
+
+
+NOT_VALIDATED = "before the search was validated"
+"""Said of a time limit or Ctrl-C that has ended translation validation."""
 
 
 class LimitReached(Exception):

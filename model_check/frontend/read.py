@@ -22,6 +22,7 @@ from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.protocol import Protocol, methods_of
+from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import class_span
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -118,7 +119,7 @@ def find_cross_step_aliases(
     for m in (model, *(replace(model, protocol=x, restarts=0) for x in abstract)):
         with suppress(SpecError):
             if has_mutable_fields(m.protocol):
-                found += _translate_with_inference(m.protocol, m)[1].sharing.cross_step_aliases()
+                found += _translate_in_run(m.protocol, m)[1].sharing.cross_step_aliases()
     return list(dict.fromkeys(found))
 
 
@@ -128,19 +129,29 @@ _read: dict[tuple[type[Protocol], str], tuple[list[object], n.Spec]] = {}
 
 def _translate_cached(protocol: type[Protocol], model: Model) -> n.Spec:
     """Translate a protocol, caching shipped ones by network and number of restarts, the only parts
-    of a model that affect the IR. A user's protocol is not cached: its globals may have changed."""
+    of a model that affect the IR. A user's protocol is cached only for one run, because its globals
+    may change between runs."""
     if not protocol.__module__.startswith(_SHIPPED):
-        return _translate_and_erase_python_sorts(protocol, model)
+        return _translate_in_run(protocol, model)[0]
     key = protocol, repr((model.network, model.restarts))
     members = [x for cls in protocol.__mro__ for x in vars(cls).values()]
     if key not in _read or _read[key][0] != members:
-        _read[key] = members, _translate_and_erase_python_sorts(protocol, model)
+        _read[key] = members, _translate_in_run(protocol, model)[0]
     return _read[key][1]
 
 
-def _translate_and_erase_python_sorts(protocol: type[Protocol], model: Model) -> n.Spec:
-    spec, d = _translate_with_inference(protocol, model)
-    return erase_python_sorts(spec) if d.annotations.has_python_sorts else spec
+@cached_during_run
+def _translations_of(_: type[Protocol]) -> dict[str, tuple[n.Spec, ProtocolContext]]:
+    return {}
+
+
+def _translate_in_run(protocol: type[Protocol], model: Model) -> tuple[n.Spec, ProtocolContext]:
+    """The search and several warnings all need the translation."""
+    known, key = _translations_of(protocol), repr((model.network, model.restarts))
+    if key not in known:
+        spec, d = _translate_with_inference(protocol, model)
+        known[key] = erase_python_sorts(spec) if d.annotations.has_python_sorts else spec, d
+    return known[key]
 
 
 def _translate_with_inference(

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Literal
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
+from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
 from ..answers.instance_bounds import InstanceBounds
@@ -84,6 +85,7 @@ class ModelRun:
         self.results.append(self._check_model(found, self._allot_time(), report))
         return self.results[-1]
 
+    @caching_reflection()
     def check_variants(self, *, with_listed_models: bool = False) -> list[ModelResult]:
         """Test the change of each variant in larger instances. Return the results of those that
         fail, which are added to ``results``. The first result of a variant gets the remarks."""
@@ -144,11 +146,14 @@ class ModelRun:
 
     def _allot_time(self) -> Deadline:
         """Return the deadline of the next model. Walks never end, so they get equal shares."""
+        if self.deadline.left_s == 0:
+            return self.deadline
         waiting = max(1, self.count - len(self.results))
         if self.method == "simulate" and (left_s := self.deadline.left_s) is not None:
             return Deadline(left_s / waiting)
         return self.deadline.allot(waiting)
 
+    @caching_reflection()
     def _check_model(
         self, found: FoundModel | DiscoveredTlaModel, deadline: Deadline, report: Report | None
     ) -> ModelResult:
@@ -217,6 +222,7 @@ class ModelRun:
                 self._walks,
                 engine=Engine(options.engine),
                 limits=limits,
+                deadline=deadline,
                 keep_going=options.keep_going,
                 cache=options.cache,
                 checked=options.checked,
@@ -227,6 +233,7 @@ class ModelRun:
             engine=Engine(options.engine),
             order=SearchOrder.BREADTH_FIRST if options.search == "bfs" else SearchOrder.DEPTH_FIRST,
             limits=limits,
+            deadline=deadline,
             cache=options.cache,
             checked=options.checked,
             resources=search_resources_from_options(options),

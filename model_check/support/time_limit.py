@@ -10,15 +10,24 @@ import threading
 import time
 import traceback
 from collections.abc import Callable, Generator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from pathlib import Path
 from types import FrameType
+from typing import TypeVar
 
-__all__ = ["Deadline", "interrupt_after", "stop_long_evaluation"]
+__all__ = ["GRACE_S", "Deadline", "interrupt_after", "run_until", "stop_long_evaluation"]
+
+T = TypeVar("T")
+
+GRACE_S = 0.7
+"""Loading, translation and validation may go on for this long after ``--time``, so that even a
+short limit gives a validated search. The rest of a second is for the report."""
 
 REPEAT_S = 2.0
 """The interrupt is repeated, because Python discards one that is raised in a finaliser."""
 
+RETRY_S = 0.1
+"""The same for the exception of :func:`run_until`."""
 
 LOOK_S = 0.5
 """Once the time limit has passed, an evaluation that is seen twice at this interval is stopped."""
@@ -62,6 +71,11 @@ class Deadline:
             return self
         return Deadline((left_s + left_s / max(1, math.ceil(tasks / jobs))) / 2)
 
+    def extended(self, seconds: float) -> Deadline:
+        later = Deadline()
+        later.at_s = None if self.at_s is None else self.at_s + seconds
+        return later
+
     def enforce(self, grace_s: float = 0.5) -> AbstractContextManager[None]:
         """Interrupt a block shortly after the deadline. **Errors** TimeoutError."""
         return nullcontext() if (left := self.left_s) is None else interrupt_after(left + grace_s)
@@ -97,6 +111,68 @@ def interrupt_after(seconds: float) -> Generator[None]:
         if outer_s:
             left_s = max(outer_s - (time.monotonic() - start_s), 0.001)
             signal.setitimer(signal.ITIMER_REAL, left_s, interval_s)
+
+
+def run_until(seconds: float | None, work: Callable[[], T], error: Callable[[], Exception]) -> T:
+    """Call ``work``, and end it with this error after ``seconds``. Unlike :func:`interrupt_after`
+    this serves any thread and is no Ctrl-C, but it waits for a system call or native code."""
+    if seconds is None or sys.platform == "emscripten":  # a browser has no threads
+        return work()
+    if seconds <= 0:
+        raise error()
+    watchdog = _Watchdog(seconds)
+    try:
+        try:
+            watchdog.start()
+            result = work()
+        finally:
+            watchdog.cancel()
+    except BaseException:
+        watchdog.cancel()  # the first call may have been interrupted
+        if not watchdog.has_fired:
+            raise
+        raise error() from None
+    if watchdog.has_fired:  # whatever has caught the exception has not finished its work
+        raise error()
+    return result
+
+
+class _Watchdog(threading.Thread):
+    """Raises _Overrun in the thread that has created it, until it is cancelled."""
+
+    def __init__(self, seconds: float) -> None:
+        super().__init__(daemon=True)
+        self.has_fired = False
+        self._seconds, self._watched = min(seconds, threading.TIMEOUT_MAX), threading.get_ident()
+        self._outer_imports = self._count_imports()
+        self._cancelled, self._firing = threading.Event(), threading.Lock()
+
+    def start(self) -> None:
+        with suppress(RuntimeError):  # without memory for a thread, there is no limit
+            super().start()
+
+    def run(self) -> None:
+        wait_s = self._seconds
+        while not self._cancelled.wait(wait_s):
+            import ctypes  # noqa: PLC0415  # slow to load
+
+            wait_s = RETRY_S
+            with self._firing:
+                if not (self._cancelled.is_set() or self._count_imports() > self._outer_imports):
+                    self.has_fired = True
+                    thread, error = ctypes.c_ulong(self._watched), ctypes.py_object(_Overrun)
+                    ctypes.pythonapi.PyThreadState_SetAsyncExc(thread, error)
+
+    def _count_imports(self) -> int:
+        """An import is not interrupted, because a half-imported module may not load again."""
+        stack = traceback.walk_stack(sys._current_frames()[self._watched])
+        return sum(x.f_code.co_filename.startswith("<frozen importlib") for x, _ in stack)
+
+    def cancel(self) -> None:
+        with self._firing:
+            self._cancelled.set()
+        if self.is_alive():
+            self.join()
 
 
 @contextmanager

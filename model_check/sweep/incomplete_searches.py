@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
@@ -17,7 +18,6 @@ from ..discovery.system_loading import Engine
 from ..discovery.tla_model import run_with_large_stack_if_tla
 from ..explore.search import Exploration, Finding, Limits, SimulationSettings, StopReason
 from ..explore.shorten_counterexample import shorten
-from ..native.search.swarm import SwarmSearch
 from .large_instances import EnlargedInstance
 from .strategy import (
     FIRST_TURN_S,
@@ -27,6 +27,9 @@ from .strategy import (
     is_violation,
     naming_instance,
 )
+
+if TYPE_CHECKING:
+    from ..native.search.swarm import SwarmSearch
 
 __all__ = ["BoundedModelCheckSearch", "ConstantsSearch", "RandomSearch", "ResumableSwarmSearch"]
 
@@ -53,6 +56,8 @@ class ResumableSwarmSearch(LoadedProtocol):
 
     def compile(self) -> None:
         if self._swarm is None:
+            from ..native.search.swarm import SwarmSearch  # noqa: PLC0415  # loads the compiler
+
             super().compile()
             assert isinstance(self.system, Interpreter)
             self._swarm = SwarmSearch(self.system, self.claims, self._seed)

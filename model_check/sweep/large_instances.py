@@ -19,7 +19,6 @@ from ..checking.compare import base_protocol_of
 from ..discovery.discover import FoundModel
 from ..discovery.model_overrides import Overrides, apply_overrides
 from ..frontend.read import read
-from ..native.search.coverage_projection import find_node_sort
 from .grid import (
     GridPoint,
     InstanceGrid,
@@ -107,6 +106,8 @@ def _candidate_instances(
     chance: random.Random,
 ) -> Iterator[EnlargedInstance]:
     families = _group_models_differing_only_in_size(models, grid)
+    from ..native.search.coverage_projection import find_node_sort  # noqa: PLC0415  # loads the lowering
+
     node_sort = find_node_sort(read(grid.model.protocol, grid.model))
     nodes = "" if node_sort is None else node_sort.name
     is_variant = base_protocol_of(grid.model.protocol) is not None

@@ -21,8 +21,10 @@ _results: ContextVar[dict[Hashable, Any] | None] = ContextVar("reflection", defa
 
 @contextmanager
 def caching_reflection() -> Generator[None, None, None]:
-    """Mark a run: the user's classes and globals do not change within this context."""
-    token = _results.set({})
+    """Mark a run: the user's classes and globals do not change within this context. A run within
+    another is a part of it."""
+    outer = _results.get()
+    token = _results.set({} if outer is None else outer)
     try:
         yield
     finally:

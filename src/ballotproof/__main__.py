@@ -1,6 +1,6 @@
 """``python -m ballotproof``: the command."""
 
-from .model_check.commands.group import main
+from .model_check.cli import main
 
 if __name__ == "__main__":
     main(prog_name="ballotproof")

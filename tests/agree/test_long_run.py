@@ -82,9 +82,7 @@ def lengths(verdict: Verdict) -> list[tuple[str, int, int | None]]:
 
 
 def test_the_engines_agree_on_the_long_run(monkeypatch: pytest.MonkeyPatch, sample: bool) -> None:
-    monkeypatch.setattr(
-        coverage, "find_smallest_covering_instance", lambda *_, until_s: None
-    )  # advice, and dear
+    monkeypatch.setattr(coverage, "find_covering_instances", lambda *_: {})  # advice, and dear
     monkeypatch.setattr(unbounded_growth, "describe_unbounded_growth", lambda _: ())  # the same
     counts: Counter[str] = Counter()
     for seed in range(15 if sample else SPECIFICATIONS):

@@ -26,7 +26,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, System
 from ...support.resources import describe_address_space_limit
-from ...support.time_limit import Deadline, stop_long_evaluation
+from ...support.time_limit import GRACE_S, Deadline, run_until, stop_long_evaluation
 from ..early_cycles import CycleFinder, EarlyCycleSearch
 from ..search_plan import Plan, SearchOrder
 
@@ -35,6 +35,7 @@ __all__ = [
     "LoadedModel",
     "RuntimeErrorWithTrace",
     "discard_checkpoint",
+    "run_within_deadline",
     "search_interpreted",
 ]
 
@@ -90,7 +91,10 @@ class LoadedModel(ABC, Generic[S]):
     @cached_property
     def context(self) -> SearchContext:
         """The context of all searches of this check. Its time limit starts on first use."""
-        return SearchContext(self.plan.limits, keep_going=self.plan.keep_going, report=self.report)
+        limits, deadline = self.plan.limits, self.plan.deadline
+        if deadline is not None and limits.seconds is not None:
+            limits = replace(limits, seconds=deadline.extended(GRACE_S / 2).cap(limits.seconds))
+        return SearchContext(limits, keep_going=self.plan.keep_going, report=self.report)
 
     def run(self, stages: Callable[[], T]) -> T:
         """Run all stages of the check, in whatever context they need."""
@@ -218,6 +222,12 @@ class LoadedModel(ABC, Generic[S]):
             PropertyKind.DEADLOCK: ("no deadlock",) if claims.deadlock else (),
         }
         return tuple(CheckedProperty(kind, name) for kind, names in kinds.items() for name in names)
+
+
+def run_within_deadline(plan: Plan, stage: Callable[[], T]) -> T:
+    """Run a stage that does not look at the clock. **Errors** LimitReached."""
+    left_s = None if plan.deadline is None else plan.deadline.extended(GRACE_S).left_s
+    return run_until(left_s, stage, lambda: LimitReached(StopReason.TIME))
 
 
 def search_interpreted(

@@ -83,7 +83,7 @@ class LoadedProtocol(SearchableProtocolModel):
         self._false_assumptions = [name for name, true in laws.items() if not true]
         ignored = () if model.assume else self._false_assumptions
         self._bounds = instance_bounds_of(model, self.universe, ignored)
-        self._deadline = Deadline(plan.limits.seconds)
+        self._deadline = plan.deadline or Deadline(plan.limits.seconds)
         self._cross_checked = 0
         self._forged: ForgedMessages | None = None
         self.remarks = ReportOnlyDetails()
@@ -368,7 +368,9 @@ class LoadedProtocol(SearchableProtocolModel):
             message = "the text nests too deeply to tell which lines are reached"
             return 0, [UnusedCodeWarning(message, class_span(self.model.protocol))]
         if coverage.whole and self._forged is None:
-            return 0, unreached_line_warnings(self.model, coverage, seconds=self._deadline.cap(1.0))
+            return 0, unreached_line_warnings(
+                self.model, coverage, seconds=self._deadline.cap(1.0), transitions=found.transitions
+            )
         return len(uncovered_locations_in_protocol_file(self.model, coverage)), []
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 
 __all__ = [
@@ -19,6 +19,7 @@ __all__ = [
     "charge_work",
     "check_budget_before_long_work",
     "check_deadline",
+    "extend_time",
     "limit_time",
     "limit_total_time",
     "limit_work",
@@ -76,6 +77,11 @@ def limit_time(seconds: float | None) -> Iterator[None]:
         yield
     finally:
         DEADLINE.reset(before)
+
+
+def extend_time(seconds: float) -> AbstractContextManager[None]:
+    """Return a context whose deadline is this much later than the present one."""
+    return limit_time(DEADLINE.get() + seconds - time.monotonic())
 
 
 @contextmanager

@@ -27,7 +27,7 @@ from ..evaluate.levels import (
 from ..evaluate.registers import reset_registers
 from ..evaluate.tlc_order import TlcOrder
 from ..evaluate.values import ModelValue
-from ..syntax.stale_pluscal import ALGORITHM, lacks_translation
+from ..syntax.comments import ALGORITHM, lacks_translation
 from ..tlc_compat.dynamic_scope import DynamicScopeChecker
 from ..tlc_compat.tlc_intern_order import words_in_entries, words_in_tlc_order
 from .config import (

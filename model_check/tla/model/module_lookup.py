@@ -23,7 +23,6 @@ from ..evaluate.community.dependencies import operators_used_by
 from ..semantics.analysis import AnalysisResult
 from ..semantics.built_in_imports import imported_modules, read_words
 from ..syntax.parse import parse
-from ..syntax.stale_pluscal import describe_stale_translation
 from ..tlc_compat.java_overrides import (
     is_released,
     java_operators,
@@ -56,6 +55,12 @@ def folders_in_tla_path() -> list[Path]:
     return [Path(x) for x in os.environ.get("TLA_PATH", "").split(os.pathsep) if x]
 
 
+def _describe_stale_translation(text: str) -> str | None:
+    from ..syntax.stale_pluscal import describe_stale_translation  # noqa: PLC0415  # only for PlusCal
+
+    return describe_stale_translation(text)
+
+
 def _is_equivalent_copy(name: str, module: s.Module) -> bool:
     """Whether reading this copy of a built-in module changes no state. In TLAPS, each definition
     names a prover and has the value TRUE."""
@@ -85,7 +90,7 @@ class ModuleLoader:
         """Parse a file and return its first module. The first file is the root."""
         text = read_file(path)
         module, *others = map(mark_built_in_definitions, parse(text, str(path)))
-        if "BEGIN TRANSLATION" in text and (stale := describe_stale_translation(text)):
+        if "BEGIN TRANSLATION" in text and (stale := _describe_stale_translation(text)):
             advice = f"translate it again: java -cp tla2tools.jar pcal.trans {path.name}"
             self.warnings.append(f"{path.name}: {stale}; {advice}")
         if not self.files:

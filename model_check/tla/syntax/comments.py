@@ -5,7 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-__all__ = ["blank_comments", "comment_above", "find_end_of_comment", "strip_comment_marks"]
+__all__ = [
+    "ALGORITHM",
+    "blank_comments",
+    "comment_above",
+    "find_end_of_comment",
+    "lacks_translation",
+    "strip_comment_marks",
+]
 
 MODULE_START = re.compile(r"-{4,} *MODULE\b")
 LANDMARK = re.compile(
@@ -13,6 +20,8 @@ LANDMARK = re.compile(
     r"|----+ *MODULE\b(?P<start>)"
 )
 """Each alternative begins with a literal, which lets ``re`` skip quickly to the next candidate."""
+ALGORITHM = re.compile(r"--(?:fair\s+)?algorithm\b")
+"""The start of a PlusCal algorithm, which is written in a comment."""
 COMMENT_MARK = re.compile(r"\(\*|\*\)")
 BLANKS = {code: " " for code in range(128) if code != ord("\n")}
 """A table for ``str.translate``. Other characters stay, because they take several bytes."""
@@ -57,6 +66,11 @@ def find_end_of_comment(text: str, start: int) -> int | None:
         if not depth:
             return mark.end()
     return None
+
+
+def lacks_translation(text: str) -> bool:
+    """Return whether a file has an algorithm, and not the variables that its translation adds."""
+    return bool(ALGORITHM.search(text)) and not re.search(r"\bVARIABLES?\b", text)
 
 
 def comment_above(rows: Sequence[str], row: int) -> str:

@@ -17,7 +17,7 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import islice, pairwise, takewhile
 
-from .comments import find_end_of_comment
+from .comments import ALGORITHM, find_end_of_comment, lacks_translation
 
 __all__ = ["ALGORITHM", "describe_stale_translation", "lacks_translation"]
 
@@ -27,7 +27,6 @@ TRANSLATION = re.compile(
     r'(?:=\s*"(?P<checksum>\w*)"|\\in\s*STRING)\s*\).*\n(?P<text>(?s:.*?))^.*END\s+TRANSLATION',
     re.MULTILINE,
 )
-ALGORITHM = re.compile(r"--(?:fair\s+)?algorithm\b")
 TOKEN = re.compile(
     r'\\\*.*|\(\*|"(?:[^"\\\n]|\\.)*"|:\s*[-+]|fair\s*\+|:=|/\\|\\/|\\[a-zA-Z]+|<<|>>|\|\||\|?->|'
     r"\.\.|[<>/=]=|=[<>]|\w+|\S"
@@ -59,11 +58,6 @@ REASSIGNED = re.compile(
 )
 """An assignment whose translation may look generated, or be merged with another."""
 END_OF_EXPRESSION = r"(?=$|/\\ |\\/ |[\w,\]])"
-
-
-def lacks_translation(text: str) -> bool:
-    """Return whether a file has an algorithm, and not the variables that its translation adds."""
-    return bool(ALGORITHM.search(text)) and not re.search(r"\bVARIABLES?\b", text)
 
 
 def describe_stale_translation(text: str) -> str | None:

@@ -383,7 +383,8 @@ class TlaSearch(LevelSearch[StoredStates]):
             self.fallback, result.transitions, self.make_step_probe(), self.graph
         )
         sample = choose_sample(stored, result, self.witnesses, self.expanded_end)
-        check.run(sample, result.initial if len(self.starts) > 1 else None)
+        with check.within_time_limit(lambda: self._interrupted):
+            check.run(sample, result.initial if len(self.starts) > 1 else None)
         self.cross_check = check
         result.cross_checked, result.not_cross_checked = len(check.checked), check.left_out
         result.expanded = [stored.state(n) for n in sample.inside if n < self.expanded_end]

@@ -12,19 +12,28 @@ the kernel must not accept a perturbed state in which the evaluator finds a prop
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from functools import partial
 from itertools import pairwise
 from typing import NamedTuple
 
 from .....spec.lang.errors import InternalError, Span
+from ....explore.search import NOT_VALIDATED, LimitReached, StopReason
+from ....support.time_limit import GRACE_S
 from ....tla.errors import EvaluationError, TlaError
 from ....tla.evaluate.evaluator import State
 from ....tla.evaluate.registers import REGISTERS
 from ....tla.evaluate.strict import BooleanIntegerClash
 from ....tla.evaluate.symmetry import make_permuter
 from ....tla.evaluate.values import contains, show, values_equal
-from ....tla.evaluate.work_budget import BudgetExceeded, limit_time, limit_work
+from ....tla.evaluate.work_budget import (
+    BudgetExceeded,
+    DeadlineReached,
+    check_deadline,
+    extend_time,
+    limit_time,
+    limit_work,
+)
 from ....tla.model.loading import NamedFormula
 from ....tla.symmetry import locate_first_asymmetric_line
 from ....tla.system import TlaState
@@ -65,6 +74,28 @@ class CrossCheck:
         self.machine, self.formulas = self.kernel.machine, self.kernel.formulas
         self.left_out: list[str] = []
         self._ration, self._spent = RATION + transitions // STEPS_FOR_ONE_MORE, 0.0
+        self._is_interrupted: Callable[[], bool] | None = None
+
+    @contextmanager
+    def within_time_limit(self, is_interrupted: Callable[[], bool] = bool) -> Iterator[None]:
+        """Let the time limit and a deferred Ctrl-C end the comparisons of a block, which otherwise
+        run to their end. **Errors** LimitReached, KeyboardInterrupt."""
+        self._is_interrupted = is_interrupted
+        try:
+            with extend_time(GRACE_S / 2):
+                yield
+        except DeadlineReached:
+            raise LimitReached(StopReason.TIME, NOT_VALIDATED) from None
+        finally:
+            self._is_interrupted = None
+
+    def _allow_time(self) -> AbstractContextManager[None]:
+        if self._is_interrupted is None:
+            return limit_time(None)
+        if self._is_interrupted():
+            raise KeyboardInterrupt
+        check_deadline()
+        return nullcontext()
 
     def compare_within_budget(
         self, comparisons: Iterable[tuple[State, Trail, Callable[[], None]]]
@@ -88,7 +119,7 @@ class CrossCheck:
         value; the evaluator's error then counts, if it can follow the ``trail`` to the state."""
         try:
             with (
-                limit_time(None),
+                self._allow_time(),
                 limit_work(rations * self._ration) as used,
                 self.machine.translating_errors(),
             ):
@@ -254,7 +285,7 @@ class CrossCheck:
             return None
         formula = self.machine.compile_conjunction([claim], steps=len(states) > 1)
         try:
-            with limit_time(None), limit_work(1) as used, self.machine.translating_errors():
+            with self._allow_time(), limit_work(1) as used, self.machine.translating_errors():
                 try:
                     return formula(*states) is True
                 finally:

@@ -331,14 +331,15 @@ class NativeWalks(Search):
 
         size = sample_size(kernel, result.states, len(result.actions)) + len(result.actions)
         sample = [*{each.rows[-1]: each for each in self._sample}.values()][:size]
-        check.compare_within_budget(
-            (
-                kernel.decode(each.rows[-1]),
-                partial(self.batch.decode_rows_as_states, each.rows),
-                partial(compare, each),
+        with check.within_time_limit():
+            check.compare_within_budget(
+                (
+                    kernel.decode(each.rows[-1]),
+                    partial(self.batch.decode_rows_as_states, each.rows),
+                    partial(compare, each),
+                )
+                for each in sample
             )
-            for each in sample
-        )
-        check.compare_on_perturbed_states([kernel.decode(each.rows[-1]) for each in sample])
+            check.compare_on_perturbed_states([kernel.decode(each.rows[-1]) for each in sample])
         result.cross_checked += len(checked)
         result.not_cross_checked = [*dict.fromkeys([*result.not_cross_checked, *check.left_out])]
