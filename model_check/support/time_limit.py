@@ -19,7 +19,7 @@ __all__ = ["GRACE_S", "Deadline", "interrupt_after", "run_until", "stop_long_eva
 
 T = TypeVar("T")
 
-GRACE_S = 0.7
+GRACE_S = 0.5
 """Loading, translation and validation may go on for this long after ``--time``, so that even a
 short limit gives a validated search. The rest of a second is for the report."""
 
@@ -152,10 +152,10 @@ class _Watchdog(threading.Thread):
             super().start()
 
     def run(self) -> None:
+        import ctypes  # noqa: PLC0415  # slow to load
+
         wait_s = self._seconds
         while not self._cancelled.wait(wait_s):
-            import ctypes  # noqa: PLC0415  # slow to load
-
             wait_s = RETRY_S
             with self._firing:
                 if not (self._cancelled.is_set() or self._count_imports() > self._outer_imports):

@@ -45,7 +45,8 @@ def load_parser() -> Parser:
         return t.Parser(t.Language(grammar.language()))
 
 
-CHUNK_BYTES = 1 << 16
+CHUNK_BYTES = 1 << 11
+"""tree-sitter holds the global interpreter lock, and takes about a millisecond for this much."""
 
 
 def run_parser(source: bytes) -> Tree:
