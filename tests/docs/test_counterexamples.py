@@ -9,6 +9,7 @@ but for times and memory. ``UPDATE_GOLDEN=1 pytest tests/docs`` rewrites the fil
 from __future__ import annotations
 
 import re
+from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -33,7 +34,7 @@ from ballotproof.model_check.support.resources import Resources
 from ballotproof.spec.lang import Holds, Model
 
 from .command import COLUMNS, UPDATE
-from .pages import ROOT, normal
+from .pages import DOCS, ROOT, normal
 
 RECORDED = ROOT / "tests" / "golden" / "counterexamples"
 QUICK = 15_000
@@ -113,6 +114,16 @@ def test_found_again(found: FoundModel) -> None:
     assert before, "not recorded yet: UPDATE_GOLDEN=1 records it"
     if not is_reduced(found.model):  # its counterexample is any one, and may change with tuning
         assert normal(before) == normal(real)
+
+
+def test_the_site_takes_every_recorded_step_of_node_code(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Such steps are printed in words, and each wording must be read back."""
+    monkeypatch.syspath_prepend(DOCS / "_playground" / "python")
+    taken = import_module("printed_steps").taken
+    for found in (x for x in refuted() if hasattr(x.model.protocol, "node_class")):
+        text = file_of(found).read_text(encoding="utf-8").partition("\n\n")[0]
+        last = re.findall(r"(?m)^ {0,3}(\d+)  ", text)[-1]
+        assert len(taken(found.model, text).steps) == int(last), found.identity
 
 
 def test_nothing_is_left_over() -> None:

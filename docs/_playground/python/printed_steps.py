@@ -12,7 +12,7 @@ from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.execute import Step as Taken
 
-STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)(?:\(|: | -> ).*)$")
+STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)(?:\(|: | -> | ms pass).*)$")
 
 
 class NoSuchStep(Exception):
