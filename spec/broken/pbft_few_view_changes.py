@@ -7,9 +7,9 @@
 **Source** Constructed for this project, by weakening the view change of M. Castro, B. Liskov,
 "Practical Byzantine Fault Tolerance" (1999).
 
-**What goes wrong** Of four replicas, one is faulty. It and two correct ones prepare a request, which
-is executed. Those two hold a *certificate* for it: the prepares of a quorum. The new primary hears
-only from the faulty replica and the third correct one. Neither reports a certificate, so it
+**What goes wrong** Of four replicas, one is faulty. It and two correct ones prepare a request,
+which is executed. Those two hold a *certificate* for it: the prepares of a quorum. The new primary
+hears only from the faulty replica and the third correct one. Neither reports a certificate, so it
 proposes another request.
 """
 
