@@ -240,5 +240,7 @@ class _EngineSwitchingSearch(BreadthFirstSearch):
             return
         if result.stopped is StopReason.TIME and result.states < self.result.states:
             return  # compiling used up the time; the next poll ends with the counts so far
+        if result.stopped is StopReason.INTERRUPTED and result.states < self.result.states:
+            raise KeyboardInterrupt
         result.seconds += elapsed
         raise FinishedByFasterEngine(result)

@@ -11,11 +11,20 @@ import time
 import traceback
 from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextvars import ContextVar
 from pathlib import Path
 from types import FrameType
 from typing import TypeVar
 
-__all__ = ["GRACE_S", "Deadline", "interrupt_after", "run_until", "stop_long_evaluation"]
+__all__ = [
+    "GRACE_S",
+    "Deadline",
+    "interrupt_after",
+    "poll_deadline",
+    "polling",
+    "run_until",
+    "stop_long_evaluation",
+]
 
 T = TypeVar("T")
 
@@ -79,6 +88,25 @@ class Deadline:
     def enforce(self, grace_s: float = 0.5) -> AbstractContextManager[None]:
         """Interrupt a block shortly after the deadline. **Errors** TimeoutError."""
         return nullcontext() if (left := self.left_s) is None else interrupt_after(left + grace_s)
+
+
+_POLLED: ContextVar[Deadline | None] = ContextVar("polled", default=None)
+
+
+@contextmanager
+def polling(deadline: Deadline | None) -> Generator[None]:
+    """Within the block, let :func:`poll_deadline` enforce this deadline."""
+    token = _POLLED.set(deadline)
+    try:
+        yield
+    finally:
+        _POLLED.reset(token)
+
+
+def poll_deadline() -> None:
+    """Raise TimeoutError if the deadline of :func:`polling` has passed."""
+    if (deadline := _POLLED.get()) is not None and deadline.left_s == 0:
+        raise TimeoutError
 
 
 @contextmanager

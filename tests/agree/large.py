@@ -38,9 +38,8 @@ class Improving(CompiledProgram):
         self.rounds += name == "run"
         super()._ensure_compiled(name)
 
-    def _tier_up_if_worthwhile(self):
-        if self.rounds // 4 > self.tier and len(self._source) < 100_000:
-            self._load_or_compile(self._make_compile_request(Tier(self.tier + 1)))
+    def _choose_tier(self):
+        return Tier(min(self.rounds // 4, Tier.BEST)) if len(self._source) < 100_000 else self.tier
 
 
 IMPROVING = partial(Improving, cache=False)

@@ -14,11 +14,13 @@ from ballotproof.model_check.native.lower import (
     equality_and_selection,
     helper_calls,
     layout,
+    outlining,
+    packed_lists,
     scratch_areas,
     sequences,
     shapes,
 )
-from ballotproof.model_check.native.machine import interface
+from ballotproof.model_check.native.machine import interface, runtime, units
 from ballotproof.model_check.native.program import builder, scratch_layout
 from ballotproof.model_check.native.search import (
     bound_estimation,
@@ -64,6 +66,12 @@ def quickly(seed: int) -> Iterator[None]:
             stack.enter_context(patch.object(interface, "MANY_INITIAL_STATES", 0))
         if seed % 19 < 3:
             stack.enter_context(patch.object(code_writer, "FLAT", 1 + seed % 19))
+        if seed % 23 < 12:
+            stack.enter_context(patch.object(outlining, "LONGEST", 40 << seed % 4))
+            stack.enter_context(patch.object(packed_lists, "SELECTED_BY_WORD", 0))
+        if seed % 23 in (3, 15):
+            stack.enter_context(patch.object(units, "SHORTEST", 300))
+            stack.enter_context(patch.object(runtime, "HOT", 20))
         if seed % 17 == 3:
             stack.enter_context(patch.object(bound_estimation, "LONG", 10))
         yield

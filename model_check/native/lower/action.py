@@ -51,13 +51,16 @@ from .values import (
     tabulate_static_value,
 )
 
-__all__ = ["SuccessorWriter", "TransitionTestWriter"]
+__all__ = ["SuccessorWriter", "TransitionTestWriter", "find_key_of_wide_records"]
 
 MERGED = 30
 """A value merged after a branch is assigned to a local if its term is larger than this."""
 
 MOST_ROUNDS = 64
 """A loop over a set with a larger capacity is not unrolled."""
+
+WIDE, FEW_KEYS = 5, 5
+"""Even a compact action is unrolled over at most so many keys of records with so many fields."""
 
 STEPS = 256
 """The initial capacity for the successors of a compact function. The product of its loop bounds is
@@ -89,6 +92,7 @@ class SuccessorWriter(ExpressionWriter):
         self._hoisted: dict[tuple[int, int], tuple[Block, Block]] = {}
         self._blocks: dict[int, bool] = {}
         self.assigned_at: dict[str, Span] = {}
+        self._unrolled_key = find_key_of_wide_records(action, layout) if program.compact else None
 
     def write_action(self) -> None:
         """Write all instances of the action in turn, each starting from the same state."""
@@ -131,7 +135,7 @@ class SuccessorWriter(ExpressionWriter):
                 self.env, self.fields = {**env, p.name: x}, fields
                 self.write_all_action_instances(rest, body)
 
-            if self.program.compact:
+            if self.program.compact and p.name != self._unrolled_key:
                 write_domain_loop(self, StaticValue(SeqSort(p.sort), (domains[0],)), bind_parameter)
                 return
             for x in domains[0]:
@@ -649,6 +653,21 @@ class TransitionTestWriter(SuccessorWriter):
         reached = t.conjunction(t.equal(w, Name(f"v{i}")) for i, w in enumerate(words))
         with self.if_block(reached):
             self.add_line("return 1")
+
+
+def find_key_of_wide_records(action: n.Action, layout: Layout) -> str | None:
+    """Return a parameter that says which of a few large records an action changes, such as a node.
+    In a loop over it, each access would select among all fields of all of them."""
+    keys = {
+        e.key.name
+        for e in walk.subexpressions(action.body)
+        if isinstance(e, n.MapPut) and isinstance(e.key, n.Var)
+        if isinstance(e.value.sort, RecordSort) and len(e.value.sort.fields) >= WIDE
+    }
+    for p in action.parameters:
+        if p.name in keys and len(tuple(layout.codec.all_values(p.sort))) <= FEW_KEYS:
+            return p.name
+    return None
 
 
 def flatten_lines(lines: Lines) -> Iterator[str]:

@@ -19,6 +19,7 @@ from typing import TypeVar
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Span, Unsupported
 from ...backends.codec import Codec
+from ...support.time_limit import poll_deadline
 from . import terms as t
 from .adaptive_bounds import BRIEF, USE_INTERPRETER, Bounds
 from .common_terms import CommonTerms
@@ -165,18 +166,19 @@ class ProgramWriter:
     is_long_function: bool = False
     """Whether the current function was too long to be unrolled for a short search."""
     _left: float = math.inf
+    _charges: int = 0
     _tables: dict[tuple[int, ...], str] = field(default_factory=dict)
 
     def generate_unrolled_or_compact(
-        self, name: str, write: Callable[[], GeneratedFunction]
+        self, name: str, write: Callable[[], GeneratedFunction], *, unrolling_pays: bool = True
     ) -> GeneratedFunction:
         """Call ``write`` to generate a function unrolled, and again in compact form if that is too
-        long."""
+        long. Unless ``unrolling_pays``, the limit stays low however long the search is."""
         outer, frames = (self.compact, self.is_long_function, self._left), sys.getrecursionlimit()
         lines, scratch = self.lines, self.scratch_words
         functions, tables = len(self.functions), dict(self._tables)
         helpers, brief = len(self.helpers), BRIEF in self.bounds.room
-        most = min(WRITTEN_OUT, AT_FIRST) if brief else WRITTEN_OUT
+        most = min(WRITTEN_OUT, AT_FIRST) if brief or not unrolling_pays else WRITTEN_OUT
         self.is_long_function = f"{BRIEF} {name}" in self.bounds.room
         if brief and self.is_long_function:  # too long with narrower bounds
             most = 0
@@ -187,7 +189,8 @@ class ProgramWriter:
                 if "    " * DEEPEST not in made.text:
                     return made
             if brief:
-                self.bounds.id_of_bound("brief", BRIEF)
+                if unrolling_pays:
+                    self.bounds.id_of_bound("brief", BRIEF)
                 self.bounds.capacity(f"{BRIEF} {name}")
             new = list(self.helpers.values())[helpers:]  # they stay, with what they use
             self.lines = lines + sum(len(x.spans) for x in new)
@@ -211,7 +214,11 @@ class ProgramWriter:
         return self.helpers[key]
 
     def charge_unroll_budget(self, lines: float = 0, *, entries: int = 0) -> None:
-        """Charge work to the current function's budget. **Errors** UnrollLimitExceeded."""
+        """Charge work to the current function's budget. **Errors** UnrollLimitExceeded, and those
+        of ``poll_deadline``."""
+        self._charges += 1
+        if not self._charges % 256:
+            poll_deadline()
         self._left -= lines + entries / ENTRIES
         if self._left < 0:
             raise UnrollLimitExceeded

@@ -24,6 +24,7 @@ from .element_codes import (
 )
 from .encoding import encode
 from .loops import LoopCarriedValue, collection_capacity, unroll_collection, write_element_loop
+from .packed_lists import insert_code, remove_code
 from .scratch_areas import ScratchArea, has_many_lanes
 from .sequences import lower_sequence_item, sequence_from_codes
 from .shape_inference import add_record_classes, infer_shape, shape_for_temporary
@@ -364,6 +365,11 @@ def lower_sorted_list_insertion(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val, when: Term
 ) -> RuntimeValue:
     code = encode_element(shape, coerce(f, x, shape.of, when))
+    if has_many_lanes(old.lanes):
+        once = isinstance(shape.sort, SetSort)
+        made, fitted = insert_code(f, old, select_code_or_zeros(when, code), once=once)
+        f.write_bound_check("room", shape.place, fitted)
+        return made
     codes = split_list_into_slot_codes(shape, old.lanes)
     if isinstance(shape.sort, SetSort):
         code = tuple(map(f.assign_to_local_if_large, code))
@@ -411,6 +417,11 @@ def lower_sorted_list_removal(
     f: FunctionWriter, old: RuntimeValue, shape: SortedListShape, x: Val
 ) -> RuntimeValue:
     code, placed = try_encode_list_element(f, shape, x)
+    if has_many_lanes(old.lanes):
+        made, there = remove_code(f, old, select_code_or_zeros(placed, code))
+        if isinstance(shape.sort, BagSort):
+            f.write_check(there)
+        return made
     codes = split_list_into_slot_codes(shape, old.lanes)
     there = t.conjunction((placed, t.disjunction(codes_equal_term(here, code) for here in codes)))
     if isinstance(shape.sort, BagSort):

@@ -25,6 +25,7 @@ from ...ir.sorts import (
 from . import terms as t
 from .code_writer import FunctionWriter
 from .coercion import coerce
+from .packed_lists import select_lanes
 from .shape_inference import add_record_classes, infer_shape, join_shapes
 from .shapes import SeqShape
 from .terms import FALSE, TRUE, Const, Term
@@ -146,8 +147,7 @@ def lower_value_selection(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:
     shape = join_shapes(f, (infer_shape(f, a), infer_shape(f, b)))
     left = coerce(f, a, shape, test)
     right = coerce(f, b, shape, t.negation(test))
-    lanes = zip(left.lanes, right.lanes, strict=True)
-    return value_from_lanes(shape, tuple(t.select(test, x, y) for x, y in lanes))
+    return value_from_lanes(shape, select_lanes(f, test, left.lanes, right.lanes))
 
 
 def lower_option_selection(f: FunctionWriter, test: Term, a: Val, b: Val) -> Val:

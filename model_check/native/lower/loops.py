@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 
 from ...ir.sorts import BagSort
 from . import terms as t
 from .code_writer import FunctionWriter
-from .element_codes import codes_equal_term, decode_element, split_list_into_slot_codes
+from .element_codes import Code, codes_equal_term, decode_element, split_list_into_slot_codes
 from .scratch_areas import ScratchArea, has_many_lanes
 from .shapes import WORD_BITS, BitSetShape, SortedListShape
 from .terms import Const, Name, Term
@@ -19,6 +20,7 @@ __all__ = [
     "LoopCarriedValue",
     "collection_capacity",
     "unroll_collection",
+    "write_code_loop",
     "write_counting_loop",
     "write_element_loop",
 ]
@@ -110,7 +112,12 @@ def write_element_loop(
             _write_bit_set_loop(f, piece.shape, piece.lanes, visit)
         else:
             assert isinstance(piece.shape, SortedListShape)
-            _write_list_loop(f, piece.shape, piece.lanes, visit, copies)
+            visit_code = partial(_visit_decoded, visit, piece.shape)
+            write_code_loop(f, piece.shape, piece.lanes, visit_code, copies=copies)
+
+
+def _visit_decoded(visit: Callable[[Val], None], shape: SortedListShape, code: Code) -> None:
+    visit(decode_element(shape, code))
 
 
 def _write_bit_set_loop(
@@ -138,13 +145,15 @@ def _write_bit_set_loop(
         visit(decode_element(holder, code))
 
 
-def _write_list_loop(
+def write_code_loop(
     f: FunctionWriter,
     shape: SortedListShape,
     lanes: Sequence[Term],
-    visit: Callable[[Val], None],
+    visit: Callable[[Code], None],
+    *,
     copies: bool,
 ) -> None:
+    """Write a loop over the codes of a list. With ``copies``, it visits each copy in a bag."""
     # Unrolled code stores a list of the state word by word, without the calls that fill an area.
     of_state = isinstance(lanes[0], t.Bits) and lanes[0].word.text[0] == "w"
     if has_many_lanes(lanes) and (f.program.compact or not of_state):
@@ -164,7 +173,7 @@ def _write_list_loop(
             f.lines += [f"if {t.to_source(codes_equal_term(code, last))}:", ["continue"]]
             for old, word in zip(last, code, strict=True):
                 f.add_line(f"{old.text} = {word.text}")
-        visit(decode_element(shape, code))
+        visit(code)
 
 
 def _spill_to_scratch(f: FunctionWriter, words: Sequence[Term]) -> int:

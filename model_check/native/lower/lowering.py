@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from functools import wraps
+from functools import partial, wraps
 from typing import Concatenate, ParamSpec
 
 from ...ir import nodes as n
 from . import terms as t
-from .action import SuccessorWriter, TransitionTestWriter
+from .action import SuccessorWriter, TransitionTestWriter, find_key_of_wide_records
 from .code_writer import GeneratedFunction, ProgramWriter, assemble_function
 from .expressions import ExpressionWriter
 from .layout import Layout
@@ -52,10 +52,17 @@ class Lowering:
         self.prefix = prefix
         self.static = StaticEvaluator(layout.spec, layout.codec)
 
-    @_with_compact_fallback
     def generate_action(self, number: int) -> GeneratedFunction:
         """Generate ``act_k(st, s, out, o, tmp)``, which writes the successors of ``st[s:]`` under
         one action to ``out[o:]`` and returns their end."""
+        # The compact form of a node's step is specialised for the node, and as fast as unrolled.
+        return self.program.generate_unrolled_or_compact(
+            f"{self.prefix}generate_action {number}",
+            partial(self._write_action, number),
+            unrolling_pays=not find_key_of_wide_records(self.spec.actions[number], self.layout),
+        )
+
+    def _write_action(self, number: int) -> GeneratedFunction:
         action = self.spec.actions[number]
         name = f"act_{self.prefix}{number}"
         function = SuccessorWriter(self.program, self.layout, self.static, action)

@@ -20,6 +20,8 @@ from .element_codes import (
     split_list_into_slot_codes,
 )
 from .layout import LanePosition, Layout
+from .loops import write_code_loop
+from .scratch_areas import ScratchArea, has_many_lanes
 from .sequences import element_code_at, sequence_from_codes
 from .shapes import (
     BitSetShape,
@@ -264,6 +266,16 @@ class PermutationCodeWriter:
     ) -> tuple[Term, ...]:
         """Return the codes of the permuted elements, largest first."""
         f = self.function
+        if has_many_lanes(lanes[::2]):  # the sorting network below is quadratic
+            area = ScratchArea(f, len(lanes), spare=len(shape.lane_ranges_by_word))
+            area.emit_fill(())
+
+            def insert(code: Code) -> None:
+                moved = self.permute_element_code(shape, code, t.TRUE)
+                area.emit_sorted_insert(moved, once=False)
+
+            write_code_loop(f, shape, lanes, insert, copies=True)
+            return area.lanes
         made = [
             tuple(
                 map(f.assign_to_local, self.permute_element_code(shape, code, t.nonzero(code[0])))

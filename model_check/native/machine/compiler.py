@@ -3,6 +3,7 @@ tiers."""
 
 from __future__ import annotations
 
+import re
 from typing import NamedTuple
 
 from . import object_code
@@ -10,7 +11,11 @@ from .cache import hash_key_parts
 from .interface import LOOPS, SWITCHES
 from .object_code import Tier
 
-__all__ = ["Program", "compile_to_object"]
+__all__ = ["EXECUTIONS", "Program", "compile_to_object"]
+
+EXECUTIONS = "EXECUTIONS"
+"""With this parameter, quick code counts the calls of its entry point, and the iterations of its
+loops, in the word at that address."""
 
 
 class Program(NamedTuple):
@@ -34,6 +39,10 @@ def compile_to_object(program: Program, tier: Tier, cpu: str | None = None) -> b
     source = program.source
     if tier is not Tier.BEST:
         source = source.replace("\nTUNED = 1\n", "\nTUNED = 0\n")
+    if tier is Tier.QUICK and EXECUTIONS in program.parameters:
+        heads = rf"(?m)^( *)(?:def {program.exported[0]}\(|while ).*:\n"
+        count = f"sto({EXECUTIONS}, 0, ld({EXECUTIONS}, 0) + 1)"
+        source = re.sub(heads, rf"\g<0>\1    {count}\n", source)
     assembly = to_llvm(
         source,
         program.exported,

@@ -112,7 +112,8 @@ def to_llvm(
 
     The functions in ``inlined`` are inlined however long they are, and those in ``apart`` never
     are. Those in ``imported`` are left to the linker. ``parameters`` are constants whose
-    addresses are left to it too, so that one object file serves for all their values.
+    addresses are left to it too, so that one object file serves for all their values. One that
+    is called holds the address of a function.
     Callers keep their registers for the paths that do not call a ``cold`` function.
 
     With ``checked``, the code tests every memory index against the word count stored before the
@@ -545,10 +546,15 @@ class _FunctionTranslator:
                     name == "gather", args[0], int(args[1]) % (1 << 64)
                 )
             case _:
-                if not self.module.has_function(name):
+                callee = f"@{name}"
+                if self.module.constants.get(name) == callee:
+                    self.constants[name] = callee
+                    callee = pure(f"load ptr, ptr {callee}")
+                elif self.module.has_function(name):
+                    out.called[name] = None
+                else:
                     raise self.unsupported_syntax_error(e)
-                out.called[name] = None
-                return out.emit_impure(f"call i64 @{name}({', '.join(f'i64 {x}' for x in args)})")
+                return out.emit_impure(f"call i64 {callee}({', '.join(f'i64 {x}' for x in args)})")
 
     def emit_floor_division(self, rest: bool, x: str, y: str) -> str:
         """Emit Python's floor division or, with ``rest``, its remainder. The processor rounds

@@ -14,17 +14,20 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import partial
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from ....spec.lang.errors import InternalError
+from ...support.time_limit import poll_deadline
 from . import object_code, prebuilt
 from .bounds_violation import BoundsCheckKind, BoundsViolation
 from .cache import Cache, find_cache_folder, hash_key_parts
-from .compiler import Program, compile_to_object
+from .compiler import EXECUTIONS, Program, compile_to_object
 from .interface import EXPORTED, FIRST, SHARED
 from .interpreted import InterpretedProgram
 from .object_code import Tier
 from .resident_memory import release_library_pages
+from .units import Units
 
 if TYPE_CHECKING:
     from concurrent.futures import Future
@@ -189,11 +192,38 @@ AHEAD = 4.5
 MOST_AHEAD = 20.0
 """The default and the maximum forecast of the remaining work, as a multiple of the work so far.
 Half of the work so far is always added, so that a wrong forecast cannot prevent optimisation."""
+HOT = 30_000
+"""After this many calls and iterations, a unit has lost about what optimising it costs."""
+PAUSE_S = 0.25
+"""No further unit is optimised before the next call once this much time has passed."""
 
 
-class CompileRequest(NamedTuple):
+class _Unit:
+    """The state of a separately compiled function: see :mod:`.units`."""
+
+    def __init__(self, program: Program) -> None:
+        self.program = program._replace(parameters=(*program.parameters, EXECUTIONS))
+        self.tier = Tier.QUICK
+        self.address = ctypes.c_int64()
+        self.executions = ctypes.c_int64()  # which only quick code counts
+        self.counter = ctypes.c_int64(ctypes.addressof(self.executions))
+
+    @property
+    def is_hot(self) -> bool:
+        return self.tier is not Tier.QUICK or self.executions.value >= HOT
+
+
+class _Request(NamedTuple):
+    """What to compile: a unit, or else some entry points."""
+
     program: Program
     tier: Tier
+    unit: _Unit | None = None
+
+
+def _cache_key(request: _Request) -> str:
+    identity = object_code.toolchain_identity()
+    return hash_key_parts([*identity, request.program.digest(), request.tier.name])
 
 
 class CompiledProgram:
@@ -201,9 +231,12 @@ class CompiledProgram:
 
     Most searches end before LLVM could have optimised them. So the first code is compiled
     ``quick``, and replaced between two calls once that is likely to pay. This is safe because a
-    program keeps all its state in its memories. Below the best tier, functions that only large
-    searches need are compiled when they are first called. ``parameters`` are constants that the
-    source leaves open; their values are no part of the compiled code.
+    program keeps all its state in its memories. Long functions are replaced one at a time, and only
+    if they run often. ``tier`` is that of the rest. Below the best tier, entry points that only
+    large searches need are compiled when they are first called. ``parameters`` are constants that
+    the source leaves open; their values are no part of the compiled code.
+
+    **Errors** Unsupported; TimeoutError within :func:`...support.time_limit.polling`.
     """
 
     def __init__(
@@ -220,97 +253,137 @@ class CompiledProgram:
         self._parameters = {k: ctypes.c_int64(x) for k, x in (parameters or {}).items()}
         self._source, self._checked, self._exported = source, checked, exported
         self._cache = Cache(find_cache_folder() if cache else None)
-        digest = Program(source, exported, (*self._parameters,), checked).digest()
-        self._name = hash_key_parts([*object_code.toolchain_identity(), digest])
         self._engines: list[Any] = []  # another thread may still be running the one before
         self._calls: dict[str, tuple[Function, Function | None]] = {}  # each with its `broken`
+        self._loaded: dict[str, _Unit] = {}
         self._shed_at = 0
         self._may_use_background = False
-        self._best_code: Future[bytes] | None = None  # while it is compiled in the background
+        self._coming: tuple[_Request, Future[bytes]] | None = None  # compiled in the background
         self._lock = threading.Lock()
-        self._patience_s, self._spent_s, self._ahead = PATIENCE_S * len(source), 0.0, AHEAD
-        self.tier, self._again = Tier.QUICK, False
-        if (built := prebuilt.find_object(digest)) is not None:
-            self._install_object_code(self._make_compile_request(Tier.BEST), built)
-            return
-        for tier in reversed(Tier) if quick else [Tier.BEST]:
-            order = self._make_compile_request(tier)
-            if (kept := self._cache.get(self._cache_key(order))) is not None:
-                self._again = tier is Tier.FAIR
-                self._install_object_code(order, kept)
-                break
+        self._spent_s, self._ahead = 0.0, AHEAD
+        self._tiers = [*reversed(Tier)] if quick else [Tier.BEST]
+        self.tier, self._is_final = Tier.QUICK, False
+        whole = Program(source, exported, (*self._parameters,), checked)
+        self._units = Units(whole)
+        if (built := prebuilt.find_object(whole.digest())) is not None:
+            self._install(_Request(whole._replace(exported=(*self._defined,)), Tier.BEST), built)
         else:
-            self._load_or_compile(self._make_compile_request(Tier.QUICK if quick else Tier.BEST))
+            self._load_best_available(self._request_entry_points)
+        self._again = self.tier is Tier.FAIR
         if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
             self.free_compiler_memory()
 
-    def _make_compile_request(self, tier: Tier, *functions: str) -> CompileRequest:
+    # ------------------------------------------------------------------------------ loading
+    def _request_entry_points(self, tier: Tier, *functions: str) -> _Request:
         if not functions:
             whole = tier is Tier.BEST or "run" not in self._defined
             wanted = self._exported if whole else FIRST + SHARED * (tier is Tier.FAIR)
             functions = tuple(x for x in wanted if x in self._defined)
-        return CompileRequest(
-            Program(self._source, functions, (*self._parameters,), self._checked), tier
-        )
+        return _Request(self._units.extract(functions), tier)
 
-    def _cache_key(self, order: CompileRequest) -> str:
-        return hash_key_parts([self._name, order.tier.name, *order.program.exported])
+    def _load_best_available(self, request_at: Callable[[Tier], _Request]) -> None:
+        """Load the highest tier that is cached, or else compile the lowest."""
+        for request in map(request_at, self._tiers[:-1]):
+            if (kept := self._cache.get(_cache_key(request))) is not None:
+                self._install(request, kept)
+                return
+        self._load_or_compile(request_at(self._tiers[-1]))
 
-    def _load_or_compile(self, order: CompileRequest) -> None:
-        self._install_object_code(order, self._get_object_code(order))
+    def _load_or_compile(self, request: _Request) -> None:
+        self._install(request, self._get_object_code(request))
 
-    def _get_object_code(self, order: CompileRequest) -> bytes:
-        return self._cache.get_or_make(self._cache_key(order), partial(compile_to_object, *order))
+    def _get_object_code(self, request: _Request) -> bytes:
+        poll_deadline()
+        make = partial(compile_to_object, request.program, request.tier)
+        return self._cache.get_or_make(_cache_key(request), make)
 
-    def _await_background_compilation(self) -> None:
-        coming, self._best_code = self._best_code, None
-        if coming is not None:
-            self._install_object_code(self._make_compile_request(Tier.BEST), coming.result())
-
-    def _install_object_code(self, order: CompileRequest, code: bytes) -> None:
-        imports = {name: ctypes.addressof(x) for name, x in self._parameters.items()}
-        engine = object_code.load_object(code, imports)
+    def _install(self, request: _Request, code: bytes) -> None:
+        """Load an object, after the units that it calls, and use it from now on."""
+        program, tier, unit = request
+        words = dict(self._parameters)
+        for name in self._units.list_called(program):
+            words[name] = self._load_unit(name).address
+        if unit is not None:
+            words[EXECUTIONS] = unit.counter
+        engine = object_code.load_object(code, {k: ctypes.addressof(x) for k, x in words.items()})
         self._engines.append(engine)
         address = engine.get_function_address
-        broken = bind_function(address("broken")) if self._checked else None
-        self._calls |= {x: (bind_function(address(x)), broken) for x in order.program.exported}
-        if order.tier > self.tier:
-            self.tier = order.tier
-            self._spent_s *= GAIN
+        if unit is not None:
+            unit.address.value, unit.tier = address(*program.exported), tier
+        else:
+            broken = bind_function(address("broken")) if self._checked else None
+            self._calls |= {x: (bind_function(address(x)), broken) for x in program.exported}
+            if tier > self.tier:
+                self.tier = tier
+                self._spent_s *= GAIN
+        self._is_final = {self.tier, *(x.tier for x in self._loaded.values())} == {Tier.BEST}
 
-    def _tier_up_if_worthwhile(self) -> None:
-        """Recompile at a higher tier if the expected remaining work pays for it."""
-        coming_s, fair_s = self._spent_s * (0.5 + self._ahead), self._patience_s
+    def _load_unit(self, name: str) -> _Unit:
+        if name not in self._loaded:
+            unit = self._loaded[name] = _Unit(self._units.extract((name,)))
+            try:
+                self._load_best_available(lambda tier: _Request(unit.program, tier, unit))
+            except BaseException:  # nothing may call a unit without code
+                del self._loaded[name]
+                raise
+        return self._loaded[name]
+
+    # --------------------------------------------------------------------------- optimising
+    def _choose_tier(self) -> Tier:
+        """Return the tier that the expected remaining work pays for, for all hot code."""
+        cold = (x for name, x in self._units.sizes.items() if not self._is_hot(name))
+        fair_s = PATIENCE_S * (len(self._source) - sum(cold))
         quick = self.tier is Tier.QUICK
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
         if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
-            order = self._make_compile_request(Tier.BEST)
-            if self._may_use_background and not quick:  # quick code is too slow to go on with
-                self._best_code = _start_thread(partial(self._get_object_code, order))
-            else:
-                self._load_or_compile(order)
-        elif quick and coming_s > fair_s:
-            self._load_or_compile(self._make_compile_request(Tier.FAIR))
+            return Tier.BEST
+        return Tier.QUICK if quick and self._spent_s * (0.5 + self._ahead) <= fair_s else Tier.FAIR
+
+    def _is_hot(self, name: str) -> bool:
+        return name in self._loaded and self._loaded[name].is_hot
+
+    def _optimise(self, tier: Tier) -> None:
+        """Raise the hot code to a tier, or as much of it as a short pause allows. Quick code is too
+        slow to go on with, but fair code runs while another thread compiles."""
+        units = [x for x in self._loaded.values() if x.tier < tier and x.is_hot]
+        pending = [(x.tier, _Request(x.program, tier, x)) for x in units]
+        if self.tier < tier:
+            pending.insert(0, (self.tier, self._request_entry_points(tier)))
+        until_s = time.monotonic() + PAUSE_S
+        for present, request in sorted(pending, key=itemgetter(0)):
+            if self._may_use_background and present is not Tier.QUICK:
+                self._coming = request, _start_thread(partial(self._get_object_code, request))
+                break
+            self._load_or_compile(request)
+            if time.monotonic() > until_s:
+                break
+
+    def _await_background_compilation(self) -> None:
+        coming, self._coming = self._coming, None
+        if coming is not None:
+            self._install(coming[0], coming[1].result())
 
     def _ensure_compiled(self, name: str) -> None:
         with self._lock:
-            if self.tier is not Tier.BEST and self._best_code is None:
-                self._tier_up_if_worthwhile()
-            if self._best_code is not None and (self._best_code.done() or name not in self._calls):
+            if self._coming is not None and (self._coming[1].done() or name not in self._calls):
+                self._await_background_compilation()
+            if self._coming is None:
+                self._optimise(self._choose_tier())
+            if name not in self._calls:
                 self._await_background_compilation()
             if name not in self._calls:
-                self._load_or_compile(self._make_compile_request(self.tier, name))
+                self._load_or_compile(self._request_entry_points(self.tier, name))
 
     def function(self, name: str) -> Function:
         if name not in self._defined:
             raise InternalError(f"the program has no function {name}")
 
         def call_native(*args: Any) -> int:
-            if self.tier is not Tier.BEST:
+            if not self._is_final:
                 self._ensure_compiled(name)
             call, broken = self._calls[name]
             given = [x.address if isinstance(x, NativeMemory) else x for x in args]
-            if self.tier is not Tier.BEST:
+            if not self._is_final:
                 start_s = time.thread_time()
                 result = call(*given)
                 used_s = time.thread_time() - start_s
@@ -329,16 +402,16 @@ class CompiledProgram:
         return call_native
 
     def switch_to_best_tier(self) -> None:
-        """Switch to the best tier now."""
+        """Switch the entry points to the best tier now."""
         with self._lock:
             self._await_background_compilation()
             if self.tier is not Tier.BEST:
-                self._load_or_compile(self._make_compile_request(Tier.BEST))
+                self._load_or_compile(self._request_entry_points(Tier.BEST))
 
     @contextmanager
     def optimising_in_background(self) -> Iterator[None]:
         """Within the block, fair code keeps running while another thread compiles the best tier.
-        Leaving the block waits for that thread."""
+        Leaving the block waits for the unit that the thread is compiling."""
         self._may_use_background = True
         try:
             yield
@@ -351,7 +424,7 @@ class CompiledProgram:
         self._ahead = min(times, MOST_AHEAD)
 
     def free_compiler_memory(self) -> bool:
-        if self._best_code is not None:
+        if self._coming is not None:
             return False
         loaded, self._shed_at = self._shed_at, len(self._engines)
         if loaded < self._shed_at:

@@ -35,6 +35,7 @@ from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.interned.lowering import InternedLowering
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
+from ..lower.outlining import split_long_functions
 from ..lower.packing import Packing
 from ..machine.interface import APART, BUCKET, LOOKAHEAD, NEVER, Meta, Status, Walk
 from . import property_memo
@@ -157,6 +158,7 @@ class _ProgramBuilder:
             if isinstance(self.lowering, InternedLowering)
             else generate_canonicaliser(self.layout, self.out, self.symmetry)
         )
+        split_long_functions(self.out)
         batch = max(1, min(MOST_BATCHED, MOST_SUCCESSORS // successors))
         words = self.layout.words
         packing = Packing.from_layout(self.layout)

@@ -22,6 +22,7 @@ from ..lower.adaptive_bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
+from ..lower.outlining import split_long_functions
 from ..machine.interface import ROWS, GraphCounter, Node
 
 __all__ = ["LivenessProgram"]
@@ -86,6 +87,7 @@ class LivenessProgram:
             )
             lines += [f"    if claim == {i}:", f"        return {asked}"]
         lines += ["    return -1", *_generate_label_extraction(layout, more)]
+        split_long_functions(out)
         constants = {
             "W": layout.words,
             "LABEL": out.allocate_scratch(layout.words),

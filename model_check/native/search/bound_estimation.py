@@ -14,6 +14,7 @@ from typing import Any, cast
 from ....spec.lang.errors import SpecError
 from ...backends.interpret import Interpreter
 from ...explore.system import State
+from ...support.time_limit import poll_deadline
 from ..lower.adaptive_bounds import Bounds, widen_bounds_to_fit
 from .intermediate_bounds import estimate_intermediate_bounds
 from .level_preparation import forecast_remaining_work_ratio
@@ -120,6 +121,7 @@ def _widen_by_random_walks(
         else:
             path = [chance.choice(starts)]
         for state in islice(path, len(path) - 1, WALK_STEPS):  # grows while it is read
+            poll_deadline()
             found = system.successor_tuples(state)
             steps, idle = steps + len(found), idle + 1
             new = [x for x in found if x[2] != state and x[2] not in seen]
@@ -143,6 +145,7 @@ def _widen_by_random_walks(
 
 def successor_states(system: Interpreter, state: State) -> list[State]:
     """Return the successors of a state; none outside the constraint. **Errors** SpecError."""
+    poll_deadline()
     if not system.is_within_constraints(state):
         return []
     return [t.target for t in system.successors(state)]

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
 
@@ -21,8 +22,10 @@ from ...explore.search import (
     Limits,
     NativeLivenessCheck,
     SearchContext,
+    StopReason,
 )
 from ...support.resources import NO_RESOURCES, Resources
+from ...support.time_limit import polling
 from ..lower.adaptive_bounds import BRIEF, INTERNED, Bounds
 from ..lower.int_flow import find_int_flow_groups
 from ..lower.interned.suitability import suits_interning
@@ -71,6 +74,7 @@ def explore_natively(
     **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
     this engine cannot do; BoundsViolation for a wrong program.
     """
+    context = SearchContext.of(context)
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     # Identifiers mean nothing to another process.
     interns = (
@@ -80,7 +84,11 @@ def explore_natively(
     if interns:
         bounds.capacity(INTERNED)
     elif not programs.load_sampled_bounds(bounds):
-        estimate_bounds(system, bounds)
+        try:
+            with _within_time_limit(context, resources):
+                estimate_bounds(system, bounds)
+        except TimeoutError:
+            return replace(_nothing_searched(claims), stopped=StopReason.TIME)
         bounds.equalise_related_int_bounds()
         programs.save_sampled_bounds(bounds)
     prepare_directories(resources)
@@ -92,7 +100,6 @@ def explore_natively(
     if folder is None and make is None and resources.disk is None:  # else it will be a long search
         bounds.capacity(BRIEF)
     start_s, peak_before = time.monotonic(), peak_resident_bytes()
-    context = SearchContext.of(context)
     found: list[Finding] = []
     while True:
         result = search_with_widening(
@@ -115,6 +122,17 @@ def explore_natively(
         left = [name for name in selected_property_names(claims) if name not in broken]
         deadlock = claims.deadlock and not any(f.kind is PropertyKind.DEADLOCK for f in found)
         claims = PropertyChecker(system, left, deadlock=deadlock)
+
+
+def _nothing_searched(claims: PropertyChecker) -> Exploration:
+    return Exploration(unreached=claims.unsatisfied_reachability_properties)
+
+
+def _within_time_limit(
+    context: SearchContext, resources: Resources
+) -> AbstractContextManager[None]:
+    """Let the time limit stop sampling and compiling, unless a checkpoint is still to be saved."""
+    return polling(context.deadline if resources.checkpoint is None else None)
 
 
 def _create_cycle_search(
@@ -149,20 +167,32 @@ def search_with_widening(
     """
     reached: SearchSnapshotForWidening | None = None
     clock: tuple[float, Limits] | None = None
-    result = furthest = Exploration()
+    search: GeneratedProgramSearch | None = None
+    result = furthest = _nothing_searched(claims)
+    start_s = time.monotonic()
     try:
         while True:
-            search = (make or GeneratedProgramSearch)(
-                system,
-                claims,
-                context,
-                code=code,
-                bounds=bounds,
-                symmetry=symmetry,
-                programs=programs,
-                resources=resources,
-                checked=checked,
-            )
+            try:
+                with _within_time_limit(context, resources):
+                    if search is not None:
+                        search.widen_for_last_states()
+                        clock = search.start_time_and_limits
+                        for shard in search.shards:
+                            shard.release_table()
+                    search = (make or GeneratedProgramSearch)(
+                        system,
+                        claims,
+                        context,
+                        code=code,
+                        bounds=bounds,
+                        symmetry=symmetry,
+                        programs=programs,
+                        resources=resources,
+                        checked=checked,
+                    )
+            except (TimeoutError, KeyboardInterrupt) as stop:
+                why = StopReason.TIME if type(stop) is TimeoutError else StopReason.INTERRUPTED
+                return replace(furthest, stopped=why, seconds=time.monotonic() - start_s)
             search.reached, search.start_time_and_limits = (
                 reached,
                 clock or search.start_time_and_limits,
@@ -181,14 +211,11 @@ def search_with_widening(
                         vacuous=claims.invariants_with_unmet_premise,
                     )
                 resources = replace(resources, resume=False)  # the checkpoint has the old keys
-                search.widen_for_last_states()
-                for shard in search.shards:
-                    shard.release_table()
                 claims = PropertyChecker(
                     system, selected_property_names(claims), deadlock=claims.deadlock
                 )
             finally:
-                reached, clock = search.reached, search.start_time_and_limits
+                reached = search.reached
     finally:
         if reached is not None:
             reached.disk.close()

@@ -32,6 +32,7 @@ from ...ir.sorts import (
     TupleSort,
     UnionSort,
 )
+from ...support.time_limit import poll_deadline
 from ..lower.adaptive_bounds import Bounds, widen_bounds_to_fit
 
 __all__ = ["estimate_intermediate_bounds"]
@@ -126,6 +127,7 @@ def estimate_intermediate_bounds(
         twin.replace_helper(name, cache(partial(widen_for_probe, place, sort)))
     with suppress(SpecError):  # the search itself will report the error
         for state in states:
+            poll_deadline()
             twin.broken_invariants(state)
             for name in twin.refinements:
                 twin.abstract_state(name, state)

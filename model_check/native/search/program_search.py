@@ -6,6 +6,7 @@ partition the states among threads, sort and compress levels, and continue with 
 
 from __future__ import annotations
 
+import time
 import weakref
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
@@ -22,7 +23,7 @@ from ...explore.system import State
 from ...support.resources import Resources, count_processors
 from ..lower.adaptive_bounds import Bounds
 from ..lower.fingerprints import Fingerprinter
-from ..machine.interface import Meta, Status
+from ..machine.interface import NEVER, Meta, Status
 from ..machine.runtime import Code
 from ..program.program_cache import ProgramCache, package_source_digest
 from ..program.source import Source
@@ -52,6 +53,8 @@ __all__ = ["GeneratedProgramSearch"]
 
 BUDGET = 1 << 16
 """The number of states to expand between two checks of the clock."""
+ROUND_S, FEWEST_PACED = 0.4, 1 << 10
+"""After a round that takes longer than this, rounds shrink, but not below this many states."""
 SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
 """How much each of several shards expands and sends before they exchange successors."""
@@ -94,6 +97,7 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         stored.shards = [Shard(compiled, self.source, marks=marks)]
         self._set_up_storage_and_threads(compiled, stored, marks, resources)
         self._divided = False
+        self._paced = NEVER
         self._home = 0
         self._ahead = LevelPreparer()
         self._compile = code
@@ -167,9 +171,24 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
             thin_levels.allow_multi_level_round(
                 self.stored, self.result.depth, self.limits.depth, self._inside
             )
+        start_s, before = time.monotonic(), sum(s.expanded_count for s in self.shards)
         stopped = super()._expand_round()
+        expanded = sum(s.expanded_count for s in self.shards) - before
+        self._adapt_round_size(expanded // len(self.shards), time.monotonic() - start_s)
         self._inside = thin_levels.record_thin_level_sizes(self.stored, self.result, self._inside)
         return stopped
+
+    def _adapt_round_size(self, expanded: int, took_s: float) -> None:
+        """Keep the rounds of a slow model short, since limits are checked only between them. With
+        several shards their size affects the order of states, so that needs a time limit."""
+        if len(self.shards) > 1 and self.limits.seconds is None:
+            self._paced = NEVER
+        elif took_s > ROUND_S:
+            self._paced = max(FEWEST_PACED, int(expanded * ROUND_S / took_s))
+        elif 2 * took_s < ROUND_S and 2 * expanded >= self._paced:
+            self._paced *= 2
+        for shard in self.shards:
+            shard.meta[Meta.BUDGET] = self._states_per_round
 
     def _after_round(self) -> None:
         self.confirmation.confirm_witnesses()
@@ -222,8 +241,10 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
     def _states_per_round(self) -> int:
         """How many states a shard expands at once; fewer if there is a memory limit."""
         if len(self.shards) == 1 or self.source.slowdown > 1:
-            return max(1, BUDGET // self.source.slowdown)
-        return SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
+            most = max(1, BUDGET // self.source.slowdown)
+        else:
+            most = SHARED_BUDGET if self.resources.memory_bytes is None else SHARED_BUDGET // 16 + 1
+        return min(most, self._paced)
 
     @property
     def _outbox_size(self) -> int:
