@@ -34,12 +34,16 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 # Searches keep many objects and make few cycles: looking for them as often as usual takes 7 %.
 gc.set_threshold(50_000, 20, 20)
 
+CRITICAL_FOLDERS = ("tests/soundness/", "tests/model_check/validation/", "tests/impl/host/storage/")
+"""Their tests count as marked `critical`."""
+MISMARKED = pytest.StashKey[str]()
+
 
 def pytest_addoption(parser):
     parser.addoption(
         "--sample",
         action="store_true",
-        help="run fewer random inputs, and only some cases of the tests in tests/sampled.txt",
+        help="run fewer random inputs, and only the cases that their markers select",
     )
 
 
@@ -62,34 +66,67 @@ def forget_temporary_targets(tmp_path_factory):
     importing._targets.clear()
 
 
+def case_id(item):
+    return item.name.partition("[")[2][:-1]
+
+
+def marker_arguments(item, name):
+    marker = item.get_closest_marker(name)
+    return () if marker is None else marker.args
+
+
+def describe_wrong_markers(cases):
+    test, ids = cases[0], {case_id(case) for case in cases}
+    count, *named = marker_arguments(test, "sampled") or (1,)
+    if unknown := {*named, *marker_arguments(test, "nightly_cases")} - ids:
+        return f"a marker names the case {min(unknown)!r}, which this test does not have"
+    if count < max(1, len(named)):
+        return "`sampled` takes a number of cases, at least 1, and then the ids of some of them"
+    is_critical = test.get_closest_marker("critical") or test.nodeid.startswith(CRITICAL_FOLDERS)
+    if is_critical and all(case.get_closest_marker("costly") for case in cases):
+        return "a critical test keeps a quick case; replace `costly` with `sampled(1)`"
+    return None
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem():
+    """Here all cases of a test are known, whichever of them the command line selects."""
+    cases = yield
+    if isinstance(cases, list) and cases and isinstance(cases[0], pytest.Function):
+        wrong = describe_wrong_markers(cases)
+        for case in cases:
+            case.stash[MISMARKED] = wrong
+            if case_id(case) in marker_arguments(case, "nightly_cases"):
+                case.add_marker(pytest.mark.nightly)
+    return cases
+
+
+def pytest_runtest_setup(item):
+    if wrong := item.stash.get(MISMARKED, None):
+        pytest.fail(f"{wrong} (see tests/README.md)", pytrace=False)
+
+
 def cases_outside_the_sample(items):
     """Choose by a hash of the name: every n-th case could always miss one value of a parameter."""
-    cases = defaultdict(list)
-    for item in sorted(items, key=lambda item: zlib.crc32(item.name.encode())):
-        if not item.get_closest_marker("slow"):
-            cases[item.nodeid.partition("[")[0]].append(item)
-    lines = Path(__file__).with_name("sampled.txt").read_text(encoding="utf-8").splitlines()
-    left_out, test = {}, ""
-    for line in lines:
-        if line.startswith(" "):
-            left_out.pop(test + line.strip(), None)
-        elif line and not line.startswith("#"):
-            count, test = line.split()
-            left_out |= {item.nodeid: item for item in cases[test][int(count) :]}
-    return set(left_out.values())
+    left_out, sampled = set(), defaultdict(list)
+    for item in items:
+        if item.get_closest_marker("costly") and not item.stash.get(MISMARKED, None):
+            left_out.add(item)
+        elif item.get_closest_marker("sampled") and not item.get_closest_marker("slow"):
+            sampled[item.nodeid.partition("[")[0]].append(item)
+    for cases in sampled.values():
+        count, *named = marker_arguments(cases[0], "sampled")
+        cases.sort(key=lambda case: (case_id(case) not in named, zlib.crc32(case.name.encode())))
+        left_out.update(cases[max(1, count) :])
+    return left_out
 
 
-@pytest.hookimpl(tryfirst=True)  # before `-m` selects
+@pytest.hookimpl(tryfirst=True)  # before `-k` selects
 def pytest_collection_modifyitems(config, items):
-    """Take the sample, and mark the cases that longest.txt lists as nightly."""
     if config.getoption("sample", False):
         left_out = cases_outside_the_sample(items)
         config.hook.pytest_deselected(items=list(left_out))
         items[:] = [item for item in items if item not in left_out]
-    longest = set(Path(__file__).with_name("longest.txt").read_text(encoding="utf-8").splitlines())
-    for item in items:
-        if item.nodeid in longest:
-            item.add_marker(pytest.mark.nightly)
 
 
 def pytest_collection_finish(session):

@@ -13,6 +13,8 @@ SAMPLE = 100
 REFUSED = {"names": 86, "places": 77, "helpers": 61, "all": 85}
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2, "all", "helpers")
 @pytest.mark.parametrize("family", FAMILIES)
 def test_a_sample_is_refused_or_agrees(family: str) -> None:
     refused = REFUSED[family]

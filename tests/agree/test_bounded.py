@@ -191,6 +191,8 @@ def value_of(p: Property) -> Expr:
     return body.value
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("found", cases(MODELS))
 def test_in_given_states(found: FoundModel) -> None:
     both = InGivenStates(found.model)
@@ -323,6 +325,17 @@ def asked(
     return result
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1, "detector/a-slow-network-accuracy")
+@pytest.mark.nightly_cases(
+    "broken.fast_paxos_o4_all_ballots/3-acceptors-a-fast-ballot-and-two-classic-ones",
+    "broken.logless_no_oplog_commitment/3-servers-2-terms-2-changes-log-1",
+    "broken.raft_figure_8/3-servers-4-terms-log-1-1-message-in-flight",
+    "broken.raft_joint_leader_outside/2-servers-one-takes-over-from-the-other-1-restart",
+    "broken.raft_learner_counted/2-voters-and-2-learners-1-term-log-1",
+    "broken.raft_session_ends_locally/2-servers-1-term-log-1-what-comes-of-it",
+    "broken.raft_vote_for_lower_term/3-servers-2-terms-2-messages-in-flight",
+)
 @pytest.mark.parametrize("found", of_kind("bug", quick_bug))
 def test_finds_a_shipped_bug_at_its_shortest(found: FoundModel) -> None:
     """At the length that breadth-first search gives, and not before: each is what tests/spec holds
@@ -355,6 +368,18 @@ def quick_end(f: FoundModel) -> bool:
     return "2-servers" in f.identity and not f.model.slow
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
+@pytest.mark.nightly_cases(
+    "broken.raft_config_at_apply/3-servers-2-terms-log-4-1-restart-guided",
+    "broken.raft_early_joint_exit/3-servers-2-terms-log-2-two-are-removed",
+    "broken.raft_joint_new_majority/3-servers-2-terms-log-1-two-are-removed",
+    "broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight",
+    "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes",
+    "broken.raft_two_servers_at_once/3-servers-2-terms-log-2-two-are-removed",
+    "broken.raft_wiped_identity_reused/4-servers-2-terms-log-4-guided",
+    "broken.zab_commit_ld_ack_zxid/3-followers-1-epoch-history-2",
+)
 @pytest.mark.parametrize(
     "found",
     [
@@ -395,6 +420,8 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
     assert len(result.finding.path.steps) == expect.steps
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("found", of_kind("safe", quick_safe))
 @pytest.mark.nightly
 def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> None:
@@ -553,6 +580,7 @@ def test_to_compare_with_a_small_number_takes_few_gates(nodes: int) -> None:
         assert len(circuit) - before <= 8 * nodes
 
 
+@pytest.mark.critical
 def test_solvers_agree_on_a_bug() -> None:
     found = next(f for f in MODELS if f.identity.startswith("broken.paxos_own_value"))
     spec = read(found.model.protocol, found.model)

@@ -241,6 +241,8 @@ def test_every_sort_in_a_message(network):
     assert found == {"no first-order form" if "Bag" in network else PROVES: len(VALUES)}
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("sort", "use"),
     [

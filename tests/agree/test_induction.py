@@ -70,6 +70,7 @@ def test_asking_about_one_of_each_orbit_changes_nothing() -> None:
         assert len(FiniteInstance(conditions, model).encoded_action(give).choices) == 2
 
 
+@pytest.mark.critical
 def test_two_phase_commit_with_each_lemma_left_out() -> None:
     """Without one of its lemmas an invariant is inductive in some cells and not in others."""
     (proof,) = TWO_PHASE

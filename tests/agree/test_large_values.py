@@ -22,6 +22,8 @@ MOST = 2**62 - 1
 THIRD = MOST // 3
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(9)
 @pytest.mark.parametrize(
     "code", [InterpretedProgram, pytest.param(CHECKED, marks=pytest.mark.slow)]
 )

@@ -181,11 +181,15 @@ def agree(
         assert mine.halted or theirs.halted
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(5, "every_construct/variant", "raft.logless/2-servers-2-terms-2-changes")
 @pytest.mark.parametrize("found", cases(MODELS) + CONSTRUCTS, ids=lambda f: f.identity)
 def test_generated_source_agrees_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), InterpretedProgram, checked=True)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1, "raft.election/3-servers-1-term-1-restart")
 @pytest.mark.parametrize("identity", BY_MACHINE)
 def test_machine_code_agrees_with_the_interpreter(identity: str) -> None:
     (found,) = [f for f in shipped_models() if f.identity == identity]
@@ -223,6 +227,10 @@ def test_random_specifications_agree(sample: bool) -> None:
                 raise AssertionError(f"seed {seed}: {error}") from error
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(
+    9, "a field is None again after a test", "an index below zero that is known beforehand"
+)
 @pytest.mark.parametrize("name", AGREE)
 def test_specifications_on_which_engines_once_disagreed(name: str) -> None:
     with loaded(module(AGREE[name])) as (model,):
@@ -250,6 +258,7 @@ def paxos(ballots: int) -> Model:
     return Model(name="paxos", protocol=SingleDecree, sizes=sizes)
 
 
+@pytest.mark.critical
 def test_counts_of_tlc() -> None:
     found = explored(paxos(3))
     assert (found.states, found.depth, found.levels[:8]) == (

@@ -110,6 +110,8 @@ def agree(
         assert mine.halted or theirs.halted
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("found", ONE_OF_EACH[::3] + CONSTRUCTS, ids=lambda f: f.identity)
 def test_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), InterpretedProgram)
@@ -122,6 +124,8 @@ def test_more_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     lawful(found.model, 300)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("identity", "orbits"), WHOLE)
 def test_orbits_add_up(identity: str, orbits: int) -> None:
     """By machine code, to the end: the states of all orbits are all states."""
@@ -178,6 +182,7 @@ REFUSED = (1013, 1014, 1030, 1031, 1042, 1077, 1080, 1084, 1140, 1142, 1152, 116
 """The seeds that the native engine refuses under the line limit of the next test."""
 
 
+@pytest.mark.nightly_cases("1075")
 @pytest.mark.slow
 @pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -237,6 +242,12 @@ def lawful(model: Model, states: int) -> None:
             waiting += new
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(
+    8,
+    "paxos.egalitarian/2-replicas-2-commands-1-ballot",
+    "raft.logless/2-servers-2-terms-2-changes",
+)
 @pytest.mark.parametrize("found", ONE_OF_EACH + CONSTRUCTS, ids=lambda f: f.identity)
 def test_one_representative_for_each_orbit(found: FoundModel) -> None:
     try:

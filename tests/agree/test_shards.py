@@ -68,6 +68,8 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(program_search, "BOX", 1)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize(
     "identity",
@@ -84,6 +86,8 @@ def test_figures_do_not_depend_on_the_number_of_shards(identity: str) -> None:
         assert other == one
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [2, 3])
 def test_machine_code_with_every_access_checked(threads: int) -> None:
     for identity in ("paxos.single_decree/3-acceptors-2-ballots", "raft.election/3-servers-1-term"):
@@ -101,6 +105,7 @@ def test_random_specifications_agree_with_the_interpreter(sample) -> None:
                 agree(model, Limits(states=200), InterpretedProgram, selected, resources)
 
 
+@pytest.mark.critical
 @pytest.mark.usefixtures("in_small_steps")
 def test_a_counterexample_is_as_short_as_that_of_one_thread() -> None:
     for found in shipped_models():
@@ -116,6 +121,8 @@ def test_a_counterexample_is_as_short_as_that_of_one_thread() -> None:
                 assert shortest(other) == shortest(one)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize("threads", [1, 2, 3])
 def test_limits_are_exact(threads: int) -> None:
@@ -128,6 +135,8 @@ def test_limits_are_exact(threads: int) -> None:
     assert explored(model, threads, Limits(depth=11, states=288)).complete
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("threads", [2, 3])
 def test_shards_work_together_until_shortly_before_a_limit(threads, monkeypatch) -> None:
     monkeypatch.setattr(program_search, "BOX", 1)
@@ -150,6 +159,7 @@ def test_shards_work_together_until_shortly_before_a_limit(threads, monkeypatch)
     assert figures(whole) == figures(explored(model, 1, code=CompiledProgram))
 
 
+@pytest.mark.critical
 def test_a_large_search_is_divided_on_the_way(monkeypatch: pytest.MonkeyPatch) -> None:
     """Without a number of threads, one at first."""
     monkeypatch.setattr(program_search, "count_processors", lambda: 2)

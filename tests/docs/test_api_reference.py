@@ -17,6 +17,7 @@ from api_reference import list_entries, render_docstring
 PAGES = sorted((DOCS / "reference" / "api").glob("*.md"))
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.stem)
 def test_every_public_name_is_described(page):
     (module,) = re.findall(r"\{api\} (\S+)", page.read_text(encoding="utf-8"))

@@ -69,6 +69,7 @@ def test_lemmas_are_current(page):
         assert text == current, "UPDATE_GOLDEN=1 rewrites it; see that the prose still fits"
 
 
+@pytest.mark.sampled(6)
 @each_experiment
 def test_the_run_violates_a_property_only_after_the_edit(page, experiment):
     if UPDATE:

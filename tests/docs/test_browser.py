@@ -46,6 +46,7 @@ def test_our_preact_is_the_published_one():
     assert ours.partition("*/\n")[2].strip() == published.splitlines()[0]
 
 
+@pytest.mark.costly
 def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     check(Lease, {Client: 2}).save(tmp_path / "run.html")
     tab.goto((tmp_path / "run.html").as_uri())
@@ -84,6 +85,7 @@ def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
 
 
 # ----------------------------------------------------------------------------------- explorer
+@pytest.mark.costly
 def test_the_explorer_crashes_heals_and_breaks_the_invariant(tab, tmp_path):
     world = explorer_of("examples.seat/two-offices-and-a-key").page_data_with_all_states(500)
     markup = "</script><img src=x>"
@@ -129,6 +131,7 @@ def site(browser, tmp_path_factory):
         yield address
 
 
+@pytest.mark.costly
 def test_the_landing_page_invites_explains_and_shows_roles(tab, site):
     tab.goto(site)
     run = tab.locator("#run")
@@ -147,6 +150,7 @@ def test_the_landing_page_invites_explains_and_shows_roles(tab, site):
     expect(run.locator(".end strong")).to_have_text("election_safety is false after 10 steps")
 
 
+@pytest.mark.costly
 def test_a_lesson_in_both_languages(tab, site):
     tab.goto(f"{site}/{LESSON}.html")
     tab.locator("#run").press("ArrowRight")  # the next step, not the next page
@@ -161,6 +165,7 @@ def test_a_lesson_in_both_languages(tab, site):
     assert not too_wide(tab)
 
 
+@pytest.mark.sampled(1, "longer than a piece")
 @pytest.mark.parametrize(
     ("language", "query", "found"),
     [
@@ -188,6 +193,7 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     assert (code, "election_safety" in text) == (12, True)
 
 
+@pytest.mark.costly
 def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
     tab.goto(site)
     expect(tab.locator(".highlight-python")).to_contain_text("def grants")
@@ -197,6 +203,7 @@ def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
     expect(tab.locator("article")).to_contain_text("built without the editor")
 
 
+@pytest.mark.costly
 def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch):
     monkeypatch.syspath_prepend(DOCS / "_ext")
     from proof_pages import in_a_frame, render_svg, supports  # noqa: PLC0415  # now on the path
@@ -214,6 +221,7 @@ def test_the_largest_lemma_graph_fits_and_opens_large(tab, tmp_path, monkeypatch
     assert 700 < tab.locator("svg").bounding_box()["width"] < 1000
 
 
+@pytest.mark.costly
 @with_modules
 def test_axe_finds_nothing_serious(tab, site):
     tab.goto(f"{site}/{LESSON}.html#run=3&explore=0_1")

@@ -12,6 +12,8 @@ import sys
 import time
 from contextlib import ExitStack, suppress
 
+import pytest
+
 from .command import run_here
 from .pages import DOCS, blocks
 
@@ -26,6 +28,7 @@ def free_ports(count):
     raise AssertionError("no free ports")
 
 
+@pytest.mark.costly
 def test_the_lesson(tmp_path, request):
     lesson = blocks(DOCS / "tutorial" / "10_cluster.md")
     lines = (line for block in lesson for line in block.text.splitlines())

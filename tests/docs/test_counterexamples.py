@@ -102,6 +102,10 @@ def printed(found: FoundModel) -> str:
     return "\n".join(lines[2:]).strip("\n").replace(f"{ROOT}/", "") + "\n"
 
 
+@pytest.mark.sampled(4)
+@pytest.mark.nightly_cases(
+    "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes"
+)
 @pytest.mark.parametrize("found", [case(found) for found in refuted()])
 def test_found_again(found: FoundModel) -> None:
     real = printed(found)

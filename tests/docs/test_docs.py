@@ -82,6 +82,7 @@ def imported(file: Path) -> ModuleType:
     return module
 
 
+@pytest.mark.costly
 def test_python_is_typed(written: Path) -> None:
     """The Python of all pages and the Sphinx extensions pass mypy --strict."""
     folders = [written, DOCS / "_ext", DOCS / "_playground", DOCS / "_playground" / "python"]
@@ -92,6 +93,7 @@ def test_python_is_typed(written: Path) -> None:
     assert result.returncode == 0, result.stdout + result.stderr
 
 
+@pytest.mark.sampled(2, "reference/language", "tutorial/13_node")
 @pytest.mark.parametrize("page", WITH_PYTHON)
 def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> None:
     """Every model of a page yields what it is expected to."""
@@ -111,6 +113,7 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
 
 
 # ------------------------------------------------------------------------------------ console
+@pytest.mark.sampled(5, "how_to/prove", "tutorial/9_proof")
 @pytest.mark.parametrize("page", WITH_SESSIONS)
 def test_console(page: Path, tmp_path: Path) -> None:
     """Each command prints what the page shows; files that one writes are there for the next."""

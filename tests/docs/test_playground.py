@@ -61,6 +61,7 @@ def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
     assert not too_wide(tab)
 
 
+@pytest.mark.costly
 def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, site):
     tab.goto(site)
     says(tab, "press Check")
@@ -101,6 +102,7 @@ except Exception:
 """
 
 
+@pytest.mark.costly
 def test_shared_code_waits_for_check_runs_isolated_and_can_be_stopped(tab, site, capfd):
     tab.goto(f"{site}/playground.html")
     tab.get_by_label("Example").select_option("examples.lease")
@@ -191,6 +193,7 @@ def test_a_failed_download_is_reported(tab, site):
     expect(tab.locator(".result")).to_contain_text("runtime.json: HTTP status 404")
 
 
+@pytest.mark.costly
 def test_without_scripts_the_code_and_the_recorded_run_remain(browser, site):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(site)

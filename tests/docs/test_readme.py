@@ -24,6 +24,7 @@ def first_example(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.costly
 def test_it_is_typed(first_example: Path) -> None:
     """Under the project's strict settings, for which `make types` has left a cache."""
     command = [sys.executable, "-m", "mypy", str(first_example / "lease.py")]
@@ -48,6 +49,7 @@ def test_the_repair_holds_as_said(first_example: Path) -> None:
     assert "133 states" in text
 
 
+@pytest.mark.costly
 def test_the_test_fails_with_the_story(first_example: Path) -> None:
     result = subprocess.run(
         [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "test_lease.py"],

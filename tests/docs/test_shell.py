@@ -25,6 +25,7 @@ STOPPED = (14, 20)
 """The exit codes of a search that a limit ends."""
 
 
+@pytest.mark.sampled(1, "conform")
 @pytest.mark.parametrize("page", ["conform", "machine_code", "simulate", "slow", "variant"])
 def test_the_commands_of_a_guide(page, tmp_path):
     found = [b.text for b in blocks(DOCS / "how_to" / f"{page}.md") if b.language == "sh"]

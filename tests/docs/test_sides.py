@@ -17,6 +17,7 @@ from recorded import counterexample, file_of
 from sides import PROGRAMS, status
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("module", "claim", "said"),
     [

@@ -41,6 +41,7 @@ def run(*more: str) -> str:
     return done.stdout
 
 
+@pytest.mark.costly
 def test_it_defines_and_checks_a_protocol() -> None:
     shown = run()
     assert "Out[4]: <Lease: one_holder violated in 4 steps for Client=2>" in shown
@@ -49,6 +50,7 @@ def test_it_defines_and_checks_a_protocol() -> None:
     assert "stated at In[3]:" in shown
 
 
+@pytest.mark.critical
 def test_a_cell_that_is_changed_counts_anew() -> None:
     """Also the sort, which has no methods that would know their cell."""
     cells = json.loads(NOTEBOOK.read_text(encoding="utf-8"))["cells"]
@@ -57,6 +59,7 @@ def test_a_cell_that_is_changed_counts_anew() -> None:
     assert "Out[7]: <Lease: holds for Client=2>" in shown
 
 
+@pytest.mark.costly
 def test_a_mistake_is_told_without_a_traceback() -> None:
     wrong = "class Wrong(Lease):\n    @action\n    def tick(self) -> None:\n        self.now = '3'"
     shown = run(wrong, "check(Wrong, {Client: 2})")

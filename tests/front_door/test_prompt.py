@@ -41,6 +41,7 @@ exit()
 """
 
 
+@pytest.mark.critical
 def test_each_version_is_read_from_its_own_text(tmp_path):
     pytest.importorskip("readline")
     ours, theirs = pytest.importorskip("pty").openpty()

@@ -20,6 +20,7 @@ def test_plain_python_takes_the_same_steps(run):
     assert all(len(log) <= 2 for _, log in run.last["log"].items())
 
 
+@pytest.mark.costly
 def test_a_hundred_states_of_raft_have_a_committed_entry():
     def committed(state):
         return any(index for _, index in state["commit"].items())

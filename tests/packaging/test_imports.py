@@ -93,6 +93,7 @@ def violations(source: str, module: str, *, package: bool = False) -> list[str]:
     ]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("room", ROOMS)
 def test_imports_point_along_the_road(room: str) -> None:
     back = []

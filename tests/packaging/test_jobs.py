@@ -34,7 +34,11 @@ def test_slow(): pass
 @pytest.mark.nightly
 def test_slow_nightly(): pass
 @pytest.mark.slow
-def test_listed(): pass
+@pytest.mark.nightly_cases("2")
+@pytest.mark.parametrize("n", [1, 2])
+def test_listed(n): pass
+@pytest.mark.costly
+def test_costly(): pass
 """
 
 
@@ -47,45 +51,50 @@ def find_pytest_arguments(target: str) -> list[str]:
     return shlex.split(line.removesuffix("$(TESTS)"))
 
 
+def write_suite(root: Path, folder: str, text: str) -> None:
+    (root / folder).mkdir(parents=True)
+    (root / folder / "test_sample.py").write_text(text, encoding="utf-8")
+    shutil.copy(ROOT / "tests" / "conftest.py", root / "tests")
+    shutil.copy(ROOT / "pyproject.toml", root)
+
+
+@pytest.mark.costly
 def test_the_jobs_partition_the_tests(tmp_path: Path) -> None:
-    options = tomllib.loads(read("pyproject.toml"))["tool"]["pytest"]["ini_options"]
-    assert [marker.partition(":")[0] for marker in options["markers"]] == ["slow", "nightly"]
-    (tmp_path / "tests").mkdir()
-    (tmp_path / "tests" / "test_sample.py").write_text(SAMPLE, encoding="utf-8")
-    shutil.copy(ROOT / "tests" / "conftest.py", tmp_path / "tests")
-    (tmp_path / "tests" / "longest.txt").write_text("tests/test_sample.py::test_listed\n")
-    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    write_suite(tmp_path, "tests", SAMPLE)
     selected = {}
     for target in ("pytest", "test-long", "test-nightly"):
         command = [sys.executable, "-m", "pytest", *find_pytest_arguments(target), "--collect-only"]
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True)
-        selected[target] = re.findall(r"::test_(\w+)", done.stdout)
+        selected[target] = re.findall(r"::test_(\S+)", done.stdout)
     assert selected == {
-        "pytest": ["plain", "nightly"],
-        "test-long": ["slow"],
-        "test-nightly": ["slow_nightly", "listed"],
+        "pytest": ["plain", "nightly", "costly"],
+        "test-long": ["slow", "listed[1]"],
+        "test-nightly": ["slow_nightly", "listed[2]"],
     }
 
 
-def test_a_sample_has_the_listed_number_of_cases(tmp_path: Path) -> None:
-    case = "@pytest.mark.parametrize('n', range(5))\ndef test_{}(n): pass\n"
-    (tmp_path / "test_x.py").write_text("import pytest\n" + "".join(map(case.format, "abc")))
-    (tmp_path / "sampled.txt").write_text("2 test_x.py::test_a\n0 test_x.py::test_b\n    [3]\n")
-    (tmp_path / "longest.txt").touch()
-    shutil.copy(ROOT / "tests" / "conftest.py", tmp_path)
-    command = [sys.executable, "-m", "pytest", "--collect-only", "--quiet", "--sample"]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=True)
-    assert "".join(re.findall(r"::test_(\w)", done.stdout)) == "aabccccc"
+def test_markers_choose_the_sample_and_wrong_ones_fail(tmp_path: Path) -> None:
+    markers = {
+        "a": "sampled(2)",
+        "b": "sampled(1, '3')",
+        "c": "critical",
+        "d": "costly",
+        "e": "sampled(1, 'renamed')",
+        "f": "sampled(0)",
+        "g": "costly\n@pytest.mark.critical",
+    }
+    test = "@pytest.mark.{1}\n@pytest.mark.parametrize('n', range(4))\ndef test_{0}(n): pass\n"
+    tests = "".join(test.format(*pair) for pair in markers.items())
+    write_suite(tmp_path, "tests/plain", f"import pytest\n{tests}")
+    write_suite(tmp_path, "tests/soundness", "import pytest\n" + test.format("h", "costly"))
+    command = [sys.executable, "-m", "pytest", "--sample", "-rpE", "tests"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    passed, failed = (
+        "".join(re.findall(rf"^{x} \S+::test_(\w)", done.stdout, re.MULTILINE))
+        for x in ("PASSED", "ERROR")
+    )
+    assert (passed, failed) == ("aabcccc", "efgggghhhh")
     assert "test_b[3]" in done.stdout
-
-
-@pytest.mark.slow
-def test_the_longest_cases_exist_and_are_slow() -> None:
-    listed = [line for line in read("tests/longest.txt").splitlines() if not line.startswith("#")]
-    files = sorted({line.partition("::")[0] for line in listed})
-    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "slow and nightly"]
-    done = subprocess.run([*command, *files], cwd=ROOT, capture_output=True, text=True, check=True)
-    assert set(listed) - set(done.stdout.splitlines()) == set()
 
 
 def test_pytest_searches_every_folder_with_tests() -> None:

@@ -42,6 +42,7 @@ def search_of(target):
     return core_search.CoreSearch(found.proof, Deadline())
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("protocol", after_failure.WORLDS)
 def test_no_random_run_of_a_shipped_core_fails(protocol):
     focus = "snapshot change read lease transfer restart"
@@ -123,6 +124,7 @@ def answer_for_turn(old, new, monkeypatch, folder):
     return answer, " ".join(" ".join(format_proof_report(answer, PLAIN)).split())
 
 
+@pytest.mark.costly
 def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
     answer, text = answer_for_turn(" and s.commit <= u.intact", "", monkeypatch, tmp_path)
     assert answer.code is ExitCode.SAFETY
@@ -142,6 +144,7 @@ def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
     assert "sweep" not in text
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("target", ["impl.paxos.multi/any-size", "impl.paxos.single_decree"])
 def test_a_restart_of_paxos_is_handled_by_recover(target):
     (found,) = find_proofs(target)

@@ -136,6 +136,13 @@ def said(conditions: VerificationConditions) -> dict[str, object]:
     return {**claims, "init": conditions.spec.init.body}
 
 
+@pytest.mark.sampled(6, "byzantine.bracha, 4 replicas")
+@pytest.mark.nightly_cases(
+    "raft.history, 3 servers, 2 terms with leaders, log 2, 1 value",
+    "raft.live, 2 servers, 2 terms with leaders, log 2, 1 value",
+    "raft.replication, 3 servers, 2 terms with leaders, log 2, 1 value",
+    "raft.replication, 3 servers, 3 terms with leaders, log 2, 1 value",
+)
 @pytest.mark.parametrize(
     ("proof", "model"),
     [
@@ -157,6 +164,7 @@ def test_inductive_on_its_instances(proof: Proof, model: Model) -> None:
     assert set(matrix.standing.values()) == {ObligationStatus.HOLDS}
 
 
+@pytest.mark.costly
 def test_raft_is_inductive_on_a_small_instance() -> None:
     """Its claims are kept there by every action, restarts among them."""
     matrix = check_obligations(whole(RaftProof.__name__))
@@ -234,6 +242,8 @@ LONG = ("AlwaysTruncatesProof", "NoComparisonProof")
 """Rules whose action has most cells to ask about: some seconds each, and others stand for them."""
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "broken",
     [
@@ -280,6 +290,7 @@ RAFT_MEETING = {
 """Where the voters of a leader have to meet those of another, or who has stored an entry."""
 
 
+@pytest.mark.critical
 def test_raft_where_quorums_do_not_meet() -> None:
     """Asked are the cells that fail, and all of the actions that count votes or copies."""
     model = replace(SMALL_RAFT, quorums={election.Quorum: explicit({1}, {2})})

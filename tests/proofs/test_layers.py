@@ -39,6 +39,7 @@ class AnyLogWinsProof(AnyLogWins, layers.PreVoteLayerProof):
     pass
 
 
+@pytest.mark.critical
 def test_a_layer_without_one_rule_does_not_refine_the_one_before() -> None:
     wrong = replace(layers.PRE_VOTE, protocol=AnyLogWinsProof, of=AnyLogWins, instances=())
     for proof, holds in ((layers.PRE_VOTE, True), (wrong, False)):
@@ -48,6 +49,7 @@ def test_a_layer_without_one_rule_does_not_refine_the_one_before() -> None:
         assert prover.prove_obligation(cell).status.holds is holds
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_every_layer_is_proved_for_every_size() -> None:
     """The last proof holds only if all before it do."""

@@ -41,6 +41,7 @@ def small_model(proof: Proof) -> Model:
     )
 
 
+@pytest.mark.nightly_cases("commit")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("proof", "scope"),
@@ -75,9 +76,16 @@ def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
     assert (made.code, str(made.scope)) == (ExitCode.HOLDS, scope)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1, "quorum_answers")
 @pytest.mark.parametrize(
     ("proof", "removed"),
-    [pytest.param(p, f, id=f.actions[0]) for p in (PAXOS, ELECTION, COMMIT) for f in p.fairness],
+    [
+        pytest.param(p, f, id=f.actions[0])
+        for p in (PAXOS, ELECTION, COMMIT)
+        for f in p.fairness
+        if f.actions
+    ],
 )
 def test_each_fairness_assumption_is_needed(proof: Proof, removed: Fairness) -> None:
     """Without it the ranking is refused, and no other could succeed: the property is false."""
@@ -161,6 +169,8 @@ class StaleLeader(SettledRaft):
         self.responsive = q
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("proof", "variant", "lemma"),
     [

@@ -41,6 +41,7 @@ def is_proved(proof: Proof, name: str) -> bool:
     return prover.prove_obligation(obligation).status.holds
 
 
+@pytest.mark.costly
 def test_the_proof_is_of_the_specification_that_the_core_refines() -> None:
     assert set(PROOF.goals or ()) >= {*FIGURE_3, "joint_before_simple", "joint_needs_both"}
     assert PROOF.restarts
@@ -49,6 +50,7 @@ def test_the_proof_is_of_the_specification_that_the_core_refines() -> None:
     assert generate_obligations(replace(PROOF, of=JointConsensus, goals=["log_matching"])).goals
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_proved_for_every_size() -> None:
     result = prove(PROOF, ProverSettings(), cache=False)

@@ -139,6 +139,7 @@ def status_of(module, obligation):
     return prover.prove_obligation(cell).status.name
 
 
+@pytest.mark.costly
 @pytest.mark.parametrize("name", [x for x in UNSAFE if x != "paxos-lowest-vote"])
 def test_a_mutant_gets_a_counterexample(name, tmp_path, monkeypatch):
     conditions = generate_obligations(mutated(name, tmp_path, monkeypatch).PROOFS[0])
@@ -149,6 +150,8 @@ def test_a_mutant_gets_a_counterexample(name, tmp_path, monkeypatch):
         assert find_non_vacuity_witnesses(conditions).broken is not None
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1, "paxos-lowest-vote-receive/proposer_informed")
 @pytest.mark.parametrize(
     ("name", "obligation"),
     [("paxos-lowest-vote", "receive/proposer_informed"), ("sent-before-stored", "receive/defined")],

@@ -24,6 +24,7 @@ from .changed_files import edit
 from .test_support import RECORDED, assert_fits
 
 
+@pytest.mark.sampled(6, "chunks", "median")
 @pytest.mark.parametrize("check", [x for x in CONTRACT_TESTS if not hasattr(x, "seeds")])
 @settings(max_examples=40, deadline=None, derandomize=True)
 @given(chance=st.randoms(use_true_random=True))
@@ -31,6 +32,8 @@ def test_unread_code_keeps_its_contract(check, chance):
     check(chance)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("module", "name", "wrong", "failing"),
     [

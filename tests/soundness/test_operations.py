@@ -78,6 +78,7 @@ def model_with(body: str, folder: Path) -> Model:
     return model
 
 
+@pytest.mark.sampled(11)
 @pytest.mark.parametrize("engine", [Engine.PYTHON, Engine.INTERPRET])
 @pytest.mark.parametrize(
     "body",

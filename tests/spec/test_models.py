@@ -28,6 +28,10 @@ def test_a_model_of_make_check(found: FoundModel) -> None:
     test_yields_what_it_says(found)
 
 
+@pytest.mark.nightly_cases(
+    "raft.deployed/3-servers-1-term-log-1-1-read",
+    "raft.lease_reads/kept-meanwhile-elections-3-servers-2-terms-time-out-3-lease-1",
+)
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "found",
@@ -41,6 +45,7 @@ def test_yields_what_it_says(found: FoundModel) -> None:
     assert outcome.code is ExitCode.HOLDS
 
 
+@pytest.mark.sampled(71)
 @pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
 def test_says_exactly_what_to_expect(found: FoundModel) -> None:
     """No shipped model is without an expectation, and none leaves out a figure. Only the reduced

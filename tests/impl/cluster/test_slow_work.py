@@ -73,6 +73,7 @@ def answer_of(reply):
     return {name: x for name, x in reply.parts[0].items() if name != "TTL"}
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.usefixtures("few_keys_are_slow")
 @pytest.mark.parametrize("name", REQUESTS)
 def test_a_slow_request_keeps_the_leader_and_gives_the_same_answer(name):
@@ -348,6 +349,7 @@ def test_random_runs_with_slow_work_are_linearizable_and_replay(monkeypatch):
     assert runs[0] == runs[-1]
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_many_random_runs_with_slow_work_are_linearizable_and_conform(monkeypatch):
     runs = [run_with_faults(seed, monkeypatch, traced=seed % 10 == 0) for seed in range(4, 44)]

@@ -327,6 +327,7 @@ class SlotVotesForgotten(MultiPaxosRefinement):
 FIRST_FAILURE = settings(SETTINGS, max_examples=12_000, phases=[Phase.generate], print_blob=False)
 
 
+@pytest.mark.sampled(1, "PromiseForgotten")
 @pytest.mark.parametrize(
     "wrong", [NoVotesSeen, NoPromiseKept, OneVoteEnough, PromiseForgotten, RoundForgotten]
 )

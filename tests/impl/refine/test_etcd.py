@@ -46,6 +46,7 @@ def text_of(lines: list[Line]) -> str:
     return "".join(json.dumps(line) + "\n" for line in lines)
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", range(4))
 def test_a_run_with_elections_loss_and_crashes_keeps_the_rules(seed: int) -> None:
     counts = check(simulate_trace(seed).text())
@@ -233,6 +234,7 @@ DAMAGES: list[tuple[Callable[[list[Line]], int], str]] = [
 ]
 
 
+@pytest.mark.sampled(23, "damage-there is no role")
 @pytest.mark.parametrize(("damage", "why"), DAMAGES)
 def test_a_damaged_trace_is_refused(damage: Callable[[list[Line]], int], why: str) -> None:
     lines = lines_of()

@@ -46,6 +46,8 @@ def test_every_step_is_steps_of_the_specification() -> None:
     assert steps > 4_000
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("seed", [0, 1])
 def test_steps_that_wait_for_the_disk(seed: int) -> None:
     """What a server did while a sync was under way is judged when it is carried out, and what was
@@ -88,6 +90,7 @@ DECREE = [x for x in JUDGED.values() if x.specification == "paxos.single_decree"
 MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration"]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("judged", "runs", "never"),
     [(DECREE, 6, set[str]()), (MULTI, 2, {"fill_gap"})],

@@ -96,6 +96,7 @@ def test_the_time_limit_ends_the_import_of_a_file(monkeypatch):
     assert json.loads(run("check endless.py --time 0.05 --json").stdout)["exit_code"] == 20
 
 
+@pytest.mark.critical
 def test_a_search_whose_validation_runs_out_of_time_does_not_hold(monkeypatch):
     validate = checking._validate
 
@@ -111,6 +112,7 @@ def test_a_search_whose_validation_runs_out_of_time_does_not_hold(monkeypatch):
     assert "6 states" in result.stdout
 
 
+@pytest.mark.critical
 def test_nor_does_a_native_search_of_a_module(monkeypatch):
     within = SearchCrossCheck.within_time_limit
 

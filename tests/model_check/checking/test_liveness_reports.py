@@ -196,6 +196,7 @@ class UntranslatedCluster(OnceCluster, Cluster[Untranslated]): ...
 class StarvedCluster(OnceCluster, Cluster[Starved]): ...
 
 
+@pytest.mark.sampled(6)
 @pytest.mark.parametrize(
     ("cluster", "size", "fairness", "said"),
     [

@@ -123,6 +123,7 @@ def test_each_line_says_how_many_states_were_cross_checked(project: Path) -> Non
         ]
 
 
+@pytest.mark.critical
 def test_what_has_not_changed_is_known_and_what_has_comes_first(project: Path) -> None:
     write({"specs/same.py": SPEC.format(rules="ci_rules"), "specs/ci_rules.py": RULES})
     code, first = ci()
@@ -137,6 +138,8 @@ def test_what_has_not_changed_is_known_and_what_has_comes_first(project: Path) -
     assert "cached" not in ci("--no-cache")[1]
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     ("most", "file"),
     [
@@ -316,6 +319,7 @@ Small == x < 3
 }
 
 
+@pytest.mark.critical
 def test_modules_are_checked_anew_and_reported(project: Path) -> None:
     write(MODULES)
     assert ci()[0] == 0
@@ -532,6 +536,7 @@ def test_the_action_and_the_examples_follow_their_schemas() -> None:
     assert loaded(shown[".pre-commit-config.yaml"])["repos"][0]["hooks"] == [{"id": hook["id"]}]
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(shutil.which("bash") is None, reason="needs bash")
 def test_the_script_of_the_action_runs_and_its_answers_serve_another_process(project) -> None:
     steps = loaded((ROOT / "action.yml").read_text())["runs"]["steps"]

@@ -55,6 +55,7 @@ def exit_codes_by_interrupted_search(words: str, monkeypatch: pytest.MonkeyPatch
     return codes
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("words", "most"),
     [("bound M.tla --depth 1", 5), ("bound M.tla --depth 1", 4), ("prove M.tla", 5)],
@@ -118,6 +119,7 @@ PROOFS = [Proof(name="flags", protocol=Flags, of=Flags, instances=[MODEL])]
 """
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "words",
     [

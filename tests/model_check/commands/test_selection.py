@@ -55,6 +55,7 @@ PROOFS = [proof(Good, model(Good, "large", slow=True)), proof(Bad, slow=True)]""
 ORBITS = "MODELS = [model(Bad, properties=[], symmetry=False, expect=Holds({}))]"
 
 
+@pytest.mark.sampled(10)
 @pytest.mark.parametrize(
     ("lists", "command", "code", "said"),
     [

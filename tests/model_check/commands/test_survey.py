@@ -63,6 +63,7 @@ def cells(result: Result, name: str) -> list[str]:
     return re.split(r"  +", line)[1:-1]
 
 
+@pytest.mark.costly
 def test_a_row_has_what_three_ways_found() -> None:
     result = survey("consensus", "broken.paxos_own_value", "--quiet")
     assert result.exit_code == 0

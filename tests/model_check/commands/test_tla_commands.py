@@ -70,6 +70,7 @@ def headline(*words: str) -> tuple[int, str]:
 
 
 # ------------------------------------------------------------------------------ bound and prove
+@pytest.mark.costly
 def test_an_inductive_invariant_is_proved_for_every_size() -> None:
     code, said = headline("prove", write("INVARIANT Exclusive"), "-j", "1")
     assert code == 0
@@ -84,6 +85,8 @@ def test_a_false_invariant_is_not_proved() -> None:
     assert run("prove", "Lock.tla", "-j", "1", "--const", "Most=1").exit_code == 12
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2, "ACTION_CONSTRAINT Slow-Slow-bound", "POSTCONDITION Done-Done-bound")
 @pytest.mark.parametrize("command", ["bound", "prove -j 1"])
 @pytest.mark.parametrize(
     ("configuration", "dropped"),
@@ -211,6 +214,8 @@ def test_selecting_an_imported_property_is_green_for_that_alone() -> None:
     assert "limited to Exclusive" in said
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("formula", "code"),
     [
@@ -228,6 +233,7 @@ def test_bound_is_green_only_if_it_checks_every_part_of_a_selected_property(
     assert headline("bound", file, "--property", "Exclusive", "--property", "Parts")[0] == code
 
 
+@pytest.mark.sampled(1, "bound")
 @pytest.mark.parametrize("command", ["bound", "prove"])
 def test_a_view_and_a_replaced_definition_show_in_the_headline(command: str) -> None:
     file = write("INVARIANT Exclusive\nVIEW Holders\nCONSTANT Limit = 7")
@@ -245,6 +251,7 @@ def test_a_counterexample_points_at_the_module_and_replays() -> None:
     assert run("replay", "bug.json").exit_code == 12
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("constant", "code"), [("Most=2", 12), ("Most=1", 64), ("Node={n1, n2, n3}", 64)]
 )

@@ -24,6 +24,7 @@ CUT = """
 """
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("more", "command", "code", "said"),
     [

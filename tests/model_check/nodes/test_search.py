@@ -12,12 +12,14 @@ from .differential import MOST_STATES, compare, generate_model
 from .generated_nodes import LAYERED
 
 
+@pytest.mark.critical
 def test_the_reduced_search_reaches_what_the_full_search_does(tmp_path, sample):
     kinds = [compare(seed, tmp_path) for seed in range(40 if sample else 200)]
     assert {"holds", "violated", "error"} <= set(kinds)
     assert kinds.count("too large") < len(kinds) / 5
 
 
+@pytest.mark.critical
 def test_it_does_so_with_roles_and_time(tmp_path, sample):
     kinds = [compare(LAYERED + seed, tmp_path) for seed in range(12 if sample else 60)]
     assert {"holds", "violated"} <= set(kinds)
@@ -37,6 +39,8 @@ def counts(system):
     return found.complete and (found.states, found.outside, found.depth)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("is_translated", [True, False])
 def test_the_tables_have_the_states_of_the_cluster_model(is_translated, tmp_path, sample):
     compared = 0

@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.critical
+
 HELPERS = """\
 class Recovery:
     pass
@@ -62,6 +64,7 @@ def run_ci() -> str:
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("file", "old", "new", "expected"),
     [

@@ -25,6 +25,7 @@ def lemmas_in_new_process(file, hash_seed):
     return [ast.unparse(x) for x in ast.walk(tree) if isinstance(x, ast.Return)]
 
 
+@pytest.mark.costly
 def test_the_lemmas_depend_on_neither_names_nor_hashes(tmp_path):
     """The new names are words of the generated source, and have its fields as prefixes."""
     names = {"holds": "any_in", "offers": "any_in_all", "taken": "len_or"}
@@ -79,6 +80,7 @@ def write_proof(folder, module, methods):
     return file
 
 
+@pytest.mark.critical
 def test_a_true_lemma_of_the_author_is_proved_and_a_false_one_is_named(tmp_path):
     methods = """
     @invariant
@@ -172,6 +174,7 @@ def stop(*_):
     raise TimeoutError
 
 
+@pytest.mark.costly
 def test_an_open_variant_names_the_broken_lemma_and_prints_its_override(tmp_path, monkeypatch):
     (tmp_path / "anticipates.py").write_text(RETRACTS)
     with monkeypatch.context() as patch:
@@ -202,6 +205,7 @@ def test_the_report_leads_from_the_property_to_the_open_lemma(monkeypatch):
     assert "one_per_epoch rests on " in prove(CASES / "epochs.py", "--no-cache").output
 
 
+@pytest.mark.costly
 def test_more_time_is_not_advised_once_the_languages_are_exhausted(monkeypatch):
     monkeypatch.setattr(LemmaSearch, "_find_lemma", lambda *x: (x[3] + 1, None))
     monkeypatch.setattr(infer, "LAST_TURNS", 0)

@@ -57,6 +57,9 @@ def answer_of(run: Result) -> Any:
     return proof
 
 
+@pytest.mark.sampled(
+    4, "constant_map.py", "counted_majority.py", "partial_property.py", "permissions.py"
+)
 @pytest.mark.parametrize(
     "name",
     [
@@ -77,6 +80,7 @@ def test_is_proved_validated_and_certified(name: str, tmp_path: Path) -> None:
     assert answer_of(run)["certificate"]["verified"]
 
 
+@pytest.mark.costly
 def test_the_written_proof_is_minimal_and_needs_no_search(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -123,6 +127,7 @@ def test_a_second_run_continues_from_the_lemmas_of_the_first(tmp_path, monkeypat
     assert answer_of(run)["inference"]["counterexamples"] == 1 < first["counterexamples"]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     "target",
     [
@@ -194,6 +199,7 @@ def test_what_holds_only_within_the_bounds_is_not_proved(tmp_path: Path) -> None
     assert "step/odd_at_one_hundred_and_one" in run.output
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(("error", "code"), [(TimeoutError, 14), (KeyboardInterrupt, 130)])
 def test_a_stopped_search_shows_its_lemmas_and_a_counterexample_to_induction(
     error: type[BaseException], code: int, monkeypatch: pytest.MonkeyPatch
@@ -257,6 +263,7 @@ except KeyboardInterrupt:
 """
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(sys.platform == "win32", reason="sends a POSIX signal")
 @pytest.mark.parametrize("solver", sorted({"z3", fastest_installed_sat_solver().value}))
 def test_ctrl_c_inside_a_solver_is_an_interruption(solver: str) -> None:
@@ -294,6 +301,7 @@ def test_a_proof_written_for_a_module_claims_no_more_than_the_import(tmp_path: P
         assert (run.exit_code, "the import leaves out Safe" in run.output) == (14, True)
 
 
+@pytest.mark.critical
 def test_the_proof_of_a_module_is_refused_once_the_module_changes(tmp_path: Path) -> None:
     for name in ("Baton.tla", "Baton.cfg"):
         shutil.copy(CASES / name, tmp_path)
@@ -321,6 +329,8 @@ def test_a_lemma_that_an_edit_makes_false_is_replaced(tmp_path: Path) -> None:
     assert "leaves out the lemmas that a reachable state violates" in run.output
 
 
+@pytest.mark.sampled(1)
+@pytest.mark.nightly_cases("fresh_raft-base2-RaftProof")
 @pytest.mark.parametrize(
     ("name", "base", "inherited"),
     [
@@ -420,6 +430,7 @@ PROOFS = [Proof(name="any size", protocol=EagerProof, of=Eager, instances=[SMALL
 """
 
 
+@pytest.mark.critical
 def test_a_variant_that_hides_a_ghost_update_is_put_behind_the_lemmas(tmp_path: Path) -> None:
     (tmp_path / "eager.py").write_text(VARIANT_FIRST)
     run = prove(tmp_path / "eager.py", "--quiet")
@@ -547,6 +558,7 @@ def test_no_safety_bug_is_proved() -> None:
     assert {target: code for target, code in codes.items() if code not in (10, 12, 14)} == {}
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
     """Between them these have optional values, records, quorums, constants and restarts."""
@@ -564,6 +576,7 @@ def test_written_proofs_pass_strict_type_checking(tmp_path: Path) -> None:
     assert run.returncode == 0, run.stdout
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("steps", "code"), [("Win(v)", 0), ("Win2(v)", 0), ("Win(v) \\/ Win2(v)", 14)]
 )

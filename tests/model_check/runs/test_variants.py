@@ -152,6 +152,7 @@ def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
     assert (checked.exit_code, checked.stdout[:18]) == (12, "agreement violated"), checked.output
 
 
+@pytest.mark.sampled(9)
 @pytest.mark.parametrize("base", [name for name, rows in INSTANCES.items() if rows])
 def test_every_inherited_instance_fits_its_base(base):
     module = base.rpartition(".")[0]

@@ -45,6 +45,7 @@ def test_the_translation_agrees_with_plain_python(model):
     assert (found.broken, found.codes, len(found.fired)) == (set(), set(), found.actions)
 
 
+@pytest.mark.critical
 def test_a_variant_of_one_role_is_refuted(tmp_path):
     text = Path(store.__file__).read_text("utf-8").replace("protocol=Storage", "protocol=Repeating")
     (tmp_path / "again.py").write_text(text, "utf-8")
@@ -78,6 +79,7 @@ def test_roles_are_proved_for_all_their_sizes(bug, expected, tmp_path):
     assert code in ((0,) if expected == 0 else (12, 14)), said
 
 
+@pytest.mark.costly
 def test_new_writes_a_variant_of_one_role(tmp_path):
     (tmp_path / "base.py").write_text(TWO_PHASE, "utf-8")
     change = ["--change", "Participant.on_message"]

@@ -65,6 +65,7 @@ def get(cluster, n, path):
         return connection.getresponse().read().decode()
 
 
+@pytest.mark.critical
 def test_an_older_copy_stops_even_if_all_have_restarted_and_is_replaced(cluster, tmp_path, caplog):
     data = cluster.config(2).data
     cluster.kill(2)
@@ -92,6 +93,7 @@ def test_an_older_copy_stops_even_if_all_have_restarted_and_is_replaced(cluster,
     assert read_colour(cluster, 3) == "cmVk"
 
 
+@pytest.mark.critical
 def test_a_server_with_writes_that_the_majority_lost_stops_and_has_them_restored(cluster, tmp_path):
     for n in (2, 1):
         read_colour(cluster, n)
@@ -174,6 +176,7 @@ def test_a_survivor_without_hints_gives_its_status_and_a_backup_but_no_empty_rea
     assert re.search(r" 0 +\d+ +2 +1 +0 ", inspected)
 
 
+@pytest.mark.costly
 def test_a_full_store_is_emptied_and_a_server_is_moved(cluster, caplog):
     ask = cluster.client(0).ask
     for key in (b"cache/1", b"cache/2", b"cache/3"):

@@ -80,6 +80,7 @@ def clients(cluster):
         client.session.close()
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("n", range(3))
 def test_etcd3gw_runs_its_own_example(clients, n, monkeypatch, capsys):
     monkeypatch.setattr(example, "Etcd3Client", lambda: clients[n])
@@ -222,6 +223,7 @@ def test_certificates_as_users_their_renewal_and_no_secret_in_log_or_page(tmp_pa
 
 
 # ------------------------------------------------------------------------------- life cycle
+@pytest.mark.critical
 def test_a_lost_disk_is_turned_away_and_its_server_replaced(tmp_path):
     with Threaded(tmp_path, spare=1) as c:
         typed(c, "put", "a", "1")
@@ -246,6 +248,7 @@ def test_a_lost_disk_is_turned_away_and_its_server_replaced(tmp_path):
         assert c.client(3).ask("kv/range", key=b"a")["count"] == "1"
 
 
+@pytest.mark.critical
 def test_a_lost_disk_is_turned_away_by_a_server_that_has_just_restarted(tmp_path):
     """Together they would be a majority that lacks the write."""
     with Threaded(tmp_path) as c:
@@ -263,6 +266,7 @@ def test_a_lost_disk_is_turned_away_by_a_server_that_has_just_restarted(tmp_path
         assert c.client(1).ask("kv/range", key=b"a").get("count") == "1"
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("mistake", ["another backup", "no backup", "other peers"])
 def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mistake):
     def restore(config, value):
@@ -288,6 +292,7 @@ def test_servers_that_began_differently_refuse_each_other(tmp_path, caplog, mist
         assert not c.processes[0][0].server.node.detectors
 
 
+@pytest.mark.costly
 def test_a_leader_hands_over_before_it_stops(tmp_path):
     """An election takes ten minutes here, so only a transfer can make a leader."""
     c = Threaded(tmp_path, tables=PATIENT.replace("election_ms = 300", "election_ms = 600000"))

@@ -178,6 +178,7 @@ def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:
         cluster.replica("s1").start()
 
 
+@pytest.mark.costly
 def test_a_timeout_says_why_each_peer_is_missing(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, 3)
     shorter = {name: cluster.peers[name] for name in ("s1", "s2")}
@@ -279,6 +280,7 @@ class TwoParameters(Version1):
         return n + m
 
 
+@pytest.mark.critical
 def test_a_changed_class_never_changes_the_past(tmp_path: Path) -> None:
     """A copy of a running replica's directory is what a crash would leave."""
     cluster, crashed = Cluster(tmp_path / "closed", 1), Cluster(tmp_path / "crashed", 1)
@@ -413,6 +415,7 @@ def test_the_simulation_of_the_guide(guide: Any) -> None:
         guide("test_counter").test_each_addition_counts_once(seed)
 
 
+@pytest.mark.costly
 def test_the_asyncio_program_of_the_guide(guide: Any, tmp_path: Path) -> None:
     """Two other replicas keep the quorum, over TLS."""
     generate_certificates(tmp_path / "certs", ["s1", "s2", "s3"])
@@ -423,6 +426,7 @@ def test_the_asyncio_program_of_the_guide(guide: Any, tmp_path: Path) -> None:
         assert asyncio.run(guide("counter_asyncio").count("s1", cluster.peers)) == 100
 
 
+@pytest.mark.critical
 def test_the_counter_of_the_guide_survives_being_killed(tmp_path: Path) -> None:
     text = (GUIDE / "counter.py").read_text(encoding="utf-8")
     assert len([line for line in text.splitlines() if line]) <= 17

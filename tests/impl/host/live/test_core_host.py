@@ -123,6 +123,8 @@ class Bench:
         return CliRunner().invoke(main, ["conform", *map(str, self.folder.glob("*.ndjson"))])
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(3, "impl.raft")
 @pytest.mark.parametrize("target", CALLS, ids=lambda x: x.rpartition(":")[2])
 def test_nothing_leaves_before_the_sync(target, tmp_path):
     bench = Bench(target, tmp_path, crashes=0.02)
@@ -130,6 +132,8 @@ def test_nothing_leaves_before_the_sync(target, tmp_path):
     assert any(x.refused is None and not x.invalid for x in bench.answers)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1, "Voter")
 @pytest.mark.parametrize("target", [VOTER, MIRROR], ids=["Voter", "Mirror"])
 def test_a_run_with_crashes_is_a_behaviour_of_the_cluster_model(target, tmp_path):
     bench = Bench(target, tmp_path, trace=True, crashes=0.02)
@@ -139,6 +143,8 @@ def test_a_run_with_crashes_is_a_behaviour_of_the_cluster_model(target, tmp_path
     assert " 0  " not in result.output  # every action was taken
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("fault", ["stores nothing", "cancels no timer"])
 def test_a_host_that_breaks_the_contract_is_found_out(fault, tmp_path, monkeypatch):
     if fault == "stores nothing":
@@ -151,6 +157,7 @@ def test_a_host_that_breaks_the_contract_is_found_out(fault, tmp_path, monkeypat
     assert result.exit_code == 12, result.output
 
 
+@pytest.mark.sampled(3, "impl.paxos.single_decree")
 @pytest.mark.parametrize("target", [*CALLS][:-1], ids=lambda x: x.rpartition(":")[2])
 def test_a_malformed_message_reaches_no_core(target, tmp_path):
     bench = Bench(target, tmp_path, crashes=0.02)

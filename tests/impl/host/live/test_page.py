@@ -9,11 +9,14 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from tests.docs.pages import DOCS, blocks
 
 from .cluster import free
 
 
+@pytest.mark.costly
 def test_the_commands_of_the_page(tmp_path: Path) -> None:
     (script,) = (x.text for x in blocks(DOCS / "how_to" / "cluster.md") if "$live" in x.text)
     ports = {str(n): str(port) for n, port in enumerate(free(3), 7101)}

@@ -116,6 +116,7 @@ def conform(*files: Path) -> tuple[int, str]:
     return result.exit_code, result.output
 
 
+@pytest.mark.critical
 def test_one_is_killed_and_comes_back(cluster: Cluster) -> None:
     values = {f"key {n}": f"value {n}" for n in range(12)}
     keys = list(values)

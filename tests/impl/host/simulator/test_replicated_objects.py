@@ -63,16 +63,19 @@ def run_with_faults(seed: int) -> tuple[list[Any], list[str]]:
         return [(x.finished, repr(x.error)) for x in (*writes, *reads)] + final, cluster.events
 
 
+@pytest.mark.sampled(2, "1", "3")
 @pytest.mark.parametrize("seed", range(4))
 def test_calls_are_linearizable_under_faults(seed: int) -> None:
     assert run_with_faults(seed)[1]
 
 
+@pytest.mark.nightly
 @pytest.mark.slow
 def test_calls_are_linearizable_under_faults_in_many_runs() -> None:
     assert all(run_with_faults(seed)[1] for seed in range(4, 200))
 
 
+@pytest.mark.costly
 def test_a_seed_replays() -> None:
     assert run_with_faults(4) == run_with_faults(4)
 

@@ -25,6 +25,7 @@ from ballotproof.impl.raft.server import Role, Server
 from ballotproof.impl.refine.soak import judged, smallest
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize("seed", range(len(KINDS)))
 def test_what_was_written_down_is_the_same_run(seed: int) -> None:
     run = run_of(seed)
@@ -35,6 +36,7 @@ def test_what_was_written_down_is_the_same_run(seed: int) -> None:
     assert again.history == told.history
 
 
+@pytest.mark.costly
 def test_same_seed_same_run_in_another_process() -> None:
     """Byte by byte, however Python shuffles its sets."""
     command = ["ballotproof.impl.refine.soak", "--runs", "10", "--journal"]

@@ -176,6 +176,7 @@ def run_generated(seed, folder):
     return both
 
 
+@pytest.mark.critical
 @pytest.mark.parametrize(
     "seeds",
     [range(40), pytest.param(range(40, 1000), marks=[pytest.mark.slow, pytest.mark.nightly])],
@@ -191,6 +192,8 @@ def test_every_hosted_step_is_a_step_of_the_model(seeds, tmp_path):
     assert crashes > 3 * len(seeds)
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("skipped", ["undo", "_edits", "_adopt_new_parts"])
 def test_a_host_that_skips_part_of_a_transaction_is_found_out(skipped, tmp_path, monkeypatch):
     monkeypatch.setattr(transactions.NodeFields, skipped, lambda *_: ())

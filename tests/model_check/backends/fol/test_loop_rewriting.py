@@ -111,11 +111,14 @@ def compare(loop):
         return comparison.steps_of(request, state, comparison.structure(state))
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize("loop", READ.values(), ids=READ)
 def test_the_formulas_agree_with_running(loop):
     assert compare(loop) == len(CASES)
 
 
+@pytest.mark.sampled(5)
 @pytest.mark.parametrize("loop", REFUSED.values(), ids=REFUSED)
 def test_another_loop_is_named_at_its_line(loop):
     with pytest.raises(Unsupported, match=r":25:\d+: no first-order form: a loop whose") as error:

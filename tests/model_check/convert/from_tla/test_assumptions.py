@@ -42,6 +42,7 @@ def prove(folder, name, module, configuration):
     return code, " ".join(text.split())
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("assumed", "name"),
     [

@@ -14,6 +14,7 @@ Spec == x = 0 /\ [][x' = 1]_x
 Property == [](x >= 0) /\ """
 
 
+@pytest.mark.sampled(4)
 @pytest.mark.parametrize(
     "formula",
     [
@@ -31,6 +32,7 @@ def test_the_headline_says_that_the_context_has_a_value(tmp_path, formula):
     assert "for every size if each use of the operands" in prove_without_validation(path).output
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     "formula",
     [

@@ -38,6 +38,8 @@ NOT_PROVED = {
 }  # fmt: skip
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", NOT_PROVED)
 def test_a_false_claim_is_not_proved(name, tmp_path):
     claim, constant = NOT_PROVED[name]
@@ -62,6 +64,7 @@ CONDITIONS = {
 }  # fmt: skip
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", CONDITIONS)
 def test_a_guarantee_that_can_fail_is_declared(name, tmp_path):
     expected, definitions, claim, constant = CONDITIONS[name]

@@ -39,6 +39,7 @@ def test_the_module_has_the_same_states(name: str, tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.costly
 @pytest.mark.skipif(not found(), reason="TLC needs Java")
 def test_tlc_says_the_same(tmp_path: Path) -> None:
     model = find_models("commit.two_phase/3-resource-managers")[0].model

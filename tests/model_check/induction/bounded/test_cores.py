@@ -75,6 +75,7 @@ def test_an_instance_that_is_too_large_gives_no_core(monkeypatch: pytest.MonkeyP
     assert (finder.core(cell), finder.core(cell), len(attempts)) == (None, None, 1)
 
 
+@pytest.mark.critical
 def test_they_are_kept_by_content(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "native"))
     conditions = two_ballots()

@@ -19,6 +19,7 @@ from ballotproof.model_check.ir.nodes import Action
 from .helpers import certify, check, example
 
 
+@pytest.mark.costly
 def test_paxos_is_certified_and_checked_without_a_solver(tmp_path: Path) -> None:
     code, text = certify(tmp_path, "paxos.single_decree")
     assert code == ExitCode.HOLDS, text
@@ -54,6 +55,7 @@ def test_step_invariants_are_certified_for_a_step_that_only_loses_a_message(tmp_
     assert "2 stuttering" in check(tmp_path)[1]
 
 
+@pytest.mark.critical
 def test_answers_from_the_cache_are_certified_too(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -65,6 +67,7 @@ def test_answers_from_the_cache_are_certified_too(
     assert check(tmp_path / "second") == check(tmp_path / "first")
 
 
+@pytest.mark.costly
 def test_several_processes_produce_a_valid_certificate(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -175,6 +178,7 @@ def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_pat
     assert check(tmp_path)[0] == 0
 
 
+@pytest.mark.critical
 def test_a_file_with_an_error_leaves_no_earlier_certificate_verified(tmp_path: Path) -> None:
     directory, broken = tmp_path / "certificates", tmp_path / "mine.py"
     assert certify(directory, "commit.transaction_commit")[0] == 0

@@ -95,6 +95,7 @@ def test_each_mutant_of_a_poll_has_its_class() -> None:
     ]
 
 
+@pytest.mark.costly
 def test_each_mutant_of_two_phase_commit_has_its_class() -> None:
     assert rows("commit.two_phase") == [
         (MutationKind.INITIAL, "init", K, "agreement", 2),
@@ -142,6 +143,7 @@ def test_what_is_reported_is_the_line_that_was_changed() -> None:
     assert mutants[7].source_line == "self.sent.add(Prepared(r))"
 
 
+@pytest.mark.costly
 def test_mutants_differ_from_the_proof_and_from_each_other() -> None:
     for target in (POLL, "commit.two_phase", "paxos.single_decree", "raft.election"):
         c = conditions(target)
@@ -378,6 +380,7 @@ def mutate(*arguments: str) -> Result:
     return CliRunner().invoke(main, ["mutate", *arguments])
 
 
+@pytest.mark.costly
 def test_the_command_says_it_as_json() -> None:
     made = mutate(POLL, "--json", "--no-cache")
     answer = json.loads(made.stdout)
@@ -505,6 +508,7 @@ def test_a_law_that_the_protocol_states_is_needed() -> None:
 
 
 # ------------------------------------------------------------------------------- short cuts
+@pytest.mark.costly
 def test_what_follows_from_other_claims_is_a_step_of_the_proof_only() -> None:
     """Without it the invariant is as strong; no instance has a step that breaks it."""
     (found,) = find_proofs("paxos.single_decree")
@@ -526,6 +530,7 @@ def test_what_follows_from_other_claims_is_a_step_of_the_proof_only() -> None:
     assert judge.classify(stood).outcome is MutantOutcome.CTI
 
 
+@pytest.mark.critical
 def test_what_a_mutation_does_not_touch_need_not_be_asked() -> None:
     """Each mutant of what is claimed stands as it does if all conditions are asked anew."""
     c = conditions("commit.two_phase")

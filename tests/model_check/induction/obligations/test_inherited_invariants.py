@@ -153,6 +153,8 @@ def test_an_inherited_invariant_has_no_obligations_and_proves_the_step() -> None
     assert find_existing_proof(Mirrors) is None  # a variant cannot reuse it
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("protocol", "unproved"),
     [

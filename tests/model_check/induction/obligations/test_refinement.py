@@ -184,6 +184,8 @@ def test_a_mapping_that_the_proof_does_not_name_is_not_claimed() -> None:
     assert (str(scope), scope.left_out) == ("every size", {"counters": "refinement"})
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize(
     ("protocol", "unproved"),
     [

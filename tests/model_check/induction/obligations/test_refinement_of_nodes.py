@@ -86,6 +86,7 @@ class Candidates(Cluster[Candidate]):
         )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize(
     ("mapping", "left"), [("several", []), ("single", ["request/single_step"])]
 )

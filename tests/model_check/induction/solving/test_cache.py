@@ -145,6 +145,8 @@ DOWN = {"down/never_negative", "down/other_untouched"}
 NEGATIVE = {"up/never_negative", "down/never_negative"}
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(6)
 @pytest.mark.parametrize(
     ("old", "new", "again", "unproved"),
     [

@@ -97,6 +97,7 @@ def paxos(ballots: int) -> Model:
     return Model(name="paxos", protocol=SingleDecree, sizes=sizes)
 
 
+@pytest.mark.critical
 def test_a_promise_reports_votes_of_lower_ballots_only(monkeypatch: pytest.MonkeyPatch) -> None:
     """3 acceptors, 4 ballots, 2 values: 48 promises of 108."""
     sizes: list[int] = []
@@ -180,6 +181,7 @@ def test_a_belief_that_is_wrong_costs_a_new_start(
     assert "Walk" in widened
 
 
+@pytest.mark.critical
 def test_shipped_models_with_beliefs_that_are_wrong(monkeypatch: pytest.MonkeyPatch) -> None:
     shown_nothing(monkeypatch)
     for identity in (

@@ -21,6 +21,8 @@ import pytest
 from ballotproof.model_check.native.machine import cache
 from ballotproof.model_check.native.machine.cache import Cache, find_cache_folder, hash_key_parts
 
+pytestmark = pytest.mark.critical
+
 PROGRAM = Path(sys.executable).with_name("ballotproof")
 
 RULES = """\

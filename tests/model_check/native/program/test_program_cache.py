@@ -46,6 +46,8 @@ from ballotproof.spec.raft.replication import Raft
 from ballotproof.spec.raft.replication import Value as Command
 from ballotproof.spec.voting import Acceptor, Ballot, Quorum
 
+pytestmark = pytest.mark.critical
+
 PAXOS = Model(name="m", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 2, Value: 1})
 RAFT = Model(
     name="m",
@@ -125,6 +127,7 @@ def figures(found: Exploration) -> tuple[Any, ...]:
     return found.states, found.transitions, found.depth, found.actions, found.levels
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("model", [PAXOS, RAFT, DOUBLING], ids=["paxos", "raft", "doubling"])
 def test_what_is_kept_searches_as_what_was_made(tmp_path: Path, count: Count, model: Model) -> None:
     alone = searched(model, None)

@@ -39,6 +39,8 @@ from ballotproof.spec.voting import Acceptor, Ballot
 
 from ..kept import native, system_of
 
+pytestmark = pytest.mark.critical
+
 FIVE = Model(name="5", protocol=TwoPhase, sizes={ResourceManager: 5})
 PAXOS = Model(name="2 ballots", protocol=SingleDecree, sizes={Acceptor: 3, Ballot: 2, Value: 2})
 
@@ -80,6 +82,7 @@ def in_small_steps(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(program_search, "BOX", 1)
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.usefixtures("in_small_steps")
 @pytest.mark.parametrize("model", [FIVE, PAXOS], ids=lambda m: m.name)
 @pytest.mark.parametrize("threads", [(1, 3), (3, 2), (2, 2)])
@@ -125,6 +128,7 @@ def test_a_directory_is_for_one_search(tmp_path: Path) -> None:
             explored(other, replace(resources, resume=True))
 
 
+@pytest.mark.sampled(11)
 @pytest.mark.parametrize("ending", ["json", "keys", "parents", "tail"])
 @pytest.mark.parametrize("how", ["cut", "changed", "gone"])
 def test_a_damaged_file_is_noticed(ending: str, how: str, tmp_path: Path) -> None:
@@ -221,6 +225,7 @@ def gone_on(folder: Path, threads: int, patch: pytest.MonkeyPatch, operations: i
     return done
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.filterwarnings(
     "ignore:unclosed file", "ignore::pytest.PytestUnraisableExceptionWarning"
 )
@@ -241,6 +246,7 @@ def test_killed_at_each_operation_of_the_last_ones(
         assert list(folder.iterdir()) == []
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.filterwarnings(
     "ignore:unclosed file", "ignore::pytest.PytestUnraisableExceptionWarning"
 )

@@ -29,6 +29,8 @@ from ballotproof.spec.lang.errors import CheckpointError
 
 from .test_checkpoint_matching import of_another_release
 
+pytestmark = pytest.mark.critical
+
 
 class Lanes(Protocol):
     """One state violates the invariant. It is outside the constraint, and has no successors."""
@@ -70,6 +72,7 @@ def explored(bad, resources, depth=None):
     )
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("held", [store.MOST_HELD, 2], ids=["memory", "disk"])
 def test_one_thread_meets_the_depth_limit_and_another_a_violation(held, tmp_path):
     for lane in range(8):

@@ -38,6 +38,7 @@ class Window(Protocol):
         return self.seen == 300
 
 
+@pytest.mark.sampled(3)
 @pytest.mark.parametrize(
     ("claim", "limits"),
     [

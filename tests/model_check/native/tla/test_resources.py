@@ -120,6 +120,7 @@ def in_several_runs(model, folder, **resources):
     raise AssertionError
 
 
+@pytest.mark.sampled(1, "PROPERTY Slow-SYMMETRY All VIEW View")
 @pytest.mark.parametrize("reduction", REDUCTIONS)
 @pytest.mark.parametrize("checks", ["INVARIANT Safe", "INVARIANT Unsafe", "PROPERTY Slow"])
 def test_every_store_gives_the_answer_of_the_evaluator(reduction, checks, tmp_path):
@@ -160,6 +161,7 @@ def test_an_error_comes_with_its_behaviour(resources, tmp_path):
     assert [state["count"] for state in raised.value.behaviour.states()] == [0, 1, 2, 3]
 
 
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("name", ["Ends", "Spreads"])
 def test_liveness_is_checked_after_a_resume_and_after_the_disk(name, tmp_path):
     model = model_with(tmp_path, f"PROPERTY {name}")
@@ -171,6 +173,7 @@ def test_liveness_is_checked_after_a_resume_and_after_the_disk(name, tmp_path):
     assert (verdict.why, verdict.evidence.unjudged) == (StopReason.MEMORY, (name,))
 
 
+@pytest.mark.critical
 def test_a_doubt_about_symmetry_survives_a_checkpoint(tmp_path):
     """The search without SYMMETRY is resumed too, and the counts stay those with it."""
     model = model_with(tmp_path, "SYMMETRY All INVARIANT Chosen")
@@ -307,6 +310,8 @@ Inv == x # 5"""
     assert answer(resumed) == answer(natively(model)) == {"Inv": 5}
 
 
+@pytest.mark.critical
+@pytest.mark.sampled(1)
 @pytest.mark.parametrize("stored", ["tla_checkpoint", "tla_checkpoint_2"])
 def test_a_stored_checkpoint_is_resumed(stored, tmp_path):
     """If this fails, the meaning of a stored state has changed: raise ``saved_tables.FORMAT``, keep
@@ -352,6 +357,7 @@ def test_another_format_is_refused(tmp_path):
         natively(model, checkpoint=tmp_path / "run", resume=True)
 
 
+@pytest.mark.costly
 def test_more_actions_than_fit_into_a_byte(tmp_path):
     numbers = range(300)
     lines = [f"A{i} == x % 3 = {i % 3} /\\ x < 400 /\\ x' = x + {300 - i}" for i in numbers]
@@ -366,6 +372,7 @@ def test_more_actions_than_fit_into_a_byte(tmp_path):
     assert [action.discovered for action in verdict.evidence.actions] == expected[4]
 
 
+@pytest.mark.critical
 def test_another_process_resumes(tmp_path):
     """It has met fewer model values than this one, and hashes strings differently."""
     path, folder = str(model_with(tmp_path, "SYMMETRY All INVARIANT Safe").path), tmp_path / "run"

@@ -295,6 +295,7 @@ def test_an_override_keeps_its_alignment() -> None:
     assert violations_of(check(ROOT, constants={"Enabled": f"{first}\n{second}"}).verdict)
 
 
+@pytest.mark.critical
 def test_a_checkpoint_belongs_to_the_text_that_was_parsed() -> None:
     write_root("EXTENDS Naturals", "x # 500 \\/ 1 = 1", "(x + 1) % 5000")
     parsed, folder = TlaModel.from_parsed(TlaModel(ROOT).load()), Path("run")
