@@ -11,7 +11,7 @@ from pathlib import Path
 
 from . import __doc__ as purpose
 from .process import Failed
-from .proofs import mypyvy_folder
+from .proving.proofs import mypyvy_folder
 from .rows import ROWS, Row, Settings
 
 TABLE = Path(__file__).resolve().parents[1] / "docs" / "reference" / "measured.inc"

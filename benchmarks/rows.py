@@ -9,15 +9,11 @@ import tempfile
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 
-from . import (
+from .checking import (
     cycles,
     first_run,
-    histories,
-    inference,
     others,
     playground,
-    programs,
-    proof_rows,
     real_models,
     reduction,
     spin,
@@ -27,11 +23,13 @@ from . import (
     validation,
     variants,
 )
-from .models import SAME, Same
-from .probe import probes
+from .checking.models.shipped import SAME, Same
+from .checking.probe import probes
+from .checking.search import Searched, search
 from .process import Failed, ours
+from .proving import inference, proof_rows
+from .recordings import histories, programs
 from .row import Row, Settings
-from .search import Searched, search
 from .spread import Spread, ratio, repeated
 
 __all__ = ["ROWS", "Row", "Settings"]
@@ -185,7 +183,7 @@ def widening(settings: Settings) -> list[Row]:
     """Whole commands, which differ in whether a late value has room."""
 
     def cpu_s(model: str, *options: str) -> float:
-        target = f"benchmarks/jackpot.py/{model}"
+        target = f"benchmarks/checking/models/jackpot.py/{model}"
         return ours("check", target, "--engine=native", "--no-cache", *options).cpu_s
 
     return [

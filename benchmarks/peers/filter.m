@@ -1,4 +1,4 @@
--- The transition system of benchmarks/filter_lock.py, action by action. N is declared before this.
+-- The transition system of benchmarks/checking/models/filter_lock.py, action by action. N is declared before this.
 
 type
   id: 0 .. N - 1;

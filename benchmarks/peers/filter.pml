@@ -1,5 +1,5 @@
 /* Peterson's filter lock for N processes, the algorithm of petersonN.pml among Spin's examples,
-   with the steps of benchmarks/filter_lock.py. Those that touch nothing shared are statements of
+   with the steps of benchmarks/checking/models/filter_lock.py. Those that touch nothing shared are statements of
    their own, so that Spin's partial-order reduction can take them first. */
 
 byte level[N], victim[N], inside;

@@ -1,4 +1,4 @@
--- The steps of benchmarks/philosophers.py; the constant N is put before this text.
+-- The steps of benchmarks/checking/models/philosophers.py; the constant N is put before this text.
 -- Hand 0 is the left one.
 
 type Seat: 0 .. N - 1; Hand: 0 .. 1;

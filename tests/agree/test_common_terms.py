@@ -9,7 +9,7 @@ import pytest
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.lower import code_writer, common_terms
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
-from benchmarks.models import MODELS
+from benchmarks.checking.models.shipped import MODELS
 
 from .test_native import agree, from_seed, loaded
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import pytest
@@ -58,3 +59,8 @@ def test_a_command_is_killed_when_its_time_is_over() -> None:
 def test_ratios_lie_between_the_worst_and_the_best() -> None:
     assert ratio(Spread((8.0, 9.0, 10.0)), Spread((2.0, 3.0, 4.0))).values == (2.0, 3.0, 5.0)
     assert Spread((3.0, 1.0, 2.0)).shown(1, "s") == "2.0 s (1.0-3.0)"
+
+
+def test_a_module_of_a_folder_runs_under_its_short_name() -> None:
+    took = run([sys.executable, "-m", "benchmarks.paired", "--help"])
+    assert took.output.startswith("usage: python -m benchmarks.paired")

@@ -162,7 +162,9 @@ def test_three_nodes_of_paxos_are_searched_to_the_end_in_the_page(tab, site):
     tab.goto(f"{site}/playground.html")
     append(tab, "")
     tab.locator(".cm-content").press("Control+A")
-    tab.keyboard.insert_text((ROOT / "benchmarks/node_classes/lean_paxos.py").read_text())
+    tab.keyboard.insert_text(
+        (ROOT / "benchmarks/checking/models/node_classes/lean_paxos.py").read_text()
+    )
     press(tab, "Check")
     says(tab, "Checking")
     expect(tab.locator(".bp-edit > .message")).not_to_contain_text("Checking", timeout=600_000)

@@ -45,7 +45,7 @@ def test_a_usage_error_of_live_names_the_command_as_it_was_typed() -> None:
 
 
 def test_a_server_that_cannot_start_exits_with_1(tmp_path: Path) -> None:
-    from benchmarks.servers import free_addresses  # noqa: PLC0415  # imports the servers
+    from benchmarks.serving.servers import free_addresses  # noqa: PLC0415  # imports the servers
 
     peer = f"--peer=s1={free_addresses(1)[0][0]}"
     result = run("live", "serve", "--id=s1", peer, "--insecure", "--data", tmp_path / "none")

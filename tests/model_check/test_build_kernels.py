@@ -71,4 +71,4 @@ def test_checks_need_no_compiler_and_count_the_same_on_each_processor(folder, cp
     (tmp_path / "M.tla").write_text(COUNTERS)
     (tmp_path / "M.cfg").write_text("SPECIFICATION Spec PROPERTY Moves")
     assert check(tmp_path / "M.tla", "--engine=native") == 3 * 9**3 + 1
-    assert check(ROOT / "benchmarks/node_classes/lean_paxos.py", "--size=Id=2") > 0
+    assert check(ROOT / "benchmarks/checking/models/node_classes/lean_paxos.py", "--size=Id=2") > 0

@@ -29,7 +29,7 @@ from ballotproof.spec.raft.check_quorum import CheckQuorum
 from ballotproof.spec.raft.deployed import Deployed
 from ballotproof.spec.raft.election import Server, Term
 from ballotproof.spec.raft.replication import Log, Value
-from benchmarks import zoo_deployed
+from benchmarks.checking import zoo_deployed
 
 FIGURE_3 = {
     "election_safety",

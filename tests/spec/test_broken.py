@@ -27,7 +27,7 @@ from ballotproof.spec.raft.election import Server
 from ballotproof.spec.raft.membership_single import SingleServerChangeWithHistory
 from ballotproof.spec.raft.sessions import Client
 from ballotproof.spec.raft.transfer import TransferWithLease
-from benchmarks.zoo import mistakes
+from benchmarks.checking.zoo import mistakes
 
 
 class WithCommitScheduled(WithoutCommitScheduled):

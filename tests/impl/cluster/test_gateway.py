@@ -11,7 +11,7 @@ import pytest
 from ballotproof.impl.cluster.gateway import kv, large_responses
 from ballotproof.impl.cluster.gateway.request_dispatch import PATHS
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
-from benchmarks.servers import Etcd
+from benchmarks.serving.servers import Etcd
 
 from .script import FIXED, Drawn, compared
 

@@ -29,7 +29,7 @@ from ballotproof.raft import (
     Simulation,
     Tuning,
 )
-from benchmarks.servers import free_addresses
+from benchmarks.serving.servers import free_addresses
 
 from . import orders
 from .upgrade_histories import Design, MixedCluster, load, load_module, run_histories

@@ -42,10 +42,10 @@ from ballotproof.spec.lang import (
     step_invariant,
 )
 from ballotproof.spec.lang.errors import UsageError
-from benchmarks.inference import safety_bugs, targets
+from benchmarks.proving.inference import safety_bugs, targets
 
 CASES = Path(__file__).parents[1] / "induction" / "inference" / "cases"
-VARIANTS = Path(__file__).parents[3] / "benchmarks" / "inference_variants.py"
+VARIANTS = Path(__file__).parents[3] / "benchmarks/proving/inference_variants.py"
 
 
 def prove(*arguments: object) -> Result:

@@ -20,7 +20,7 @@ from collections import Counter
 from pathlib import Path
 
 from ballotproof.model_check.discovery.system_loading import Engine
-from benchmarks.tlc_oracle import Answer, Tlc, agrees, our_answer
+from benchmarks.oracles.tlc_oracle import Answer, Tlc, agrees, our_answer
 
 from .binding_models import binding_model
 from .mutated_models import mutated_model

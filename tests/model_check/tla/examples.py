@@ -31,7 +31,7 @@ from ballotproof.model_check.discovery.tla_model import TlaModel
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.native.tla.kernel_loader import switch_to_optimised_kernel
 from ballotproof.spec.lang.errors import BallotproofError, SpecError
-from benchmarks.tla import by_tlc
+from benchmarks.checking.tla import by_tlc
 
 from . import tlc
 from .checking import check_module, traces_of

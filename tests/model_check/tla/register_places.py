@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import NamedTuple
 from unittest.mock import patch
 
-from benchmarks import tlc_oracle
+from benchmarks.oracles import tlc_oracle
 
 RECORDED = Path(__file__).with_suffix(".txt")
 PLACES = {

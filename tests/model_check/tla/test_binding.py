@@ -6,7 +6,7 @@ TLC reports a violation of ``Claim`` for each module here, unless a test says ot
 import pytest
 
 from ballotproof.model_check.discovery.system_loading import Engine
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from ..native.tla.test_native import put
 

@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 
 from ballotproof.model_check.discovery.system_loading import Engine
-from benchmarks.tlc_oracle import Answer, agrees, our_answer
+from benchmarks.oracles.tlc_oracle import Answer, agrees, our_answer
 
 from .differential import FAMILIES, recorded_path, write_model
 from .random_models import random_model

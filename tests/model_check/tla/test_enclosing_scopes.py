@@ -6,7 +6,7 @@ Method: each formula has the value that TLC gives it, which is checked together 
 import pytest
 
 from ballotproof.model_check.discovery.system_loading import Engine
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from ..native.tla.test_native import put
 

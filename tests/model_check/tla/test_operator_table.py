@@ -18,8 +18,8 @@ from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.evaluate.evaluator import Evaluator
 from ballotproof.model_check.tla.model.loading import load
 from ballotproof.model_check.tla.system import TlaSystem
-from benchmarks import tlc_community_operators as community
-from benchmarks import tlc_operators as table
+from benchmarks.oracles import tlc_community_operators as community
+from benchmarks.oracles import tlc_operators as table
 
 FAILURES = (TlaError, ArithmeticError, LookupError, TypeError, ValueError)
 TLC_IS_WRONG = {("IsFiniteSet(([b -> Nat]))", ("0", "{}", "0"))}

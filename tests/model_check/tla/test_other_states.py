@@ -9,7 +9,7 @@ from collections import Counter
 import pytest
 
 from ballotproof.model_check.discovery.system_loading import Engine
-from benchmarks.tlc_oracle import agrees, our_answer
+from benchmarks.oracles.tlc_oracle import agrees, our_answer
 
 from .differential import write_model
 from .other_state_models import BINDERS, list_points, other_state_model

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from .register_places import CASES, Case, read_observations
 

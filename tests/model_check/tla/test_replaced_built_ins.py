@@ -7,7 +7,7 @@ import pytest
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.tla.evaluate.built_in_modules import MODULES
 from ballotproof.model_check.tla.evaluate.community.dependencies import DIRECT_USES
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from ..native.tla.test_native import put
 

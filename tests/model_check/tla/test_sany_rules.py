@@ -8,7 +8,7 @@ import re
 
 import pytest
 
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from .differential import write_model
 from .mutated_models import LIBRARY, PLAIN, ROOT

@@ -1,4 +1,4 @@
-//! `benchmarks/node_classes/lean_paxos.py` as a Stateright actor, with the same states.
+//! `benchmarks/checking/models/node_classes/lean_paxos.py` as a Stateright actor, with the same states.
 //! A client's request is a timer that is always set.
 
 use stateright::actor::{model_timeout, Actor, ActorModel, Id, Network, Out};

@@ -18,7 +18,7 @@ from ballotproof.impl.refine.cluster.trace_validation import (
     read_trace,
     validate_logs_against_specs,
 )
-from benchmarks.servers import eventually
+from benchmarks.serving.servers import eventually
 
 MOST_REQUESTS = 2000
 

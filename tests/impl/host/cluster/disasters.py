@@ -18,7 +18,7 @@ from ballotproof.impl.host.cluster import admin, data_directory
 from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.impl.host.cluster.restart_hints import HintFile
 from ballotproof.impl.refine.cluster.checked_workload import EVERYTHING, ConsistencyViolation
-from benchmarks.servers import eventually
+from benchmarks.serving.servers import eventually
 
 from .fault_run import OUTDATED, Run
 

@@ -30,7 +30,7 @@ from ballotproof.impl.host.storage.failures import DiskFull, StorageFailure
 from ballotproof.impl.host.storage.store import Store
 from ballotproof.impl.host.transport.address import Address
 from ballotproof.impl.refine.cluster.checked_workload import REGISTERS
-from benchmarks.servers import Ours
+from benchmarks.serving.servers import Ours
 from tests.impl.host.cluster.clients import Clients
 from tests.impl.host.live.network import ip
 from tests.impl.host.quick import quick_handshakes

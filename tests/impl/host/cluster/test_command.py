@@ -20,7 +20,7 @@ from ballotproof.impl.host.cluster.config import TABLES, ConfigFile, InvalidConf
 from ballotproof.impl.host.cluster.server_process import ServerLifecycle
 from ballotproof.impl.host.storage.failures import StoreMissing
 from ballotproof.model_check.cli import main
-from benchmarks.servers import Ours, free_addresses
+from benchmarks.serving.servers import Ours, free_addresses
 from tests.docs.pages import DOCS, blocks
 
 ENDLESS = re.compile("ballotproof serve|ask watch")

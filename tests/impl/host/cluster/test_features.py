@@ -7,9 +7,9 @@ from contextlib import closing
 import msgspec
 import pytest
 
-from benchmarks.cluster import counted
-from benchmarks.cost import CASES, cost
-from benchmarks.servers import Ours, eventually
+from benchmarks.serving.cluster import counted
+from benchmarks.serving.cost import CASES, cost
+from benchmarks.serving.servers import Ours, eventually
 
 from .clients import Clients
 

@@ -7,7 +7,7 @@ import pytest
 from ballotproof.cluster_commands import read_config
 from ballotproof.impl.host.cluster import local_cluster
 from ballotproof.impl.host.cluster.client import RequestFailed
-from benchmarks.servers import Ours
+from benchmarks.serving.servers import Ours
 
 
 def supervise_with_a_failing_server(tmp_path, monkeypatch, *, outdated):

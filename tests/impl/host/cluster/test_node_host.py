@@ -6,7 +6,7 @@ import pytest
 from ballotproof.impl.cluster.replica import Replica
 from ballotproof.impl.host.cluster.node_host import NodeHost
 from ballotproof.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
-from benchmarks.servers import eventually
+from benchmarks.serving.servers import eventually
 
 from .threads import Threaded
 

@@ -15,7 +15,7 @@ from ballotproof.impl.host.cluster.client import Client, RequestFailed
 from ballotproof.impl.host.cluster.restart_hints import HintFile, RestartHints
 from ballotproof.impl.host.storage.failures import StorageFailure
 from ballotproof.model_check.cli import main
-from benchmarks.servers import eventually
+from benchmarks.serving.servers import eventually
 from tests.docs.pages import DOCS
 
 from .threads import PATIENT, Threaded

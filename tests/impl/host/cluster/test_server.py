@@ -38,7 +38,7 @@ from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.messages import TimeoutNow
 from ballotproof.impl.raft.records import Record, Snapshot
 from ballotproof.model_check.cli import main
-from benchmarks.servers import Ours, eventually
+from benchmarks.serving.servers import Ours, eventually
 from tests.docs.pages import DOCS
 from tests.impl.host.live.cluster import Cluster as Earlier
 from tests.impl.host.live.network import Impossible

@@ -7,7 +7,7 @@ import uvloop
 
 from ballotproof.impl.host.cluster.config import parse_config
 from ballotproof.impl.host.cluster.server_process import ServerLifecycle
-from benchmarks.servers import Ours
+from benchmarks.serving.servers import Ours
 
 PATIENT = "[raft]\nheartbeat_ms = 50\nelection_ms = 300\n[limits]\nrequest_ms = 100000\n"
 """A busy machine may cause elections, and no request fails because of them."""

@@ -40,7 +40,7 @@ from ballotproof.raft import (
     Unavailable,
     command,
 )
-from benchmarks.servers import free_addresses
+from benchmarks.serving.servers import free_addresses
 from tests.docs.pages import DOCS, ROOT
 from tests.impl.embedded.objects import Item, Ledger
 

@@ -16,7 +16,7 @@ from ballotproof.impl.host.live.wire import VALUE_LENGTH, Envelope
 from ballotproof.impl.host.transport.frames import Hello, encode_frame
 from ballotproof.model_check.commands.group import main
 from ballotproof.running import CommandFailed, LocalCluster
-from benchmarks.paxos import run_with_faults
+from benchmarks.serving.paxos import run_with_faults
 
 from .nodes import Put
 

@@ -9,7 +9,7 @@ from ballotproof.model_check.discovery.tla_model import TlaModel
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.model_check.tla.model.config import read_configuration
 from ballotproof.model_check.tla.model.loading import load
-from benchmarks.tlc_oracle import our_answer
+from benchmarks.oracles.tlc_oracle import our_answer
 
 from ...native.tla.test_native import put
 from ..test_command import run

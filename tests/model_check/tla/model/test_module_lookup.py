@@ -103,7 +103,7 @@ def test_a_warning_names_a_java_class() -> None:
 
 
 def test_an_unchanged_copy_is_the_built_in_module() -> None:
-    """If this fails after a change to the syntax tree, run ``benchmarks.tlc_words`` again."""
+    """If a change to the syntax tree breaks this, run ``python -m benchmarks.tlc_words``."""
     write_root("EXTENDS Integers", r"-1 \in Int")
     append_module("Integers", "EXTENDS Naturals\nInt == {} \\* a placeholder\n-. a == 0 - a")
     assert [*TlaModel(ROOT).load().root.library.read] == ["R"]

@@ -1,0 +1,1 @@
+"""Node classes on which `benchmarks.checking.nodes` times the reduced search."""

@@ -1,1 +1,0 @@
-"""Node classes on which `benchmarks.nodes` times the reduced search."""

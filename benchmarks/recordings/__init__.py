@@ -1,0 +1,1 @@
+"""Checks of what running systems have recorded: client histories and traces."""

@@ -1,0 +1,1 @@
+"""Running clusters: throughput, latency, failover and the cost of a commit."""
