@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from itertools import groupby
@@ -30,8 +31,8 @@ class Step(NamedTuple):
 def build_steps(lemmas: Sequence[Lemma], edges: Iterable[tuple[str, str]]) -> list[Step]:
     """Return the sections of a proof, joining the shortest if there are too many. If there are too
     few, the steps are the lemmas that most others use. An edge leads from a lemma to its user."""
-    sections = groupby(lemmas, key=lambda x: (x.page, x.section))
-    steps = [Step(title, tuple(members)) for (_, title), members in sections]
+    sections = groupby(lemmas, key=_title_of)
+    steps = [Step(title, tuple(members)) for title, members in sections]
     if len(steps) < FEW_SECTIONS:
         users = Counter(lemma for lemma, _ in edges)
         main = sorted(lemmas, key=lambda x: users[x.name])[-MOST_STEPS:]  # in a tie, the later
@@ -43,11 +44,17 @@ def build_steps(lemmas: Sequence[Lemma], edges: Iterable[tuple[str, str]]) -> li
     return steps
 
 
+def _title_of(lemma: Lemma) -> str:
+    """Return its section without a number, since the map has its own numbers."""
+    return re.sub(r"(?i)^step \d+: ", "", lemma.section)
+
+
 def _join_titles(lemmas: Sequence[Lemma]) -> str:
     """Name a step after its two largest sections."""
-    sizes = Counter(x.section for x in lemmas)
+    sizes = Counter(map(_title_of, lemmas))
     first, *others = (title for title in sizes if title in dict(sizes.most_common(2)))
-    return "; ".join([first, *(x[:1].lower() + x[1:] if x[1:].islower() else x for x in others)])
+    others = [x[:1].lower() + x[1:] if x[1:].islower() else x for x in others]
+    return (", and " if " " in first else " and ").join([first, *others])
 
 
 def _cost_of_joining(a: Step, b: Step) -> tuple[bool, int]:

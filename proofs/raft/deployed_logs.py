@@ -210,7 +210,7 @@ class StreamingProof(MembershipProof, SnapshotsWithHistory, ReconfigurableWithHi
 
 
 class ExecutedInRange(SharedReads):
-    """What the state machine needs so that it reads nothing outside the log."""
+    """The state machine reads only within the log."""
 
     @invariant
     def executed_not_negative(self) -> bool:

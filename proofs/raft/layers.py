@@ -45,7 +45,7 @@ from .deployed_logs import ExecutedInRange, StreamingProof
 
 
 class IndicesInRange(Streaming):
-    """What every layer needs so that no action reads outside a log."""
+    """In every layer, actions read only within a log."""
 
     @invariant
     def indices_in_range(self) -> bool:

@@ -48,7 +48,7 @@ from .membership_tree import ELECTED, Candidacy, Change, Decision, Prefix
 class JointConsensusProof(ReconfigurationProof, JointConsensusWithHistory):
     """Raft with joint consensus, and the lemmas about the two halves of a configuration."""
 
-    # -------------------------------------------------------------------------------- halves
+    # ------------------------------------------------------------------------ the two halves
     def new_half(self, g: Change) -> frozenset[Server]:
         return self.members_at(g.term, g.index)
 

@@ -17,7 +17,13 @@ def test_short_sections_of_one_file_are_joined():
     assert len(steps) == 12
     assert [x for step in steps for x in step.lemmas] == lemmas
     assert all(len({x.page for x in step.lemmas}) == 1 for step in steps)
-    assert steps[0].title == "Part no. 0; part no. 1"
+    assert steps[0].title == "Part no. 0, and part no. 1"
+
+
+def test_titles_lose_their_numbers_and_are_not_repeated():
+    titles = ("logs", "step 1: votes", "votes", "step 2: Election Safety")
+    lemmas = [Lemma(f"x{n}", f"page{n}", title, "") for n, title in enumerate(titles)]
+    assert [x.title for x in build_steps(lemmas, [])] == ["logs", "votes", "Election Safety"]
 
 
 def test_without_sections_the_most_used_lemmas_are_the_steps():

@@ -112,7 +112,7 @@ class HistoryLemmas(RaftCoreWithHistory):
             if v == u and j <= i
         )
 
-    # ------------------------------------------------------------------------- configurations
+    # ------------------------------------------------------------------ changes of membership
     @invariant
     def one_configuration(self) -> bool:
         """One configuration is in force at each entry, and it is not the empty one of a joining

@@ -360,7 +360,7 @@ class LeaseLemmas(ReadLemmas):
             if t == x.term and i > x.last_index
         )
 
-    # -------------------------------------------------------- a lease excludes later leaders
+    # -------------------------------------------------------------------------------- leases
     @invariant
     def electors_meet_confirmers(self) -> bool:
         """An election and a confirmation in adjacent configurations share a voter.
