@@ -4,6 +4,22 @@ This is the JSON mapping of protocol buffers: bytes in base64, 64-bit numbers as
 enumeration members by name or number, and field names in snake_case or camelCase. Unknown fields
 are ignored, and a response omits values that are zero or empty.
 
+The manual has the main differences from etcd. These are the others:
+
+- A transaction that puts a key and deletes it too is always refused. etcd fails to refuse it if the
+  deleted range has no upper end.
+- A read with a ``sort_target`` is sorted before its ``limit`` is applied, also without a
+  ``sort_order``.
+- A watch from exactly the compacted revision receives the deletions of that revision. etcd 3.4
+  leaves them out.
+- A watch without a valid token gets status 400 or 401; etcd answers 200 with ``canceled``. A
+  refused watch has the ID -1 and a reason that is worded differently from etcd's, and a stream
+  without any watch is closed.
+- A negative ``start_revision`` is reported as compacted. A ``progress_request`` gets the revision
+  that all watches of its stream have reached.
+- With authentication off, a stale token is ignored; etcd answers 401. Authenticating a user without
+  a password gives 400; etcd gives 500.
+
 **Source** https://etcd.io/docs/latest/dev-guide/api_grpc_gateway, and etcd 3.4.16 itself:
 ``tests/impl/cluster/test_gateway.py`` compares our responses with etcd's.
 """

@@ -67,7 +67,8 @@ class Proof:
 
     ``contract_tests`` compare code that the proof does not read with what stands in its place. Each
     is called with many seeded ``random.Random`` objects first, and raises if they differ. An
-    attribute ``seeds`` of the function says with how many.
+    attribute ``seeds`` of the function says with how many, by default 200. The proof also stops
+    if the tests give a condition in unread code only one outcome.
 
     With ``quorums_intersect=False`` the proof does not assume that any two quorums intersect, so it
     covers protocols whose actions themselves test which sets are quorums.

@@ -180,8 +180,8 @@ class Node:
 
     ``voters`` are the members at the beginning, the same on all nodes that were there then; a node
     that joins later begins with none. ``saved`` is what an earlier run has persisted: its records,
-    in order. ``lost`` says that there was an earlier run, and its disk is gone. ``config`` is the
-    same on all nodes.
+    in order. ``lost`` says that there was an earlier run, and its disk is gone. ``config`` may
+    differ between nodes, unless they use leases.
 
     **Errors** :class:`ProtocolError` from any call if a peer says what no correct peer can say:
     stop, and find out which of them has lost something.
