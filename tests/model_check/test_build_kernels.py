@@ -23,8 +23,10 @@ prebuilt.list_processors = lambda: only
 object_code.compile_assembly = None
 from ballotproof.model_check.induction.inference.bit_parallel import load_kernels
 from ballotproof.model_check.native.tla.kernel_loader import PART_OF, function_address
+from ballotproof.model_check.native.search.fair_cycles import CompiledProgram, assemble_cycle_kernel
 from ballotproof.model_check.cli import main
 load_kernels()
+CompiledProgram(assemble_cycle_kernel().source)  # as for a model in Python
 assert all(map(function_address, PART_OF))
 main()
 """

@@ -8,6 +8,7 @@ __all__ = [
     "APART",
     "BUCKET",
     "EXPORTED",
+    "FINDING",
     "FIRST",
     "LOOKAHEAD",
     "LOOPS",
@@ -38,6 +39,8 @@ OF_GRAPH = (
     "graph_find_stuttering",
     "graph_find_fair_component",
 )
+FINDING = ("is_fair_component", "tarjan_search", "graph_find_fair_component")
+"""The search for fair cycles, which is the same for every model."""
 
 EXPORTED = (
     "pack_initial_states",

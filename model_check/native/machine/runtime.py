@@ -263,10 +263,11 @@ class CompiledProgram:
         self._spent_s, self._ahead = 0.0, AHEAD
         self._tiers = [*reversed(Tier)] if quick else [Tier.BEST]
         self.tier, self._is_final = Tier.QUICK, False
-        whole = Program(source, exported, (*self._parameters,), checked)
+        present = tuple(x for x in exported if x in self._defined)
+        whole = Program(source, present, (*self._parameters,), checked)
         self._units = Units(whole)
         if (built := prebuilt.find_object(whole.digest())) is not None:
-            self._install(_Request(whole._replace(exported=(*self._defined,)), Tier.BEST), built)
+            self._install(_Request(whole, Tier.BEST), built)
         else:
             self._load_best_available(self._request_entry_points)
         self._again = self.tier is Tier.FAIR

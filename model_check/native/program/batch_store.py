@@ -107,7 +107,8 @@ class StateStoreProgram(NamedTuple):
 
     @property
     def program(self) -> Program:
-        return Program(self.text, STORE_FUNCTIONS, (*self.parameters,))
+        present = tuple(x for x in STORE_FUNCTIONS if f"\ndef {x}(" in self.text)
+        return Program(self.text, present, (*self.parameters,))
 
     def load(self) -> CompiledProgram:
         return CompiledProgram(self.text, exported=STORE_FUNCTIONS, parameters=self.parameters)

@@ -17,13 +17,13 @@ from ...explore.system import LivenessInstance, Transition
 from ...ir import nodes as n
 from ...ir.sorts import BOOL, INT
 from ...passes.lift_fields_to_parameters import lift_fields_to_parameters
-from ..kernels import join_kernel_sources
+from ..kernels import read_kernel_sources
 from ..lower.adaptive_bounds import Bounds
 from ..lower.code_writer import GeneratedFunction, ProgramWriter
 from ..lower.layout import Layout
 from ..lower.lowering import Lowering
 from ..lower.outlining import split_long_functions
-from ..machine.interface import ROWS, GraphCounter, Node
+from ..machine.interface import FINDING, ROWS, GraphCounter, Node
 
 __all__ = ["LivenessProgram"]
 
@@ -98,7 +98,8 @@ class LivenessProgram:
             **{x.name: x.value for x in GraphCounter},
         }
         head = [f"{name} = {value}" for name, value in constants.items()]
-        self.text = "\n".join([*head, out.text(), *lines, join_kernel_sources("cycles")])
+        kernels = (x for name, x in read_kernel_sources("cycles").items() if name not in FINDING)
+        self.text = "\n".join([*head, out.text(), *lines, *kernels, ""])
         self.scratch = out.scratch_words
 
     def transition_for_label(self, label: Iterable[int]) -> Transition:

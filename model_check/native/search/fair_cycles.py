@@ -12,12 +12,12 @@ from typing import Any
 
 from ..kernels import read_kernel_sources
 from ..machine.compiler import Program
-from ..machine.interface import ROWS, GraphCounter, Node
+from ..machine.interface import FINDING, ROWS, GraphCounter, Node
 from ..machine.runtime import Code, CompiledProgram
 
 __all__ = ["FairCycleFinder", "assemble_cycle_kernel", "compile_cycle_kernel"]
 
-FIND = "graph_find_fair_component"
+FIND = FINDING[-1]
 
 
 def assemble_cycle_kernel() -> Program:
@@ -25,7 +25,7 @@ def assemble_cycle_kernel() -> Program:
     constants = {"ROWS": ROWS, **{x.name: x.value for x in (*Node, *GraphCounter)}}
     functions = read_kernel_sources("cycles")
     lines = [f"{name} = {value}" for name, value in constants.items()]
-    lines += [functions[name] for name in ("is_fair_component", "tarjan_search", FIND)]
+    lines += [functions[name] for name in FINDING]
     return Program("\n".join(lines) + "\n", (FIND,))
 
 

@@ -27,7 +27,7 @@ from ..machine.interface import ROWS, GraphCounter, Node
 from ..machine.runtime import Code
 from ..program.liveness import LivenessProgram
 from .bound_estimation import BoundExceeded, values_by_field
-from .fair_cycles import FairCycleFinder
+from .fair_cycles import FairCycleFinder, assemble_cycle_kernel
 from .memory_budget import require_liveness_memory
 
 __all__ = ["NativeCycleSearch"]
@@ -67,7 +67,8 @@ class NativeCycleSearch:
                     program = LivenessProgram(
                         self._system, self._bounds, self._names, self._demands
                     )
-                    self._graph = _StateGraph(self._system, program, self._code(program.text), look)
+                    code, cycles = map(self._code, (program.text, assemble_cycle_kernel().source))
+                    self._graph = _StateGraph(self._system, program, code, cycles, look)
                     size = self._found.states, self._found.transitions
                     require_liveness_memory(self._graph.needed_bytes(*size), self._memory_bytes)
                     self._graph.build(*size, self._demands)
@@ -81,8 +82,9 @@ class _StateGraph:
     """The state graph, in the arrays that :mod:`..kernels.cycles` works on."""
 
     def __init__(
-        self, system: Interpreter, program: LivenessProgram, code: Code, look: Look
+        self, system: Interpreter, program: LivenessProgram, code: Code, cycles: Code, look: Look
     ) -> None:
+        self._cycles = cycles
         self.system, self.program, self.code, self.look = system, program, code, look
         self.words = program.layout.words
         self.tmp = code.allocate(program.scratch)
@@ -109,7 +111,7 @@ class _StateGraph:
     def build(self, states: int, steps: int, demands: Sequence[FairnessAssumption]) -> None:
         if states >> 31:
             raise MemoryError
-        self.finder = finder = FairCycleFinder(self.code, states, steps, self.look)
+        self.finder = finder = FairCycleFinder(self._cycles, states, steps, self.look)
         self.meta, self.links, self.order = finder.meta, finder.graph_arrays, finder.order
         memory, meta, most = self.code.allocate, self.meta, self.program.labels
         (
