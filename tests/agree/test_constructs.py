@@ -61,6 +61,9 @@ PROVABLE = {
     "a count compared with its sort's": "self.up[a] = 2 * len(self.group) > len(Node)",
     "a majority of a set": "self.up[a] = 2 * len(self.group & {a}) > len(self.group)",
     "mapped sequences": "self.log = tuple(1 - x for x in self.log)",
+    "`the` among sets": (
+        "self.group = the(s for s in subsets(self.group) if s == self.group - {a})"
+    ),
     "the one value": "if self.up[a]: self.vote = the(self.vote for b in Node if self.up[b])",
     "least, greatest": "self.n = max(x for x in self.log) - min(x for x in self.log)",
     "sequences": "self.log = self.log[1:] + (self.log[0],)",
@@ -219,7 +222,7 @@ POSITIVE = "@invariant\n    def positive(self) -> bool: return self.n > 0\n    @
 
 
 def test_the_examples_leave_nothing_out() -> None:
-    assert len(REFUSED) == 9
+    assert len(REFUSED) == 8
     with loaded(text_of("\n".join(EXAMPLES.values()))) as (model,):
         spec = read(model.protocol, model)
     met: set[object] = set()

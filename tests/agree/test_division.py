@@ -5,8 +5,6 @@ from __future__ import annotations
 import itertools
 from functools import partial
 
-import pytest
-
 from ballotproof.model_check.backends.circuit.bounded_model_check import bounded_model_check
 from ballotproof.model_check.backends.fol import terms as t
 from ballotproof.model_check.backends.fol.evaluate import SymbolicEnvironment, SymbolicEvaluator
@@ -17,7 +15,6 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.sorts import INT
 from ballotproof.model_check.native.machine.runtime import CompiledProgram, InterpretedProgram
-from ballotproof.spec.lang.errors import Unsupported
 
 from .test_native import agree
 from .test_regressions import module
@@ -87,5 +84,6 @@ def test_proofs_divide_by_numbers() -> None:
         left, right = n.Literal(a, INT), n.Literal(b, INT)
         assert evaluator.evaluate(n.Div(left, right), nothing) is t.int_literal(a // b)
         assert evaluator.evaluate(n.Mod(left, right), nothing) is t.int_literal(a % b)
-    with pytest.raises(Unsupported, match="other than a non-zero constant"):
-        evaluator.evaluate(n.Div(n.Literal(1, INT), n.Literal(0, INT)), nothing)
+    evaluator.collecting = True
+    evaluator.evaluate(by_zero := n.Div(n.Literal(1, INT), n.Literal(0, INT)), nothing)
+    assert evaluator.obligations == [(t.FALSE, by_zero)]

@@ -8,6 +8,9 @@ twice, with the length of the list as a symbol:
 
 After the first change, ``p`` stays past the end. So the loop keeps the list up to the first round
 that changes it, and appends the entries from that round on.
+
+A loop may also append only where ``p == len(log)``, and leave the list alone after a gap. It does
+the same if the first round has no gap, since no later one has; otherwise it does nothing.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from enum import Enum, auto
+from functools import reduce
 
 from ...ir import nodes as n
 from ...ir import walk
@@ -48,6 +52,15 @@ class _Shape(Enum):
     EMPTY = auto()
 
 
+class _Place(Enum):
+    """Where the position is, before the round."""
+
+    INSIDE = auto()  # p < len(log)
+    PAST_END = auto()  # p >= len(log), which is one of the next two
+    AT_END = auto()
+    AFTER_GAP = auto()
+
+
 class _OtherLoopError(Exception):
     """The loop does something else to the list."""
 
@@ -58,18 +71,28 @@ def summarise_append_loop(s: n.Loop, log: Variable) -> Block | None:
         return None
     i, body = n.Var(s.name, INT), _inline_locals(s.body, log)
     past_end = n.Add(n.Size(log), n.Sub(i, s.domain.low))
-    for position in (*_positions(body, log, i), past_end):
+    positions = list(_positions(body, log, i))
+    attempts = [(x, (_Place.PAST_END, _Place.INSIDE)) for x in positions]
+    for position, places in (
+        *attempts,
+        (past_end, (_Place.PAST_END,)),
+        *((x, (_Place.AT_END, _Place.AFTER_GAP, _Place.INSIDE)) for x in positions),
+    ):
         entries: set[n.Expr] = set()
         try:
-            beyond = _Round(log, position, entries, is_inside=False).run(body, _Shape.CUT, {})
-            inside = beyond
-            if position is not past_end:
-                inside = _Round(log, position, entries, is_inside=True).run(body, _Shape.WHOLE, {})
+            beyond, *others = (_Round(log, position, entries, x).interpret(body) for x in places)
         except _OtherLoopError:
             continue
-        if len(entries) == 1:
-            changes = n.If(n.Lt(position, n.Size(log)), inside, TRUE, BOOL)
+        if len(entries) != 1:
+            continue
+        changes = n.If(n.Lt(position, n.Size(log)), (beyond, *others)[-1], TRUE, BOOL)
+        if _Place.AFTER_GAP not in places:
             return _summary(s, log, position, entries.pop(), changes, beyond)
+        check = n.And((beyond, n.Not(others[0])))
+        *start, change = _summary(s, log, position, entries.pop(), changes, check)
+        assert isinstance(change, n.Branch)
+        has_no_gap = n.Le(substitute(position, i, s.domain.low), n.Size(log))
+        return *start, replace(change, test=n.And((change.test, has_no_gap)))
     return None
 
 
@@ -122,20 +145,27 @@ def _positions(body: Block, log: Variable, i: n.Var) -> Iterator[n.Expr]:
         found: list[n.Expr] = []
         if isinstance(e, n.Slice) and e.of == log and e.high is not None:
             found = [e.high]
-        elif isinstance(e, n.Lt | n.Le) and n.Size(log) in (e.left, e.right):
+        elif isinstance(e, n.Lt | n.Le | n.Eq) and n.Size(log) in (e.left, e.right):
             found = [y for x in (e.left, e.right) for y in (x, n.Sub(x, ONE))]
+        elif isinstance(e, n.Lt | n.Le | n.Eq) and e.left.sort == INT:
+            gap = linear_form(n.Sub(e.left, e.right))
+            if (sign := gap.pop(n.Size(log), 0)) in (1, -1) and gap:
+                parts: list[n.Expr] = [n.Mul(number(-sign * k), y) for y, k in gap.items()]
+                x = reduce(n.Add, parts)
+                found = [x, n.Sub(x, ONE)]
         yield from (x for x in found if _rises_by_one(x, i) and reads(x).isdisjoint(written))
 
 
 class _Round:
-    """Interprets a round whose position is inside the list, or past its end. It adds what it
-    appends to ``entries``. Its methods raise _OtherLoopError."""
+    """Interprets a round whose position is at some place. It adds what it appends to ``entries``.
+    Its methods raise _OtherLoopError."""
 
-    def __init__(
-        self, log: Variable, position: n.Expr, entries: set[n.Expr], *, is_inside: bool
-    ) -> None:
-        self.log, self.position, self.entries, self.is_inside = log, position, entries, is_inside
-        cut = position if is_inside else n.Sub(position, SLACK)
+    def __init__(self, log: Variable, position: n.Expr, entries: set[n.Expr], at: _Place) -> None:
+        self.log, self.position, self.entries = log, position, entries
+        self.start = _Shape.WHOLE if at is _Place.INSIDE else _Shape.CUT
+        self.ends = (_Shape.CUT,) if at is _Place.AFTER_GAP else (_Shape.WHOLE, _Shape.EXTENDED)
+        past = n.Sub(position, SLACK)
+        cut = {_Place.PAST_END: past, _Place.AFTER_GAP: n.Sub(past, ONE)}.get(at, position)
         self.lengths = {
             _Shape.WHOLE: n.Add(n.Add(position, ONE), SLACK),
             _Shape.CUT: cut,
@@ -143,10 +173,14 @@ class _Round:
             _Shape.EMPTY: number(0),
         }
 
+    def interpret(self, body: Block) -> n.Expr:
+        """Return the condition under which the round appends the entry."""
+        return self.run(body, self.start, {})
+
     def run(self, body: Block, shape: _Shape, names: Mapping[n.Expr, n.Expr]) -> n.Expr:
         """Return the condition under which the statements end with the entry appended."""
         if not body:
-            if shape not in (_Shape.WHOLE, _Shape.EXTENDED):
+            if shape not in self.ends:
                 raise _OtherLoopError
             return TRUE if shape is _Shape.EXTENDED else FALSE
         s, rest = body[0], body[1:]
@@ -209,7 +243,12 @@ class _Round:
                     raise _OtherLoopError
                 return replace(e, index=self.position)
             case n.Lt(left, right) | n.Le(left, right) if left.sort == INT:
-                return _decide(replace(e, left=value(left), right=value(right)))
+                return self.decide(replace(e, left=value(left), right=value(right)))
+            case n.Eq(left, right) if left.sort == INT:
+                a, b = value(left), value(right)
+                bounds = self.decide(n.Le(a, b)), self.decide(n.Le(b, a))
+                undecided = replace(e, left=a, right=b)
+                return FALSE if FALSE in bounds else TRUE if bounds == (TRUE, TRUE) else undecided
             case n.Not(of):
                 inner = value(of)
                 return FALSE if inner == TRUE else TRUE if inner == FALSE else n.Not(inner)
@@ -224,14 +263,17 @@ class _Round:
             case _:
                 return walk.map_children(value, e)
 
-
-def _decide(test: n.Lt | n.Le) -> n.Expr:
-    """Return the value of a comparison if it is the same for every slack."""
-    gap = linear_form(n.Sub(test.right, test.left))
-    least, slope = gap.pop(ONE, 0) - isinstance(test, n.Lt), gap.pop(SLACK, 0)
-    if not gap and (slope >= 0 if least >= 0 else slope <= 0):
-        return TRUE if least >= 0 else FALSE
-    return test
+    def decide(self, test: n.Lt | n.Le) -> n.Expr:
+        """Return the value of a comparison if it is the same for every slack, and no error is lost
+        with it. The summary evaluates the position."""
+        partial = filter(walk.is_partial_operation, walk.subexpressions(test))
+        if not set(partial).issubset(walk.subexpressions(self.position)):
+            return test
+        gap = linear_form(n.Sub(test.right, test.left))
+        least, slope = gap.pop(ONE, 0) - isinstance(test, n.Lt), gap.pop(SLACK, 0)
+        if not gap and (slope >= 0 if least >= 0 else slope <= 0):
+            return TRUE if least >= 0 else FALSE
+        return test
 
 
 def _known(e: n.Expr) -> n.Expr:

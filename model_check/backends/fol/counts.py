@@ -9,6 +9,8 @@ the count is compared with                  encoding
 a small literal                             so many distinct elements (:mod:`.cardinality`)
 constants, and the sizes of constant sets   a threshold (:mod:`.thresholds`)
 a share of the size of another set          a threshold with that set as its electorate
+the size of a subset, or of a disjoint set  as the size of their difference, or of their union
+any other count                             as integers, by :mod:`.sums`
 ==========================================  =====================================================
 
 A dict is counted by its keys, and records by their senders. Unless the filter fixes all their other
@@ -21,6 +23,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property, partial
+from itertools import permutations
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
@@ -35,6 +38,7 @@ from .intersections import ELECTORATE, RESOURCES, Intersection, Measure, Thresho
 from .linear import ONE, Linear
 from .lists import by_position
 from .signature import NoFirstOrderEncodingError
+from .sums import SumEncoder
 from .terms import Term
 from .thresholds import Membership, ThresholdEncoder
 from .triggers import without_tags
@@ -47,6 +51,9 @@ NO_STATE = SymbolicEnvironment({}, {})
 
 MAX_FIXED_SIZE = 1000
 """A sort that the assumptions keep below this size has quorums that are given as literals."""
+
+MAX_ATOMS = 12
+"""To show that one set lies within another, the cases of at most this many atoms are tried."""
 
 EXAMPLES = (
     "compare one count with constants, as in `len(voters) >= len(Node) - self.f`, or with a share "
@@ -76,6 +83,7 @@ class CountEncoder:
     def __init__(self, evaluator: Evaluator) -> None:
         self._evaluator, self._signature = evaluator, evaluator.signature
         self.thresholds = ThresholdEncoder(self._signature, self._all_arithmetic)
+        self.sums = SumEncoder(evaluator)
         self._counts: dict[Term, _Count] = {}
         self._is_reading_assumptions = False
         self._monotone: set[Measure] = set()
@@ -128,7 +136,7 @@ class CountEncoder:
         return {e.of.of for e in sizes if isinstance(e.of, n.WholeSort)}
 
     def evaluate(self, e: n.Size | n.Fold, env: SymbolicEnvironment) -> Term:
-        """Return the placeholder for the size of a set, or for a sum."""
+        """Return the placeholder for the size or weight of a set, or the value of another sum."""
         evaluator = self._evaluator
         if isinstance(e, n.Fold):
             term = e.body
@@ -157,10 +165,8 @@ class CountEncoder:
             assert isinstance(element.sort, ElementSort)
             count = _Count(e, of, env, keys, is_exact, self.thresholds.measure(element.sort, weigh))
         else:
-            raise NoFirstOrderEncodingError(
-                "this sum; count the elements of a set, as in `sum(1 for a in Node if ...)`, or "
-                "add their constant weights, as in `sum(self.weight[a] for a in voters)`"
-            )
+            assert isinstance(e, n.Fold)
+            return self.sums.encode(e, env)
         placeholder = t.fresh_variable("count", t.INT)
         self._counts[placeholder] = count
         return placeholder
@@ -259,7 +265,66 @@ class CountEncoder:
             return _solve_for(varying[0], form, encode)
         if (share := self._encode_share(form, False)) is not None:
             return share
+        counts = [y for y in form if y in self._counts]
+        if len(counts) > 1 and all(self._is_summable(y) for y in self._placeholders(x)):
+            return self._encode_nonnegative(self._combine_two_counts(form) or self._as_sums(x))
         raise NoFirstOrderEncodingError(f"this comparison of a count; {EXAMPLES}")
+
+    def _is_summable(self, placeholder: Term) -> bool:
+        return self._counts[placeholder].is_exact and self._counts[placeholder].measure is not None
+
+    def _combine_two_counts(self, form: Linear) -> Term | None:
+        """Rewrite ``|A| - |B|`` to ``|A - B|`` if B is a subset of A, or ``|A| + |B|`` to
+        ``|A | B|`` if they are disjoint, provided that the rest is a threshold."""
+        varying = [x for x in form if not _is_constant_arithmetic(x)]
+        if len(varying) != 2 or not all(x in self._counts for x in varying):
+            return None
+        for x, y in permutations(varying):
+            a, b = self._counts[x], self._counts[y]
+            if a.measure is None or a.measure != b.measure or abs(form[x]) != abs(form[y]):
+                return None
+            element = t.fresh_variable("x", a.measure.element.sort)
+            in_a, in_b = (
+                without_tags(self._evaluator.unfold(self._membership(c.keys, c.env)(element)))
+                for c in (a, b)
+            )
+            is_union = form[x] == form[y]
+            stray = t.conjunction((in_b, in_a if is_union else t.negate(in_a)))
+            if _is_contradiction(t.alpha_normalise(stray)):
+                placeholder = t.fresh_variable("count", t.INT)
+                self._counts[placeholder] = self._join(a, b, n.UnionOf if is_union else n.SetMinus)
+                rest = {z: k for z, k in form.items() if z not in varying}
+                return linear.to_term({**rest, placeholder: form[x]})
+        return None
+
+    def _join(self, a: _Count, b: _Count, operation: type[n.UnionOf | n.SetMinus]) -> _Count:
+        """Return the count of an operation on two sets, each of which keeps its own locals."""
+        assert a.measure is not None
+        sort, env = SetSort(a.measure.of), replace(a.env, names={}, sources={})
+        for name, count in (("left set", a), ("right set", b)):
+            x = n.Var("counted element", sort.of)
+            each = n.Generator(x.name, x.sort, count.keys, None)
+            members = n.Fold(n.FoldOp.SET, x, (each,), sort)
+            value = self._evaluator.wrap_to_skip_obligations(self._evaluator.evaluate)(
+                members, count.env
+            )
+            sources = {**env.sources, name: (value, members, count.env)}
+            env = replace(env.with_binding(name, value), sources=sources)
+        joined = operation(n.Var("left set", sort), n.Var("right set", sort), sort)
+        return _Count(a.source, joined, env, joined, True, a.measure)
+
+    def _as_sums(self, x: Term) -> Term:
+        """Replace each count by the sum of the weights of its elements."""
+
+        def as_sum(count: _Count) -> Term:
+            measure, contains = count.measure, self._membership(count.keys, count.env)
+            assert measure is not None
+            return self.sums.sum_over(
+                measure.of,
+                lambda y: (contains(y), t.substitute(measure.weight, {measure.element: y})),
+            )
+
+        return t.substitute(x, {y: as_sum(self._counts[y]) for y in self._placeholders(x)})
 
     def _merge_equal_counts(self, x: Term) -> Term:
         kept: list[Term] = []
@@ -428,6 +493,17 @@ def _solve_for(x: Term, form: Linear, encode: Callable[[int, Term], Term]) -> Te
     if form[x] < 0:
         return t.negate(_solve_for(x, linear.negated(form), encode))
     return encode(form[x], linear.to_term({y: -k for y, k in form.items() if y is not x}))
+
+
+def _is_contradiction(f: Term, depth: int = MAX_ATOMS) -> bool:
+    """Return whether a formula is false for all values of its atoms (Shannon expansion)."""
+    if f is t.FALSE or f is t.TRUE or not depth:
+        return f is t.FALSE
+    atom = f
+    while atom.op in ("not", "and", "or", "implies", "ite"):
+        atom = atom.args[0]
+    cases = (t.replace_subterms(f, {atom: x}) for x in (t.TRUE, t.FALSE))
+    return all(_is_contradiction(x, depth - 1) for x in cases)
 
 
 def _integer_subterms(x: Term) -> Iterator[Term]:

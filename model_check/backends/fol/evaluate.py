@@ -23,6 +23,7 @@ from ...ir import nodes as n
 from ...ir.sorts import (
     INT,
     BagSort,
+    ElementSort,
     EnumSort,
     MapSort,
     OptionSort,
@@ -40,9 +41,10 @@ from .counts import CountEncoder
 from .duplicates import encode_test_for_duplicates
 from .environment import Fields, SymbolicEnvironment
 from .extrema import ExtremumEncoder
-from .loop_updates import LoopUpdates
+from .loop_updates import LoopUpdates, simplify
 from .loops import encode_loop, is_lookup
 from .named_formulas import NamedFormulas
+from .rotation import QUOTIENT, REMAINDER, encode_division, encode_element_at
 from .selection import select_element
 from .signature import NoFirstOrderEncodingError, Signature
 from .terms import Term
@@ -414,15 +416,14 @@ class SymbolicEvaluator:
         return t.add(left, right, 1 if isinstance(e, n.Add) else -1)
 
     def _evaluate_division(self, e: n.Div | n.Mod, env: SymbolicEnvironment) -> Term:
-        """Encode division by a constant, which is decidable. SMT-LIB's remainder is never
+        """Encode division. That by a literal is decidable; SMT-LIB's remainder is never
         negative."""
         left, right = (as_term(self.evaluate_operand(x, env)) for x in (e.left, e.right))
         if right.op != "number" or right.value == 0:
-            self.raise_unsupported(
-                e,
-                "division by something other than a non-zero constant; for a leader that rotates, "
-                "declare `leader = Const[Map[View, Node]]()`",
-            )
+            left, right = self.counts.to_integer(left), self.counts.to_integer(right)
+            self.add_definedness_obligation(t.negate(t.equal(right, t.int_literal(0))), e)
+            f = QUOTIENT if isinstance(e, n.Div) else REMAINDER
+            return encode_division(self.signature, f, left, right)
         below = right.value < 0  # then negate both operands
         if below:
             left, right = t.add(t.int_literal(0), left, -1), t.int_literal(-right.value)
@@ -672,7 +673,11 @@ class SymbolicEvaluator:
 
     def _evaluate_order_statistic(self, e: n.SeqItem, env: SymbolicEnvironment) -> Value | None:
         listed, index = self._computed_list(e.of, env), n.Var("sorted index", INT)
-        if listed is None or (found := lists.order_statistic(listed[0], index)) is None:
+        if listed is None:
+            return None
+        of_order = lists.match_list_of_order(listed[0])
+        found = of_order[0].body if of_order else lists.order_statistic(listed[0], index)
+        if found is None:
             return None
         value = self.evaluate_operand(e.index, env)
         if self.collecting:
@@ -682,7 +687,19 @@ class SymbolicEvaluator:
             )
             inside = self.evaluate_formula(n.And(bounds), env.with_binding(index.name, value))
             self.add_definedness_obligation(inside, e)
-        return self.evaluate(found, listed[1].with_binding(index.name, value))
+        if of_order is None:
+            return self.evaluate(found, listed[1].with_binding(index.name, value))
+        self._list_elements(e.of, env)  # to collect definedness obligations
+        (g,), is_descending = of_order[0].generators, of_order[1]
+        assert isinstance(g.sort, ElementSort)
+        size, i = (
+            self.counts.thresholds.measure(g.sort).total,
+            self.counts.to_integer(as_term(value)),
+        )
+        if is_descending:
+            i = t.add(t.add(size, i, -1), t.int_literal(-1))
+        inner = listed[1].with_binding(g.name, encode_element_at(self.signature, g.sort, size, i))
+        return self.wrap_to_skip_obligations(self.evaluate)(found, inner)
 
     def _evaluate_length(self, e: n.Expr, env: SymbolicEnvironment) -> Value:
         return self.wrap_to_skip_obligations(self.evaluate_operand)(lists.length_of(e), env)
@@ -770,6 +787,8 @@ class SymbolicEvaluator:
 
     def _evaluate_extremum(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
         """Encode ``max`` or ``min``. Python evaluates the default even if it is not used."""
+        if isinstance(e.body.sort, OptionSort):  # as its default is; a None cannot be compared
+            e = replace(e, body=simplify(n.Unwrap(e.body, e.body.sort.of, span=e.span)))
         if not is_ordered(e.body.sort):
             self.raise_unsupported(e, f"the minimum or maximum of values of {e.body.sort}")
         families = [

@@ -23,7 +23,7 @@ from .terms import Function, Term
 from .triggers import digest, without_tags
 from .values import ElementFamily, as_term
 
-__all__ = ["ExtremumDefinition", "ExtremumEncoder"]
+__all__ = ["ExtremumDefinition", "ExtremumEncoder", "inputs_of"]
 
 RESULT = "extremum!"
 LARGE_TERM = 24
@@ -66,7 +66,7 @@ class ExtremumEncoder:
         pairs = [(unfold(f.guard), unfold(as_term(f.value))) for f in families]
         bound = {x for f in families for x in f.binders}
         inputs = [
-            x for pair in pairs for part in pair for x in _inputs_of(part, bound) if x not in bound
+            x for pair in pairs for part in pair for x in inputs_of(part, bound) if x not in bound
         ]
         variables = {
             x: t.variable(f"{RESULT}{i}", x.sort) for i, x in enumerate(dict.fromkeys(inputs))
@@ -150,7 +150,7 @@ def _encode_nonempty(families: Sequence[ElementFamily]) -> Term:
     return t.disjunction(t.exists(f.binders, f.guard, t.TRUE, f.patterns) for f in families)
 
 
-def _inputs_of(term: Term, bound: Collection[Term]) -> list[Term]:
+def inputs_of(term: Term, bound: Collection[Term]) -> list[Term]:
     """Return what becomes an argument of the function: variables, parameters, and each large
     subterm without bound variables, of which the axiom would otherwise have many copies."""
     if _tree_size(without_tags(term)) <= 10 * LARGE_TERM:

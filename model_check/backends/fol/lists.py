@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BOOL, INT, SeqSort, SetSort
+from ...ir.sorts import BOOL, INT, ElementSort, SeqSort, SetSort
 from .loop_updates import LoopUpdates
 
 __all__ = [
@@ -19,6 +19,7 @@ __all__ = [
     "is_computed",
     "is_mapped",
     "length_of",
+    "match_list_of_order",
     "order_statistic",
     "without_order",
 ]
@@ -89,21 +90,47 @@ def length_of(e: n.Expr) -> n.Expr:
             return n.Size(e, span=e.span)
 
 
-def order_statistic(e: n.Expr, index: n.Var) -> n.Expr | None:
-    """Rewrite ``sorted(values)[index]``, such as a median, for an index in range: the greatest
-    value that enough of the values reach. Return None for any other list."""
+def _match_sorted(e: n.Expr) -> tuple[n.Fold, bool] | None:
+    """Recognise ``sorted`` of a comprehension with one generator, without a key. Return the
+    comprehension, and whether the order is descending."""
     while isinstance(e, n.Slice) and e.low is None and e.high is None:
         e = e.of
     values = without_order(e)
     while isinstance(values, n.LetIn) and values.name not in walk.variable_names(values.body):
         values = values.body
     match e, values:
-        case n.TupleItem(n.Fold() as loop, i), n.Fold(n.FoldOp.SEQ, value, (g,)):
+        case n.TupleItem(n.Fold() as loop, i), n.Fold(n.FoldOp.SEQ, _, (_,)) as unsorted:
             updates = LoopUpdates.of_fold(loop)
-            if updates is None or (is_descending := updates.sorts_descending(i)) is None:
-                return None
+            is_descending = None if updates is None else updates.sorts_descending(i)
+            return None if is_descending is None else (unsorted, is_descending)
         case _:
             return None
+
+
+def match_list_of_order(e: n.Expr) -> tuple[n.Fold, bool] | None:
+    """Recognise a list that has one item for each element of a total order, as ``sorted(Node)`` and
+    ``list(Node)`` do. Return it as a comprehension, and whether it starts at the greatest."""
+    found = _match_sorted(e)
+    match without_order(e) if found is None else found[0]:
+        case n.Fold(n.FoldOp.SEQ, value, (n.Generator(_, ElementSort(ordered=True)) as g,)) as each:
+            if not isinstance(g.domain, n.WholeSort) or g.where is not None:
+                return None
+            if found is not None:
+                return found if value == n.Var(g.name, g.sort) else None
+            while isinstance(e, n.Slice) and e.low is None and e.high is None:
+                e = e.of
+            return (each, False) if e is each and not g.domain.as_set else None
+        case _:
+            return None
+
+
+def order_statistic(e: n.Expr, index: n.Var) -> n.Expr | None:
+    """Rewrite ``sorted(values)[index]``, such as a median, for an index in range: the greatest
+    value that enough of the values reach. Return None for any other list."""
+    if (found := _match_sorted(e)) is None:
+        return None
+    values, is_descending = found
+    value, (g,) = values.body, values.generators
 
     def where(test: n.Expr) -> tuple[n.Generator]:
         return (replace(g, where=test if g.where is None else n.And((g.where, test))),)

@@ -56,6 +56,8 @@ def choose_element(
 ) -> OptionValue:
     """Return some element of the families, by one choice function for each of its parts. Which one
     that is need not depend on anything but the set. **Errors** NoFirstOrderEncodingError."""
+    if not extrema.signature.can_flatten(sort):
+        return _last_case(_choose_variables(f, extrema, unfold) for f in families)
     cases = []
     for shape in extrema.signature.flattenings_of_sort(sort):
         matches = ((f, shape.match(f.value)) for f in families)
@@ -72,6 +74,21 @@ def choose_element(
             chosen.append(extrema.encode(left, part, unfold, greatest=None)[1])
         cases.append((some, shape.build(tuple(chosen))))
     return _last_case(cases)
+
+
+def _choose_variables(
+    family: ElementFamily, extrema: ExtremumEncoder, unfold: Unfold
+) -> tuple[Term, Value]:
+    """Return whether a family has an element, and one of them. A sequence or a set has no finite
+    list of parts to choose, so this chooses the family's variables, such as the key in a dict."""
+    f = _apply_one_point_rule(family)
+    some = t.exists(f.binders, f.guard, t.TRUE, f.patterns)
+    chosen: dict[Term, Term] = {}
+    for i, x in enumerate(f.binders):
+        rest = ElementFamily(f.binders[i:], t.substitute(f.guard, chosen), x, f.patterns * (not i))
+        sort = extrema.signature.sorts[x.sort]
+        chosen[x] = extrema.encode([rest], sort, unfold, greatest=None)[1]
+    return some, substitute_in_value(f.value, chosen)
 
 
 def _last_case(cases: Iterable[tuple[Term, Value]]) -> OptionValue:

@@ -137,7 +137,8 @@ class Signature:
     """The symbols of one specification under one set of options, declared on first use.
 
     ``unsaid`` are the functions whose laws the options may omit, ``subsets`` the quorum sorts, and
-    ``constants`` those that :meth:`fresh_constant` has made, in order.
+    ``constants`` those that :meth:`fresh_constant` has made, in order. The axioms of the
+    ``approximated`` functions allow more than their real values; each is given with what it is.
     """
 
     style: EncodingOptions
@@ -149,6 +150,9 @@ class Signature:
     lookups: dict[Function, Function] = field(default_factory=dict)
     constants: list[Function] = field(default_factory=list)
     sequences: dict[str, int] = field(default_factory=dict)  # each with the number of its keys
+    approximated: dict[Function, str] = field(default_factory=dict)
+    ranked: dict[str, ElementSort] = field(default_factory=dict)  # the orders that are indexed
+    sorts: dict[str, Sort] = field(default_factory=lambda: {t.BOOL: BOOL, t.INT: INT})  # by name
     _functions: dict[str, Function] = field(default_factory=dict)
     _counter: Iterator[int] = field(default_factory=itertools.count)
     _ordered: set[str] = field(default_factory=set)
@@ -165,17 +169,16 @@ class Signature:
             case EnumSort():
                 name = _prefixed_sort_name(sort)
                 self.enums.setdefault(name, tuple(f"{name}.{escape_name(m)}" for m in sort.members))
-                return name
-            case ElementSort():
-                if sort.ordered and self.style.order == "int":
-                    return t.INT
-                return _prefixed_sort_name(sort)
-            case SubsetSort():
-                return _prefixed_sort_name(sort)
+            case ElementSort() if self.is_embedded_in_integers(sort):
+                return t.INT
+            case ElementSort() | SubsetSort():
+                name = _prefixed_sort_name(sort)
             case _:
                 raise NoFirstOrderEncodingError(
                     f"a value of sort {sort} where a single term is needed"
                 )
+        self.sorts[name] = sort
+        return name
 
     def fresh_variable(self, name: str, sort: str) -> Term:
         """Return a fresh variable."""
@@ -449,7 +452,8 @@ class Signature:
                     "", (sort,), lambda xs: xs[0], lambda v: (t.TRUE, (as_term(v),))
                 )
 
-    def _can_flatten(self, sort: Sort) -> bool:
+    def can_flatten(self, sort: Sort) -> bool:
+        """Return whether the values of a sort have no sequence, set or map in them."""
         try:
             self.flattenings_of_sort(sort)
         except NoFirstOrderEncodingError:
@@ -569,7 +573,7 @@ class Signature:
         roots = []
         for record in records:
             own = f"{name}.{record}" if named else name
-            flat = self._can_flatten(record)
+            flat = self.can_flatten(record)
             make = self._set_as_relations if flat else self._set_as_opaque_objects
             roots.append((record, make(own, record, keys)))
 
@@ -592,7 +596,7 @@ class Signature:
         return SetMembershipAndElements(membership_formula, all_families, dict(roots))
 
     def _has_one_flattening(self, sort: Sort) -> bool:
-        return self._can_flatten(sort) and len(self.flattenings_of_sort(sort)) == 1
+        return self.can_flatten(sort) and len(self.flattenings_of_sort(sort)) == 1
 
     def _uninterpreted_dict(
         self, name: str, key: Sort, value: Sort, keys: tuple[tuple[Term, Sort], ...]

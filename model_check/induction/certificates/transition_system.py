@@ -328,7 +328,12 @@ def _describe_axioms(f: Function) -> str:
             "first": f"{sort} has a least element",
             "member": f"any two elements of {sort} intersect",
             "size": "a sort is not empty, and no subset is larger",
+            "at": f"the elements of {sort} are numbered from 0, in their order",
         }[suffix]
+    if f.name.startswith("sum."):
+        return "a sum has the sign of its terms, and is at least each if none is negative"
+    if f.name.startswith("int."):
+        return f"the {suffix} of a division by a variable lies within its bounds"
     if f.name.startswith("choice."):
         return "a choice function gives an element of a set that is not empty"
     if f.name.startswith(("max.", "min.")):

@@ -30,7 +30,7 @@ from ...backends.fol.solver import (
     solve_with_cvc5,
     solve_with_z3,
 )
-from ...backends.fol.terms import Term, conjuncts, negate
+from ...backends.fol.terms import Term, conjuncts, function_symbols_in, negate
 from ...ir import nodes as n
 from ..bounded.cores import NOT_INDUCTIVE, NotInductive, OnDemand
 from ..file_names import unique_file_names
@@ -63,6 +63,7 @@ from .strategies import (
 
 __all__ = [
     "RESOURCES",
+    "TIME_LIMIT",
     "ObligationResult",
     "ProofStatus",
     "Prover",
@@ -72,6 +73,8 @@ __all__ = [
 
 RESOURCES = 10_000_000
 """The default limit for one query, in Z3's resource units: about ten seconds."""
+
+TIME_LIMIT = "the time limit was reached"
 
 SINGLE_PROCESS_S = 1.0
 
@@ -360,7 +363,7 @@ class Prover:
                 return self.build_unchanged_result(cell)
             for strategy in self.strategies(cell, among):
                 if time.monotonic() >= (self.settings.deadline_s or math.inf):
-                    best = "the time limit was reached"
+                    best = TIME_LIMIT
                     break
                 reply = self.try_strategy(cell, strategy)
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
@@ -370,7 +373,7 @@ class Prover:
                     if among is None and set(strategy.lemmas) >= set(
                         self.usable_hypothesis_names(cell, None)
                     ):
-                        best, sizes = _describe_solver_counterexample(reply.sizes), reply.sizes
+                        best, sizes = self._describe_model(cell, strategy, reply), reply.sizes
                         break
                 best = reply.reason or best
         except Unsupported as error:
@@ -383,6 +386,19 @@ class Prover:
         return ObligationResult(
             cell.name, ProofStatus.UNKNOWN, seconds=seconds, reason=best, model_sizes=sizes
         )
+
+    def _describe_model(
+        self, cell: ProofObligation, strategy: ProofStrategy, reply: SolverResult
+    ) -> str:
+        """Say what a solver's model shows. It is no counterexample if a function in it may have
+        values that the real one has not."""
+        lowering = self.encoder_for_options(strategy.style)
+        queries = lowering.queries(cell, strategy.lemmas)
+        formulas = (f for q in queries for _, f in lowering.query_to_named_assertions(q))
+        symbols = (f for x in formulas for f in function_symbols_in(x))
+        if what := next(filter(None, map(lowering.signature.approximated.get, symbols)), None):
+            return f"it does not follow from the bounds that are known of {what}"
+        return _describe_solver_counterexample(reply.sizes)
 
     def locate_undefined_expression(self, cell: ProofObligation) -> str:
         """Return a line about the first expression that is not shown to be defined, if any."""

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache
+from functools import cache, partial
 from itertools import combinations
 from typing import Any
 
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import SymbolicEvaluator
 from ...backends.fol.intersections import Measure, Threshold
+from ...backends.fol.rotation import QUOTIENT, REMAINDER
+from ...backends.fol.sums import SumDefinition
 from ...backends.fol.terms import Function
 from ...ir.sorts import ElementSort
 from .finite_structure import FiniteStructure, FormulaNotEvaluableError
@@ -34,6 +36,7 @@ class CountingSymbols:
         size_of: Callable[[ElementSort], int],
     ) -> None:
         self._encoder, self._power_sets = evaluator.counts.thresholds, evaluator.power_sets
+        self._sums, self._ranked = evaluator.counts.sums.meanings, evaluator.signature.ranked
         self._structure, self._size_of = structure, size_of
         self._sets = cache(self._enumerate_sets)
         self.table = cache(self._build_table)
@@ -41,6 +44,23 @@ class CountingSymbols:
     def universe(self, sort: str) -> Sequence[int] | None:
         """Return the elements of a sort of sets; None for any other sort."""
         return range(len(self._sets(sort))) if self._is_sort_of_sets(sort) else None
+
+    def meaning(self, f: Function) -> Callable[..., int] | None:
+        """Return what a symbol for a sum, a division or a position computes; None for any other."""
+        if f in self._sums:
+            return partial(self._add_up, self._sums[f])
+        if f in (QUOTIENT, REMAINDER):
+            return lambda a, b: divmod(a, b)[f == REMAINDER] if b else 0
+        sort, _, suffix = f.name.rpartition(".")
+        if sort in self._ranked and suffix in ("at", "position"):  # an element is its position
+            size = self._size_of(self._ranked[sort])
+            return lambda i: i % size
+        return None
+
+    def _add_up(self, meaning: SumDefinition, *arguments: Any) -> int:
+        given = dict(zip(meaning.variables, arguments, strict=True))
+        rounds = self._structure.find_solutions(meaning.guard, (meaning.element,), given)
+        return sum(self._structure.evaluate(meaning.value, x) for x in rounds)
 
     def _is_sort_of_sets(self, sort: str) -> bool:
         return sort in self._encoder.found or sort in self._power_sets

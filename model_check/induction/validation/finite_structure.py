@@ -77,6 +77,8 @@ class FiniteStructure:
         self.tables: defaultdict[Function, dict[tuple[Any, ...], Any]] = defaultdict(dict)
         self.rigid_table: Callable[[Function], dict[tuple[Any, ...], Any] | None] = lambda _: None
         """The table of a symbol that is the same in all states, if it is not among ``tables``."""
+        self.computed: Callable[[Function], Callable[..., Any] | None] = lambda _: None
+        """The meaning of a symbol that has no table, such as a sum."""
         self.work = 0
         self._definitions, self._carriers = definitions, carriers
         self._limit = MAX_WORK
@@ -187,6 +189,8 @@ class FiniteStructure:
             return self._make_memoised_closure(
                 term, partial(self._evaluate_min_or_max, function, parts)
             )
+        if (compute := self.computed(function)) is not None:
+            return self._make_memoised_closure(term, lambda x: compute(*[f(x) for f in parts]))
         table = self.rigid_table(function) or self.tables[function]
 
         def apply(given: Assignment) -> Any:

@@ -51,7 +51,7 @@ class StateEncoding:
         )
         self.structure.members = _EnumMemberValues(self._signature.enums)
         counting = CountingSymbols(lowering.evaluator, self.structure, codec.sort_size)
-        self.structure.rigid_table = counting.table
+        self.structure.rigid_table, self.structure.computed = counting.table, counting.meaning
         self.structure.universe = _SortDomains(
             self.structure.universe, self._signature.enums, counting
         )

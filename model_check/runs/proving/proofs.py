@@ -28,7 +28,6 @@ from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.proof_reuse import put_lemma_base_class_first
 from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSettings
-from ...induction.vacuity_witnesses import NonVacuityEvidence
 from ...support.resources import count_processors
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
@@ -38,7 +37,7 @@ from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
 from .open_obligations import find_cti_in_tiny_instance
-from .prove import ProofResult, prove
+from .prove import ProofAttempt, ProofResult, prove
 
 __all__ = ["ProofAnswer", "ProofRun", "with_lemmas_first"]
 
@@ -147,7 +146,7 @@ class ProofRun:
         so if its obligations fail too, return that result, which says more."""
         if not search.has_random_runs:
             result = self._prove_as_written(replace(search.proof, contract_tests=()), settings)
-            if result.unproved or result.witnesses.broken:
+            if (result.unproved and self.deadline.left_s != 0) or result.witnesses.broken:
                 return result
             raise error
         with self.progress.during("looking for a run of the code"):
@@ -187,6 +186,7 @@ class ProofRun:
     ) -> tuple[ProofResult, UnresolvedCti | None]:
         """The solver is slow to fail on sequences. So if a user's proof about them does not succeed
         quickly, a tiny instance is searched for a counterexample before the long attempts."""
+        attempt = ProofAttempt()
         is_plain = not (
             proof.rankings or proof.refinements or self.options.cells or contracts_of(proof.of)
         )
@@ -195,22 +195,23 @@ class ProofRun:
             and authors_lemmas(conditions := generate_obligations(proof))
             and conditions.uses_sequences
         ):
-            result = self._prove_as_written(proof, replace(settings, thorough=False))
-            if not result.unproved:
+            result = self._prove_as_written(proof, replace(settings, thorough=False), None, attempt)
+            if not result.unproved or self.deadline.left_s == 0:
                 return result, None
             if seconds := self.deadline.cap(CTI_SEARCH_S):
                 with suppress(TimeoutError, Unsupported), interrupt_after(seconds):
                     if cti := find_cti_in_tiny_instance(result):
                         return result, cti
-        return self._prove_as_written(proof, settings), None
+        return self._prove_as_written(proof, settings, None, attempt), None
 
     def _prove_as_written(
         self,
         proof: Proof,
         settings: ProverSettings,
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
+        attempt: ProofAttempt | None = None,
     ) -> ProofResult:
-        options, start_s = self.options, time.monotonic()
+        options, start_s, attempt = self.options, time.monotonic(), attempt or ProofAttempt()
         try:
             if self.deadline.left_s == 0:
                 raise TimeoutError
@@ -224,13 +225,10 @@ class ProofRun:
                     report=self._report_progress,
                     earlier=self._earlier,
                     is_refuted=is_refuted,
+                    attempt=attempt,
                 )
         except TimeoutError:
-            unknown = NonVacuityEvidence(instances=tuple(m.name for m in proof.instances))
-            spent_s = time.monotonic() - start_s
-            return ProofResult(
-                generate_obligations(proof), {}, unknown, None, spent_s, partial=True
-            )
+            return attempt.interrupted_result(proof, options.cells, time.monotonic() - start_s)
         if options.selected_properties and (failing := _find_failing_lemmas(result)):
             # An invariant that was not selected is only a lemma: try again without it.
             without = replace(proof, candidates=(*proof.candidates, *failing))

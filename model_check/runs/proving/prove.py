@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import cached_property
 
 from ....spec.lang.classes import dataclass
@@ -33,7 +33,13 @@ from ...induction.obligations.ranking import add_ranking_obligations
 from ...induction.obligations.refinement import add_refinement_obligations
 from ...induction.proof_scope import ProofScope, compute_proof_scope
 from ...induction.solving.cache import CachedProof, ProofCache
-from ...induction.solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings
+from ...induction.solving.prover import (
+    TIME_LIMIT,
+    ObligationResult,
+    ProofStatus,
+    Prover,
+    ProverSettings,
+)
 from ...induction.solving.queries import is_trivially_preserved
 from ...induction.solving.strategies import fallback_encodings, first_attempt_encoding
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
@@ -41,7 +47,13 @@ from ...induction.validation.contracts import run_contract_tests
 from ...induction.validation.instances import ValidationSummary, validate_proof
 from .core_search import CoreRun
 
-__all__ = ["ProofResult", "cpu_time_s", "cross_check_encodings_with_python", "prove"]
+__all__ = [
+    "ProofAttempt",
+    "ProofResult",
+    "cpu_time_s",
+    "cross_check_encodings_with_python",
+    "prove",
+]
 
 CACHE_WRITE_INTERVAL_S = 5.0
 """How often newly proved obligations are written to the cache."""
@@ -146,6 +158,34 @@ class ProofResult:
         return ExitCode.HOLDS
 
 
+@dataclass
+class ProofAttempt:
+    """What :func:`prove` has done so far, which outlasts an interruption."""
+
+    conditions: VerificationConditions | None = None
+    results: dict[str, ObligationResult] = field(default_factory=dict)
+
+    def interrupted_result(
+        self, proof: Proof, selection: Sequence[str], seconds: float
+    ) -> ProofResult:
+        """Return the result at the time limit: an obligation without one of its own is open."""
+        conditions = self.conditions or _all_obligations(proof)
+        results = {}
+        for cell in conditions.select_obligations(selection):
+            unknown = ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
+            if is_trivially_preserved(cell):
+                unknown = ObligationResult(cell.name, ProofStatus.UNCHANGED)
+            results[cell.name] = self.results.get(cell.name, unknown)
+        unseen = NonVacuityEvidence(instances=tuple(m.name for m in proof.instances))
+        return ProofResult(conditions, results, unseen, None, seconds, partial=True)
+
+
+def _all_obligations(proof: Proof) -> VerificationConditions:
+    return mark_inherited_invariants(
+        add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
+    )
+
+
 @caching_reflection()
 def prove(
     proof: Proof,
@@ -158,13 +198,14 @@ def prove(
     related: Proof | None = None,
     earlier: Collection[ProofResult] = (),
     is_refuted: Callable[[Sequence[str]], bool] | None = None,
+    attempt: ProofAttempt | None = None,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
     With ``least``, a successful proof is also reduced to a minimal set of lemmas. The cache of a
     ``related`` proof serves too, for the queries that are the same in both. A proof that this
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
-    ``is_refuted`` is as for :meth:`.Prover.prove`.
+    ``is_refuted`` is as for :meth:`.Prover.prove`. Each result is also added to ``attempt``.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
@@ -175,9 +216,8 @@ def prove(
             "leave out --minimise"
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
-    conditions = mark_inherited_invariants(
-        add_ranking_obligations(add_refinement_obligations(generate_obligations(proof)))
-    )
+    attempt = attempt or ProofAttempt()
+    conditions = attempt.conditions = _all_obligations(proof)
     cells = conditions.select_obligations(selection)
     run_contract_tests(proof)
     inherited: dict[str, ObligationResult] = {}
@@ -208,6 +248,7 @@ def prove(
 
         def record_result(result: ObligationResult) -> None:
             nonlocal written_s
+            attempt.results[result.name] = result
             wanted.discard(result.name)  # implications are reported too, but not counted
             if report is not None:
                 report(len(cells) - len(wanted), len(cells), result.name)
@@ -221,8 +262,10 @@ def prove(
                     unwritten.clear()
                     written_s = time.monotonic()
 
-        results = inherited | prover.prove(cells, record_result, is_refuted)
-        store.add_proofs(unwritten)
+        try:
+            results = inherited | prover.prove(cells, record_result, is_refuted)
+        finally:
+            store.add_proofs(unwritten)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = remove_redundant_lemmas(

@@ -1,6 +1,7 @@
 """Options mean the same in every command, and reports fit a screen."""
 
 import json
+import re
 import time
 from pathlib import Path
 
@@ -8,6 +9,7 @@ import pytest
 
 import ballotproof
 from ballotproof.model_check.discovery.discover import import_file
+from ballotproof.model_check.induction.solving.prover import Prover
 from ballotproof.model_check.native.search import memory_budget
 from ballotproof.model_check.runs import compare, models
 from ballotproof.model_check.runs.proving import bounded_proofs
@@ -163,6 +165,22 @@ def test_a_written_proof_has_a_time_limit(write):
     write(TEXT)
     result = run("prove elect.py --time 0.000001")
     assert (result.exit_code, "the time limit was reached" in result.stdout) == (14, True)
+    assert re.search(r"\n  \S+/\w+: the time limit was reached", result.stdout), result.stdout
+
+
+def test_an_interrupted_proof_names_the_obligations_that_are_open(write, monkeypatch):
+    attempt = Prover.prove_obligation
+
+    def prove_only_initiation(self, cell, among=None):
+        if among is None and cell.action_name != "init":
+            raise TimeoutError
+        return attempt(self, cell, among)
+
+    monkeypatch.setattr(Prover, "prove_obligation", prove_only_initiation)
+    write(TEXT)
+    result = run("prove elect.py --jobs 1 --no-cache --details")
+    late = re.findall(r"\n  (\w+)/\w+: the time limit was reached", result.stdout)
+    assert (result.exit_code, bool(late), "init" in late) == (14, True, False), result.stdout
 
 
 def test_without_a_target_the_project_is_meant(write):

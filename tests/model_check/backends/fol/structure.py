@@ -66,6 +66,11 @@ class Structure:
 
     evaluate = value
 
+    def find_solutions(self, formula: Term, wanted: Sequence[Term], given: Any) -> list[Any]:
+        every = itertools.product(*(self.elements(x.sort) for x in wanted))
+        found = (given | dict(zip(wanted, x, strict=True)) for x in every)
+        return [x for x in found if self.value(formula, x)]
+
     def applied(self, t: Term, args: tuple[Any, ...]) -> Any:
         assert t.function is not None
         if t.function in self.named:
@@ -75,7 +80,7 @@ class Structure:
             return self.extremum(t.function, args)
         if t.name.startswith("element."):
             return int(t.name.rpartition(".")[2])
-        meaning = self.functions.get(t.name)
+        meaning = self.functions.get(t.name) or self.counting.meaning(t.function)
         if meaning is None and (table := self.counting.table(t.function)) is not None:
             return table.get(tuple(args), False)
         if meaning is None:

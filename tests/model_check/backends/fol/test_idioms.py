@@ -25,12 +25,18 @@ from ballotproof.spec.lang import *
 
 class Node(Sort): ...
 class Value(Sort): ...
+class Rank(TotalOrder): ...
 
 @record
 class Vote:
     sender: Node
     term: int
     value: Value
+
+@record
+class Report:
+    term: int
+    values: tuple[Value, ...]
 
 class Idioms(Protocol):
     f = Const[int]()
@@ -47,7 +53,7 @@ class Idioms(Protocol):
     best: Vote | None
     number: int
     flag: bool
-
+FIELDS
     @assumption
     def resilience(self) -> bool:
         n = len(Node)
@@ -69,7 +75,7 @@ class Idioms(Protocol):
         self.best = None
         self.number = 0
         self.flag = False
-
+STARTS
     def is_enough(self, count: int) -> bool:
         return count >= len(Node) - self.f
 
@@ -95,7 +101,7 @@ BODY
         return self.number >= 0
 
 CONSTANTS = {"f": 1, "faulty": {2}, "weight": {1: 2, 2: 0, 3: 1, 4: 1}}
-SMALL = Model(name="small", protocol=Idioms, sizes={Node: 4, Value: 2}, constants=CONSTANTS)
+SMALL = Model(name="small", protocol=Idioms, sizes={Node: 4, Value: 2RANKS}, constants=CONSTANTS)
 PROOFS = [Proof(name="idioms", protocol=Idioms, of=Idioms, instances=[SMALL])]
 """
 
@@ -160,7 +166,45 @@ self.number = self.position(v)
 xs = [m.value for m in self.sent if m.term == 1]; ? sum(1 for x in xs if x == v) >= self.f
 ? len({self.term[b] for b in Node}) == len(Node)
 ok = True; for b in self.group:;   if self.term[b] > 1:;     ok = False; ? ok
+self.maybe = min((r for r in Rank if r > self.rank), default=None)
+self.maybe = max((r for r in Rank if r < self.rank), default=self.maybe)
+k = max((m.term for m in self.log), default=None); ? k is None or k > 1
+best = max(self.reports.values(), key=lambda r: (r.term, len(r.values))); self.values = best.values
+x = min(self.reports.values(), key=lambda r: r.term, default=None); ? not x or v in x.values
+self.values = the(r.values for r in self.reports.values() if r.term > 0)
+self.rank = sorted(Rank)[self.number % len(Rank)]
+self.rank = sorted(Rank, reverse=True)[self.number % len(Rank)]
+order = list(Rank); self.rank = order[(self.number + 1) % len(order)]
+self.rank = tuple(Rank)[-1]
+self.group = the(x for x in subsets(self.group) if x == self.group - {a})
+self.group = the(self.acks[b] for b in self.group if self.term[b] > 1)
+self.number = self.number // self.term[a] + (self.number - 3) % self.term[a]
+self.number = (self.number - 2) // (-1 - self.f) + self.number % (-1 - self.f)
+yes = [b for b, x in self.heard.items() if x == v]; ? 2 * (len(self.heard) - len(yes)) >= len(Node)
+self.group |= {a}; ? len(self.group) - len(self.group & self.acks[a]) > self.f
+? len(self.group - self.acks[a]) + len(self.acks[a]) >= len(Node) - self.f
+? len(self.group) - len(self.acks[a]) > self.f
+? len(self.group) + len(self.acks[a]) == len(Node)
+self.group -= {a}; ? len(self.group) > len(self.heard) + self.number
+? sum(self.term[b] for b in Node) > 2
+self.term[a] += 2; self.number = sum(self.term.values())
+self.group |= {a}; self.number = sum(self.term[b] - 1 for b in self.group if self.flag or b != a)
+self.stock[a] = self.stock.get(a, 0) + 1; self.number = sum(self.stock.values())
+if self.flag:;   self.stock.pop(a, 0); self.number = sum(2 * k for b, k in self.stock.items())
+self.number = sum(m.term for m in self.log if m.value == v)
+self.number = sum(self.term[c] for b in self.group for c in self.acks[b] | {a})
+self.number = sum(k for k in self.tally) + sum(self.number for x in (True, False) if x)
+self.number = sum(self.number for r in Rank if r != self.rank)
 """
+
+RARE_FIELDS = {
+    "rank": ("Rank", "Rank.first()"),
+    "maybe": ("Rank | None", "None"),
+    "reports": ("dict[Node, Report]", "{}"),
+    "values": ("tuple[Value, ...]", "()"),
+    "stock": ("dict[Node, int]", "{}"),
+}
+"""The type and first value of the fields that are declared only where a statement uses them."""
 
 REFUSED = {
     "self.log = tuple(m for m in self.log if m.term > 0)": "a parameter of the action",
@@ -168,7 +212,7 @@ REFUSED = {
     "     k = m.term; self.number = k": "make it a parameter",
     "self.number = len(self.group)": "keep the set",
     "? len(self.group) > self.number": "compare one count with constants",
-    "? sum(self.term[b] for b in Node) > 2": "constant weights",
+    "? sum(m.term for m in self.sent) > 2": "sum over a sort",
     "? sum(self.weight[b] - 1 for b in self.group) > 2": "add an @assumption",
     "self.best = [m for m in self.log if m.term > 0][1]": "a parameter of the action",
     "k = 0; for m in self.log:;   k = 2 * k + m.term; self.number = k": "make it a parameter",
@@ -179,7 +223,11 @@ def conditions_of(folder, statement):
     body = indent(statement.replace("; ", "\n").replace("?", "self.flag ="), " " * 8)
     file = folder / f"{folder.name}.py"
     more = ", s: frozenset[Node]" * ("(s in" in body)
-    file.write_text(TEXT.replace("BODY", body).replace("MORE", more))
+    rare = [(x, *y) for x, y in RARE_FIELDS.items() if f"self.{x}" in body]
+    text = TEXT.replace("BODY", body).replace("MORE", more)
+    text = text.replace("FIELDS", "".join(f"    {x}: {y}\n" for x, y, _ in rare))
+    text = text.replace("STARTS", "".join(f"        self.{x} = {y}\n" for x, _, y in rare))
+    file.write_text(text.replace("RANKS", ", Rank: 3" * ("Rank" in body)))
     return generate_obligations(find_proofs(str(file))[0].proof)
 
 
@@ -197,6 +245,7 @@ def test_an_idiom_agrees_with_plain_python(statement, tmp_path):
     for _ in range(25):
         validator.load_state(states.mutate_state(start, len(start)))
         compared += bool(validator.compare_action(step))
+        validator.check_defining_axioms()
     validator.check_assumptions_and_axioms()
     assert compared >= 3
     assert validator.undetermined == 0

@@ -65,6 +65,13 @@ READ = {
     " if k > len(self.log) or self.log[k - 1] != e:\n  self.log = self.log[: k - 1] + [e]\n"
     "self.last = k",
     "only missing entries": EACH + " if i >= len(self.log):\n  self.log.append(e)",
+    "positions from 1": EACH + " if i == len(self.log) + 1:\n  self.log.append(e)",
+    "only the next entry": EACH + " if i == len(self.log):\n  self.log.append(e)",
+    "the next entry, with continue": EACH
+    + " if self.size() + 1 != i + 1:\n  continue\n self.log.append(e)",
+    "delete, then append the next": EACH
+    + " if i < len(self.log) and self.log[i] != e:\n  del self.log[i:]\n"
+    " if i == len(self.log):\n  self.log.append(e)",
     "append all, and output": "for e in r.entries:\n self.log.append(e)\n self.output(e)",
     "apply": "while self.done < len(self.log):\n self.done += 1\n"
     " self.output(self.log[self.done - 1])",
@@ -90,6 +97,9 @@ REFUSED = {
     "  del self.log[i:]\n elif i >= len(self.log):\n  self.log.append(e)",
     "cut elsewhere": EACH + " if i < len(self.log) and self.log[i] != e:\n  del self.log[i + 1 :]\n"
     " if i >= len(self.log):\n  self.log.append(e)",
+    "append after any gap": EACH + " if len(self.log) != i and i > 1:\n  self.log.append(e)",
+    "append but at the end": EACH + " if i != len(self.log):\n  self.log.append(e)",
+    "append the next, if large": EACH + " if i == len(self.log) and e > 1:\n  self.log.append(e)",
     "append some": "for e in r.entries:\n if e > 1:\n  self.log.append(e)",
     "append while short": "for e in r.entries:\n if len(self.log) < 2:\n  self.log.append(e)",
     "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
