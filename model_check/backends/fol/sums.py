@@ -74,6 +74,9 @@ class SumEncoder:
         if not generators:
             return as_term(evaluator.evaluate(body, env))
         g, rest = generators[0], generators[1:]
+        if isinstance(g.domain, n.Range) and isinstance(body, n.Literal) and not (rest or g.where):
+            rounds = as_term(evaluator.evaluate(n.Size(g.domain), env))
+            return t.multiply(as_term(evaluator.evaluate(body, env)), rounds)
         is_dict = isinstance(g.domain.sort, SetSort) and g.domain.sort.is_dict
         key, *values = g.sort.items if is_dict and isinstance(g.sort, TupleSort) else (g.sort,)
         if key != INT and not isinstance(key, ElementSort | EnumSort | BoolSort):

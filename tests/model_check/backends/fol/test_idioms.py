@@ -176,6 +176,7 @@ self.rank = sorted(Rank)[self.number % len(Rank)]
 self.rank = sorted(Rank, reverse=True)[self.number % len(Rank)]
 order = list(Rank); self.rank = order[(self.number + 1) % len(order)]
 self.rank = tuple(Rank)[-1]
+k = 1; for i in range(1, self.number):;   k += 2; self.number = k
 self.group = the(x for x in subsets(self.group) if x == self.group - {a})
 self.group = the(self.acks[b] for b in self.group if self.term[b] > 1)
 self.number = self.number // self.term[a] + (self.number - 3) % self.term[a]

@@ -107,6 +107,11 @@ CASES = {
         "any(n in self.replies for n in Node)",
         "False",
     ),
+    "a constant in each round": (
+        "self.view += 1; k = 0; for i in range(self.view):;   k += 2; self.fine = CHECK",
+        "self.view < 0 or k == 2 * self.view",
+        "k == 2",
+    ),
     "a transfer": (
         "self.view += 1; self.coins[a] -= 1; self.coins[b] += 1",
         "sum(self.coins.values()) == 0",
