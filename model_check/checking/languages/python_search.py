@@ -20,6 +20,7 @@ from ...explore.property_checks import PropertyChecker
 from ...explore.search import Exploration, Finding, SearchContext, StopReason
 from ...explore.system import PythonSystem, State, System
 from ...support.resources import Resources
+from ...support.time_limit import polling
 from ..early_cycles import CycleFinder
 from ..search_plan import SearchOrder
 from .base import LoadedModel, search_interpreted
@@ -180,7 +181,8 @@ def _check_liveness(loaded: SearchableProtocolModel, found: Exploration) -> Expl
     if found.sifter and is_worth_sifting and not expects_lasso_of_given_length(loaded.model):
         checked = replace(found, findings=list(found.findings))
         try:
-            liveness.check(checked, context, found.sifter(found, names))
+            with polling(context.deadline):
+                liveness.check(checked, context, found.sifter(found, names))
         except Unsupported as reason:
             loaded.engine_note = f"native cannot check liveness: {reason}"
         else:

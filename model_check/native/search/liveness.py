@@ -19,7 +19,7 @@ from ...explore.fairness import (
     fairness_assumptions,
     fairness_conditions_taken_by,
 )
-from ...explore.search import Exploration, NativeLivenessResult
+from ...explore.search import Exploration, LimitReached, NativeLivenessResult, StopReason
 from ...explore.system import LivenessInstance, State, TemporalOperator
 from ...validation.disagreement import Disagreement
 from ..lower.adaptive_bounds import Bounds
@@ -76,6 +76,8 @@ class NativeCycleSearch:
             except BoundExceeded as narrow:
                 self._graph = None
                 self._bounds.widen(narrow.number)
+            except TimeoutError:  # while it was compiled
+                raise LimitReached(StopReason.TIME) from None
 
 
 class _StateGraph:

@@ -41,6 +41,7 @@ from .decoded_states import StoredStateDecoder
 from .interpreter_checks import InterpreterChecks
 from .level_loop import LevelSearch
 from .level_preparation import LevelPreparer, forecast_remaining_work_ratio, is_large_search
+from .pacing import pace
 from .partition_bits import choose_partition_mask, sample_keys
 from .repartitioning import repartition_shards
 from .sharding import create_shards
@@ -53,8 +54,6 @@ __all__ = ["GeneratedProgramSearch"]
 
 BUDGET = 1 << 16
 """The number of states to expand between two checks of the clock."""
-ROUND_S, FEWEST_PACED = 0.4, 1 << 10
-"""After a round that takes longer than this, rounds shrink, but not below this many states."""
 SHARED_BUDGET = 1 << 19
 BOX = 1 << 16
 """How much each of several shards expands and sends before they exchange successors."""
@@ -183,10 +182,8 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         several shards their size affects the order of states, so that needs a time limit."""
         if len(self.shards) > 1 and self.limits.seconds is None:
             self._paced = NEVER
-        elif took_s > ROUND_S:
-            self._paced = max(FEWEST_PACED, int(expanded * ROUND_S / took_s))
-        elif 2 * took_s < ROUND_S and 2 * expanded >= self._paced:
-            self._paced *= 2
+        else:
+            self._paced = pace(self._paced, expanded, took_s)
         for shard in self.shards:
             shard.meta[Meta.BUDGET] = self._states_per_round
 

@@ -12,6 +12,7 @@ import hashlib
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.errors import InternalError, SpecError
@@ -30,6 +31,7 @@ from ...explore.search import (
 )
 from ...explore.system import State, Transition
 from ...support.interruption import deferred_interrupts
+from ...support.time_limit import polling
 from ...validation.iteration_orders import raise_set_order_errors_in_states
 from ..lower.adaptive_bounds import INTERNED, Bounds, OutOfBounds, widen_bounds_to_fit
 from ..lower.int_flow import find_int_flow_groups
@@ -39,6 +41,7 @@ from ..machine.interface import BUCKET, NEVER, WALKS_EXPORTED, Meta, Status, Wal
 from ..machine.runtime import Code, CompiledProgram
 from ..program.program_cache import build_program, selected_property_names
 from ..program.source import Source
+from . import pacing
 from .bound_estimation import BoundExceeded, as_cell_tuple, estimate_bounds
 from .validation_probes import WalkValidationProbe
 
@@ -91,27 +94,36 @@ def run_native_walks(
     **Errors** RuntimeErrorFound for a run-time error of the specification; Unsupported for what
     this engine cannot do.
     """
+    context = SearchContext.of(context)
     bounds = Bounds(find_int_flow_groups(system.inlined_spec))
     if suits_interning(system.spec):
         bounds.capacity(INTERNED)
     else:
-        estimate_bounds(system, bounds)
+        with suppress(TimeoutError), polling(context.deadline):  # the loop below then ends
+            estimate_bounds(system, bounds)
     bounds.equalise_related_int_bounds()
-    context = SearchContext.of(context)
+    result = Exploration(unreached=claims.unsatisfied_reachability_properties)
     found: list[Finding] = []
     again = True
     start_s = time.monotonic()
     while True:
-        search = NativeWalks(
-            system, claims, plan, context, code, bounds, checked=checked, most=most_kept
-        )
+        try:
+            with polling(context.deadline):
+                search = NativeWalks(
+                    system, claims, plan, context, code, bounds, checked=checked, most=most_kept
+                )
+        except TimeoutError:
+            seconds = time.monotonic() - start_s
+            result = replace(result, halted=False, findings=found, seconds=seconds)
+            return replace(result, stopped=StopReason.TIME)
         try:
             result = search.run()
         except BoundsViolation as error:
             raise error.with_span(search.source.span_of_line(error.line)) from None
         except BoundExceeded as narrow:
             bounds.widen(narrow.number)
-            with suppress(SpecError):  # the walks themselves will report the error
+            # The walks themselves will report an error.
+            with suppress(SpecError, TimeoutError), polling(context.deadline):
                 search.widen_for_last_states()
             claims, again = claims.fresh_copy(), False
             continue
@@ -294,18 +306,21 @@ class NativeWalks(SinglePathSearch):
         if not initial:
             raise LimitReached(StopReason.SAMPLED)
         self._configure_walks(len(initial))
-        meta, walk = self.meta, self.walk
+        meta, walk, paced = self.meta, self.walk, pacing.FEWEST
         with deferred_interrupts(self._set_interrupt_flag):
             while walk[Walk.WALK] < walk[Walk.LAST]:
                 self._update_statistics()
                 self.report_progress()
-                walk[Walk.STEPS] = max(1, STEPS // self.source.slowdown)
+                steps = walk[Walk.STEPS] = min(paced, max(1, STEPS // self.source.slowdown))
+                start_s = time.monotonic()
                 status = Status(
                     self._walks(
                         self.keys, self.flags, self.table, meta, walk, self.counts, self.out,
                         self.tags, self.record, self.start, self.trail, self.scratch,
                     )
                 )  # fmt: skip
+                if status is Status.EDGE:
+                    paced = pacing.pace(paced, steps, time.monotonic() - start_s)
                 self._update_statistics()
                 self._confirm_witnesses()
                 match status:
