@@ -50,6 +50,9 @@ MOST_STATES = 20_000
 STRIDE = 61
 """States are sampled this far apart, because neighbouring states reach the same lines."""
 
+STATES_BEFORE_SEARCH = 500
+"""If all states can be examined, a sample of this size tells whether that is necessary."""
+
 LONGEST_TEXT = 60
 
 ADVICE_STEPS, MOST_ADVICE_STEPS, STEPS_FOR_ONE_MORE = 8_000, 200_000, 200
@@ -138,13 +141,14 @@ def measure_sampled_line_coverage(
     marked = InstrumentedInterpreter(system)
     marked.initial()
     strided = (state for first in range(STRIDE) for state in states[first::STRIDE])
-    for number, state in enumerate(chain(strided, rare), 1):
+    sees_all = len(states) == total
+    searches = search and not sees_all and (total or 0) <= MOST_STATES
+    sample = islice(strided, STATES_BEFORE_SEARCH) if searches else strided
+    for number, state in enumerate(chain(sample, rare), 1):
         marked.run_uncovered_actions(state)
         if marked.is_covered():
             return LineCoverage(tuple(marked.coverage_points()), number, True, marked.witnesses)
-    number, whole = len(states), len(states) == total
-    if search and not whole and (total or 0) <= MOST_STATES:
-        number, whole = _explore_until_covered(marked, most=MOST_STATES)
+    number, whole = _explore_until_covered(marked) if searches else (len(states), sees_all)
     return LineCoverage(tuple(marked.coverage_points()), number, whole, marked.witnesses)
 
 
@@ -154,26 +158,32 @@ def measure_exhaustive_line_coverage(model: Model) -> LineCoverage:
     system = build_transition_system(model, Engine.INTERPRET)
     assert isinstance(system, Interpreter)
     marked = InstrumentedInterpreter(system)
-    number, whole = _explore_until_covered(marked, every=True)
-    return LineCoverage(tuple(marked.coverage_points()), number, whole)
-
-
-def _explore_until_covered(
-    marked: InstrumentedInterpreter,
-    *,
-    most: int | None = None,
-    every: bool = False,
-) -> tuple[int, bool]:
-    """Explore until all locations are reached, or through ``every`` state. Return the
-    number of states examined, and whether nothing more can be reached."""
     states = ReachableStates(
-        marked.initial(), marked.successors, within=marked.of.is_within_constraints
+        marked.initial(), marked.successors, within=system.is_within_constraints
     )
-    for number, _ in enumerate(states, 1):
-        if not every and marked.is_covered():
+    number = sum(1 for _ in states)
+    return LineCoverage(tuple(marked.coverage_points()), number, True)
+
+
+def _explore_until_covered(marked: InstrumentedInterpreter) -> tuple[int, bool]:
+    """Explore until all locations are reached. Return the number of states examined, and whether
+    nothing more can be reached.
+
+    The plain interpreter finds the states, because it caches steps and is several times as fast.
+    """
+    system, states = marked.of, marked.initial()
+    seen = set(states)
+    for number, state in enumerate(states, 1):  # the list grows during iteration
+        if marked.is_covered():
             return number, True
-        if number == most:
+        if number == MOST_STATES:
             return number, False
+        if system.is_within_constraints(state):
+            marked.run_uncovered_actions(state)
+            for _, _, target in system.successor_tuples(state):
+                if target not in seen:
+                    seen.add(target)
+                    states.append(target)
     return len(states), True
 
 
