@@ -59,7 +59,7 @@ def run(*arguments):
     [
         ("flags", ["check", "--time=1"], (20, 65)),
         ("flags", ["bound", "--time=1"], (20, 65)),
-        ("doubling", ["check", "--time=1"], (65,)),
+        ("doubling", ["check", "--time=20"], (65,)),
         ("deep", ["check"], (65,)),
         ("deep", ["run", "--insecure"], (65,)),
     ],

@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import contextmanager
 from contextvars import ContextVar
 
 __all__ = [
@@ -19,11 +19,11 @@ __all__ = [
     "charge_work",
     "check_budget_before_long_work",
     "check_deadline",
-    "extend_time",
     "limit_time",
     "limit_total_time",
     "limit_work",
     "shorten_to_total_time",
+    "time_left_s",
 ]
 
 BRIEF = 10_000
@@ -79,9 +79,8 @@ def limit_time(seconds: float | None) -> Iterator[None]:
         DEADLINE.reset(before)
 
 
-def extend_time(seconds: float) -> AbstractContextManager[None]:
-    """Return a context whose deadline is this much later than the present one."""
-    return limit_time(DEADLINE.get() + seconds - time.monotonic())
+def time_left_s() -> float:
+    return max(0.0, DEADLINE.get() - time.monotonic())
 
 
 @contextmanager

@@ -448,17 +448,16 @@ class SyntaxTreeBuilder:
         """Convert a chain of infix operations, without recursion along it. A chain of conjunctions,
         of disjunctions or of Cartesian products becomes one node."""
         links: list[tuple[Node, str, Node]] = []
-        while True:
+        first: s.Expr | None = None
+        while first is None:
             name, left, right = self.read_operator(node)
             assert left is not None
             assert right is not None
             links.append((node, name, right))
-            if left.type != "bound_infix_op":
-                first = self.convert_expression(left)
-                break
-            if moved := self.convert_under_moved_prefix(left):
-                first = moved
-                break
+            is_link = left.type == "bound_infix_op"
+            first = (
+                self.convert_under_moved_prefix(left) if is_link else self.convert_expression(left)
+            )
             node = left
         args = [first]
         while links:

@@ -101,9 +101,10 @@ def test_a_search_whose_validation_runs_out_of_time_does_not_hold(monkeypatch):
     validate = checking._validate
 
     def validate_at_the_limit(loaded, found):
-        loaded.plan.deadline.at_s = time.monotonic() + 0.01 - base.GRACE_S
+        loaded.plan.deadline.at_s = time.monotonic()
         validate(loaded, found)
 
+    monkeypatch.setattr(checking, "GRACE_S", 0.01)
     monkeypatch.setattr(checking, "_validate", validate_at_the_limit)
     monkeypatch.setattr(f"{PACKAGE}.validation.search.validate_search", never_end)
     result = run("check counter.py --time 1h")
@@ -114,13 +115,10 @@ def test_a_search_whose_validation_runs_out_of_time_does_not_hold(monkeypatch):
 
 @pytest.mark.critical
 def test_nor_does_a_native_search_of_a_module(monkeypatch):
-    within = SearchCrossCheck.within_time_limit
+    def run_out_of_time():
+        raise work_budget.DeadlineReached
 
-    def start_too_late(check, is_interrupted):
-        work_budget.DEADLINE.set(0.0)
-        return within(check, is_interrupted)
-
-    monkeypatch.setattr(SearchCrossCheck, "within_time_limit", start_too_late)
+    monkeypatch.setattr(f"{PACKAGE}.native.tla.search.cross_check.check_deadline", run_out_of_time)
     result = run("check M.tla --engine native --time 1h")
     assert result.exit_code == 20
     assert "before the search was validated" in result.stdout

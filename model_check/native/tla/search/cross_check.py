@@ -30,9 +30,9 @@ from ....tla.evaluate.work_budget import (
     BudgetExceeded,
     DeadlineReached,
     check_deadline,
-    extend_time,
     limit_time,
     limit_work,
+    time_left_s,
 )
 from ....tla.model.loading import NamedFormula
 from ....tla.symmetry import locate_first_asymmetric_line
@@ -80,12 +80,12 @@ class CrossCheck:
     def within_time_limit(self, is_interrupted: Callable[[], bool] = bool) -> Iterator[None]:
         """Let the time limit and a deferred Ctrl-C end the comparisons of a block, which otherwise
         run to their end. **Errors** LimitReached, KeyboardInterrupt."""
-        self._is_interrupted = is_interrupted
+        self._is_interrupted, left_s = is_interrupted, time_left_s()
         try:
-            with extend_time(GRACE_S / 2):
+            with limit_time(left_s + GRACE_S):
                 yield
         except DeadlineReached:
-            raise LimitReached(StopReason.TIME, NOT_VALIDATED) from None
+            raise LimitReached(StopReason.TIME, NOT_VALIDATED if left_s else "") from None
         finally:
             self._is_interrupted = None
 
