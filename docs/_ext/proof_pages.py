@@ -197,7 +197,9 @@ class ProofPage:
             rows = ([f"[{m.headline[0]}]({m.page})", self.prose(m.headline[1])] for m in self.files)
             yield "## The files of this proof"
             yield table(["file", "content"], rows)
-            yield toctree(m.page.removesuffix(".md") for m in self.files)
+            names = (m.text.file.removeprefix("proofs/impl/") for m in self.files)
+            pages = (m.page.removesuffix(".md") for m in self.files)
+            yield toctree(map("{} <{}>".format, names, pages))
 
     def inherited_definitions(self) -> Iterator[str]:
         """Repeat the definitions of the proofs that this one extends, if it uses their terms."""
