@@ -100,11 +100,11 @@ def _read_literal(text: str, start: int, file: str, line: int) -> LargeLiteral |
             value = s.String(string, at=Span(file, line, column, line, end_column))
         elif word is not None:
             value = s.Apply(word, at=Span(file, line, column, line, end_column))
-        elif number[0] == "-":
-            digits = s.Number(int(number[1:]), at=Span(file, line, column + 1, line, end_column))
+        elif token[0] == "-":
+            digits = s.Number(int(token[1:]), at=Span(file, line, column + 1, line, end_column))
             value = s.Apply("-.", (digits,), at=Span(file, line, column, line, end_column))
         else:
-            value = s.Number(int(number), at=Span(file, line, column, line, end_column))
+            value = s.Number(int(token), at=Span(file, line, column, line, end_column))
         values.append(value)
         may_begin, may_close = comma is not None, comma is None
     return None

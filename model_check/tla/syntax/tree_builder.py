@@ -459,7 +459,7 @@ class SyntaxTreeBuilder:
                 self.convert_under_moved_prefix(left) if is_link else self.convert_expression(left)
             )
             node = left
-        args = [first]
+        args: list[s.Expr] = [first]
         while links:
             node, name, right = links.pop()
             args.append(self.convert_expression(right))
