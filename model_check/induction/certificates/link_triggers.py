@@ -15,7 +15,7 @@ from ...backends.fol import terms as t
 from ...backends.fol.read_triggers import branches_of, mention_tag
 from ...backends.fol.terms import Function, Term
 
-__all__ = ["match_witnesses", "tag_witnesses", "without_tags_on_records"]
+__all__ = ["match_witnesses", "tag_all_witnesses", "tag_witnesses", "without_tags_on_records"]
 
 WIDE = 4
 """A quantifier with this many variables is taken to range over the fields of a record."""
@@ -38,6 +38,21 @@ def tag_witnesses(definition: Term, *, jointly: bool) -> Term:
         t.forall(f.binders, t.TRUE, tag(f.args[0]), f.patterns) if f.op == "forall" else f
         for f in t.conjuncts(definition)
     )
+
+
+@cache
+def tag_all_witnesses(f: Term, polarity: bool | None = True) -> Term:
+    """Tag each witness that a true formula can create, at any depth. That finds more instances than
+    :func:`tag_witnesses`, which is too many for a large transition."""
+    if not f.binders:
+        signs = iter(t.argument_polarities(f, polarity))
+        return (
+            t.map_direct_subterms(f, lambda x: tag_all_witnesses(x, next(signs))) if f.args else f
+        )
+    is_witness = polarity is (f.op == "exists")
+    tags = t.conjunction(map(mention_tag, f.binders if is_witness else ()))
+    body = tag_all_witnesses(f.args[0], polarity)
+    return (t.forall if f.op == "forall" else t.exists)(f.binders, tags, body, f.patterns)
 
 
 def match_witnesses(f: Term, tags: Collection[Function]) -> Term:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from ...support.worker_pool import run_in_parallel
 from .checker import Premises, System, needed_links
@@ -19,21 +19,34 @@ from .transition_system import CertificateTransitionSystem
 
 __all__ = ["add_links"]
 
+
+class Attempt(NamedTuple):
+    """One query for a link. ``resources`` is Z3's limit, and ``models`` lets it build models. The
+    other fields are as for :meth:`.CertificateTransitionSystem.link_query`."""
+
+    resources: int
+    guarded: bool = False
+    models: bool = False
+    lean: bool = False
+    deep: bool = False
+    opaque: bool = False
+
+
 ATTEMPTS = (
-    (False, False, False, 500_000),
-    (False, True, False, 1_000_000),
-    (True, False, False, 3_000_000),
-    (True, True, False, 3_000_000),
+    Attempt(500_000),
+    Attempt(1_000_000, models=True),
+    Attempt(3_000_000, guarded=True),
+    Attempt(3_000_000, guarded=True, models=True),
 )
-"""Whether Z3 is given the guard, whether it builds models, whether it gets fewer facts and triggers
-for sets of wide records, and its limit in resource units."""
 
 ATTEMPTS_BY_READS = (
-    ATTEMPTS[0],
-    (False, False, True, 3_000_000),
-    (True, False, False, 3_000_000),
-    (False, False, True, 6_000_000),
-    (False, True, False, 1_000_000),
+    Attempt(500_000),
+    Attempt(3_000_000, lean=True),
+    Attempt(3_000_000, guarded=True),
+    Attempt(6_000_000, lean=True),
+    Attempt(1_000_000, models=True),
+    Attempt(3_000_000, deep=True),
+    Attempt(6_000_000, deep=True, opaque=True),
 )
 """Each attempt has its own tuning of Z3. On the large formulas of a core, building models can
 take minutes within a higher limit."""
@@ -62,15 +75,17 @@ def add_links(
 
     def prove(place: str, name: str, converse: bool, premises: Premises) -> dict[str, Any] | None:
         renaming = statement.link_renaming(place, name)
-        for seed, (guarded, models, lean, resources) in enumerate(attempts):
+        for seed, (resources, guarded, models, lean, deep, opaque) in enumerate(attempts):
             if models and not may_build_models:
                 continue
-            query = statement.link_query(place, name, converse=converse, guarded=guarded, lean=lean)
-            instantiator = shared
-            if renaming or lean:
-                instantiator = QuantifierInstantiator(
-                    statement.translate, renaming, by_lookups=lean
-                )
+            query = statement.link_query(
+                place, name, converse=converse, guarded=guarded, lean=lean, deep=deep, opaque=opaque
+            )
+            instantiator, translate = shared, statement.translate
+            if opaque:  # the laws of quorums are about hidden conditions
+                translate = translate.with_other_hints(replace(statement.style, laws=False))
+            if renaming or lean or opaque:
+                instantiator = QuantifierInstantiator(translate, renaming, by_lookups=lean)
             instances = instantiator.find_refuting_instantiations(
                 query,
                 replace(statement.style, shallow=True) if lean else statement.style,

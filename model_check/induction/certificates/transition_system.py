@@ -15,6 +15,7 @@ from ....spec.lang.classes import dataclass
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.signature import EncodingOptions, strip_name_prefixes
 from ...backends.fol.terms import Function
 from ..obligations.proof_obligations import (
@@ -28,7 +29,7 @@ from ..obligations.proof_obligations import (
 from ..solving.queries import Query, QueryEncoder
 from .checker import TRUE, Obligation, place_of
 from .formula_translation import FormulaTranslator, SymbolTable
-from .link_triggers import match_witnesses, tag_witnesses
+from .link_triggers import match_witnesses, tag_all_witnesses, tag_witnesses
 from .numbering import CertificateTermNumbering
 from .transition_relation import TransitionEncoder, primed, unprimed
 
@@ -156,10 +157,20 @@ class CertificateTransitionSystem:
         }
 
     def link_query(
-        self, place: str, name: str, *, converse: bool, guarded: bool, lean: bool = False
+        self,
+        place: str,
+        name: str,
+        *,
+        converse: bool,
+        guarded: bool,
+        lean: bool = False,
+        deep: bool = False,
+        opaque: bool = False,
     ) -> Query:
         """Return the solver's form of a link. Few links need to be ``guarded``. A ``lean`` one does
-        not list the new elements of a relation, since each would get new witnesses."""
+        not list the new elements of a relation, since each would get new witnesses. A ``deep``
+        one has tags on all witnesses. In an ``opaque`` one, the conditions that the premises share
+        are atoms."""
         case, signature = self._cases[place], self.lowering.signature
         facts = [x for x in t.conjuncts(case.guard) if guarded or x.op == "app"]
         if name in case.steps:
@@ -171,13 +182,20 @@ class CertificateTransitionSystem:
         read = {unprimed(f) for x in formulas for f in t.function_symbols_in(x)}
         for f in (f for f in case.transition if f in read):
             definition = case.transition[f]
-            if self.style.by_reads and f.range == t.BOOL:
+            if self.style.by_reads and f.range == t.BOOL and not deep:
                 tagged = tag_witnesses(definition, jointly=lean)
                 has_objects = any(x.endswith("/object") for x in f.domain)
                 is_short = lean and tagged is not definition and not has_objects
                 definition = t.conjuncts(tagged)[0] if is_short else tagged
             facts.append(definition)
         given, goal = (derived, case.after[name]) if converse else (case.after[name], derived)
+        if opaque:
+            named = [(str(i), x) for i, x in enumerate((given, *facts))]
+            hidden = abstract_shared_subformulas(named, None, self.translate.meanings)
+            given, *facts = (x for _, x in hidden or named)
+        if deep:
+            given, *facts = map(tag_all_witnesses, (given, *facts))
+            goal = tag_all_witnesses(goal, False)
         if lean:
             tags = {f for x in facts for f in t.function_symbols_in(x)}
             given, *facts = (match_witnesses(x, tags) for x in (given, *facts))

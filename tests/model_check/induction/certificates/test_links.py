@@ -224,6 +224,65 @@ def test_a_broadcast_a_step_invariant_and_a_refinement_of_code_are_linked(tmp_pa
     assert "the link actions/send/0/terms_step" in text
 
 
+NESTED = """
+from ballotproof import *
+
+
+class Node(Sort): ...
+
+
+@record
+class Batch:
+    to: Node
+    entries: tuple[int, ...]
+
+
+class Groups(Protocol):
+    groups: dict[int, Node]
+    log: tuple[int, ...]
+    sent: frozenset[Batch]
+
+    def init(self, first: Node) -> None:
+        self.groups = {0: first}
+        self.log = (0,)
+        self.sent = frozenset()
+
+    @action
+    def send(self) -> None:
+        self.sent |= {Batch(n, self.log) for n in Node if any(n == x for x in self.groups.values())}
+
+    @invariant
+    def whole(self) -> bool:
+        return all(len(m.entries) == len(self.log) for m in self.sent)
+
+
+ONE = Model(name="m", protocol=Groups, sizes={Node: 2})
+PROOFS = [Proof(name="p", protocol=Groups, of=Groups, triggers="reads", instances=[ONE])]
+"""
+
+
+@pytest.mark.parametrize(
+    ("attempts", "unlinked"),
+    [
+        (
+            [x for x in links.ATTEMPTS_BY_READS if not (x.deep or x.models)],
+            ["actions/send/0/whole"],
+        ),
+        *(([x], []) for x in links.ATTEMPTS_BY_READS if x.deep),
+    ],
+    ids=["shallow", "deep", "opaque"],
+)
+def test_a_broadcast_with_an_existential_condition_is_linked(
+    attempts, unlinked, tmp_path, monkeypatch
+):
+    """A proof as large as that of Multi-Paxos builds no models, so it needs the deep attempts."""
+    monkeypatch.setattr(links, "ATTEMPTS_BY_READS", attempts)
+    file, folder = tmp_path / "nested.py", tmp_path / "c"
+    file.write_bytes(NESTED.encode())
+    assert certify(folder, str(file))[0] == 0
+    assert read(folder, "system")["unlinked"] == unlinked
+
+
 def test_a_link_that_is_not_found_is_named_as_trusted(tmp_path, monkeypatch):
     monkeypatch.setattr(links, "ATTEMPTS", ())
     assert "trusted, not derived from the transitions" in certify(tmp_path, example("Mutex"))[1]
