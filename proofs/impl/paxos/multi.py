@@ -63,6 +63,7 @@ class MultiPaxosCoreProof(MultiPaxosCore):
     chosen_in: dict[int, ballot.Ballot]  # the ballot in which each slot of the log was chosen
     counted: tuple[wire.Entry, ...]  # the entries that the latest vote let a leader execute
     counted_after: int  # the slot before them
+    counted_in: ballot.Ballot | None  # their ballot
     proposed: dict[tuple[int, ballot.Ballot], wire.Entry]  # the first proposal of each
     epochs: dict[int, Epoch]  # the group that the first proposer in each slot used
     voted: Set[tuple[Id, int, ballot.Ballot]]
@@ -74,6 +75,7 @@ class MultiPaxosCoreProof(MultiPaxosCore):
         self.chosen_in = {}
         self.counted = ()
         self.counted_after = 0
+        self.counted_in = None
         self.proposed = {}
         self.epochs = {}
         self.voted = Set()
@@ -99,6 +101,7 @@ class MultiPaxosCoreProof(MultiPaxosCore):
         earlier, first = self.servers[n].leading, self.servers[n].last_executed_slot + 1
         super().on_accepted(n, sender, m)
         self.counted_after = first - 1
+        self.counted_in = m.ballot
         self.counted = ()
         if earlier is not None:
             new, end = len(self.log) + 1, self.servers[n].last_executed_slot + 1
@@ -632,12 +635,25 @@ class MultiPaxosCoreProof(MultiPaxosCore):
         )
 
     @invariant
+    def counted_voted(self) -> bool:
+        """A quorum has voted for each entry for which a leader has counted one.
+
+        Holds because it counts the votes of a majority of the slot's group. This uses
+        `votes_counted`, `votes_sent`, `proposals_unique`, `within_window`, `epochs_settled` and
+        `epochs_known`.
+        """
+        b, first = self.counted_in, self.counted_after + 1
+        return b is None or all(
+            self.is_proposed(first + i, b, self.counted[i])
+            and self.is_quorum(first + i, self.voters(first + i, b))
+            for i in range(len(self.counted))
+        )
+
+    @invariant
     def log_chosen(self) -> bool:
         """A quorum has voted for each entry of the log.
 
-        Holds because the log grows only when a leader has counted the votes of a majority of the
-        slot's group. This uses `votes_counted`, `votes_sent`, `proposals_unique`, `within_window`,
-        `epochs_settled`, `epochs_known` and `logs_agree`.
+        Holds because the log grows only by counted entries (`counted_voted`, `logs_agree`).
         """
         return all(
             i + 1 in self.chosen_in
@@ -733,6 +749,7 @@ PROOFS = [
                     ("overtaking_noticed", ("proposals_remembered",)),
                 )
             },
+            "on_accepted/log_chosen": ("counted_voted'", "logs_agree"),
             "any state/groups_known": (
                 "logs_agree",
                 "next_group_kept",
