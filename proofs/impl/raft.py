@@ -53,7 +53,6 @@ from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints
 from .raft_core.instance import Group, Id, core
 from .raft_core.leases import LeaseLemmas
-from .raft_core.stages import OUTCOMES
 from .raft_turn.lemmas import TURN_PROOF
 from .service.lemmas import SERVICE
 from .service.sorts import Call
@@ -66,6 +65,7 @@ class RaftCoreProof(LeaseLemmas):
 CUTS = (((0, 1),), ((1, 2),))
 CHUNKS = ((), ((((((0, 1),), 0),) * 3,),))
 CHOICES = {((1, 2), True, 1, frozenset({1}), CUTS, CHUNKS, (), 0, 2, 0, 0)}
+OUTCOMES = tuple((core.Role.LEADER, n, True, n, 0, (n,)) for n in range(3))
 CONFIG = core.Config(window=2, keep_entries=0, lease_ticks=50)
 
 STEPS = (

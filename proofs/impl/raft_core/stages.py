@@ -20,7 +20,7 @@ from ....impl.raft import membership, reads, server, step
 from ....spec.lang.instantiation import instantiate
 from .instance import core
 
-__all__ = ["OUTCOMES", "Outcomes", "is_composed", "may_follow_up"]
+__all__ = ["Outcomes", "is_composed", "may_follow_up"]
 
 Role = core.Role
 Effects = tuple[int, ...]
@@ -28,9 +28,6 @@ Outcome = tuple[Role, int, bool, int, int, Effects]
 """The role, the commit index, whether a transfer runs, two rounds of reads, and the effects."""
 Outcomes = tuple[Outcome, ...]
 """The outcome of each path."""
-
-OUTCOMES = tuple((Role.LEADER, n, True, n, 0, (n,)) for n in range(3))
-"""An example, for the instance of the proof."""
 
 BASE = 8
 """A path is a number with one digit for each stage."""
