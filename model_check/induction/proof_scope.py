@@ -122,6 +122,8 @@ def _derived_intersections(conditions: VerificationConditions, *, cache: bool) -
     """Return what a proof, or else the one that it inherits from, derives from its thresholds."""
     spec, parent = conditions.spec, conditions.proof.inherits
     actions = list(filter(has_counts, (spec.init, *spec.actions)))
+    if cache:
+        actions = _actions_with_new_thresholds(conditions, actions)
     store = JsonCache("scopes", Derived, enabled=cache)
     parts: list[n.Action | n.Property] = [*actions, *conditions.invariants, *conditions.steps]
     key = hash_encoder_inputs(conditions, parts) if cache else ""
@@ -132,12 +134,36 @@ def _derived_intersections(conditions: VerificationConditions, *, cache: bool) -
     return _derived_intersections(generate_obligations(parent), cache=cache)
 
 
-def _derive_intersections(conditions: VerificationConditions, actions: list[n.Action]) -> Derived:
+def _actions_with_new_thresholds(
+    conditions: VerificationConditions, actions: list[n.Action]
+) -> list[n.Action]:
+    """Return some actions that together have the thresholds of all. Those of each action are
+    cached, so that an edit costs only the actions that it changes."""
+    store = JsonCache("thresholds", frozenset[str], enabled=True)
+    chosen: list[n.Action] = []
+    seen: set[str] = set()
+    for action in actions:
+        key = hash_encoder_inputs(conditions, [action])
+        if (names := store.get(key)) is None:
+            names = frozenset(_encode_actions(conditions, [action]).thresholds.found)
+            store.put(key, names)
+        if not names <= seen:
+            chosen.append(action)
+            seen |= names
+    return chosen
+
+
+def _encode_actions(conditions: VerificationConditions, actions: list[n.Action]) -> QueryEncoder:
     lowering = QueryEncoder(conditions, EncodingOptions(tags=False))
     lowering.evaluator.collecting = True  # so that no set is left for lazy evaluation
     for action in actions:
         with suppress(Unsupported):
             lowering.action_cases(action)
+    return lowering
+
+
+def _derive_intersections(conditions: VerificationConditions, actions: list[n.Action]) -> Derived:
+    lowering = _encode_actions(conditions, actions)
     env = SymbolicEnvironment({}, lowering.before, lowering.before)
     claims = (*conditions.invariants, *conditions.steps, *conditions.assumptions)
     for p in filter(has_counts, claims):

@@ -6,7 +6,7 @@ import itertools
 import random
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from typing import NamedTuple, cast
 
 from ....spec.lang.errors import SpecError
@@ -24,6 +24,7 @@ from ..bounded.finite_instance import adapt_model_to_proof
 from ..obligations.proof_obligations import VerificationConditions
 from ..solving.queries import QueryEncoder
 from ..vacuity_witnesses import NonVacuityEvidence
+from .earlier_comparisons import Comparison, EarlierComparisons
 from .formulas import FormulaValidator
 from .random_states import RandomStateGenerator, random_walks
 
@@ -56,24 +57,28 @@ def validate_proof(
     styles: Sequence[EncodingOptions],
     witnesses: NonVacuityEvidence,
     solver_work: int,
+    earlier: EarlierComparisons | None = None,
 ) -> ValidationSummary:
     """Compare a complete proof's formulas, in each of the ``styles`` it used, with plain Python.
 
     The sample has a step of each action in the proof's own instances, and the initial and deepest
     states of walks in an instance that is larger than all of them. Arbitrary states near these
-    follow while the budget lasts, and then boundary states. **Errors** Disagreement.
+    follow while the budget lasts, and then boundary states. The ``earlier`` comparisons are not
+    repeated, and the new ones are added to them. **Errors** Disagreement.
     """
     chance = random.Random(0)
     instances: dict[int, _InstanceValidator] = {}
     reachable: list[tuple[_InstanceValidator, State]] = []
     for name, (system, cells) in witnesses.enabling.items():
         if id(system) not in instances:
-            instances[id(system)] = _InstanceValidator(conditions, system.model, lowering, chance)
+            instances[id(system)] = _InstanceValidator(
+                conditions, system.model, lowering, chance, earlier
+            )
         instance = instances[id(system)]
         if (state := instance.interpreter_state_to_fields(system, cells)) is not None:
             instance.compare_formulas_in_state(state, styles[0], reachable=True, only=name)
             reachable.append((instance, state))
-    larger = _make_larger_instance_validator(conditions, lowering, chance)
+    larger = _make_larger_instance_validator(conditions, lowering, chance, earlier)
     if larger is not None:
         instances[id(larger)] = larger
         walks = larger.walk_randomly()
@@ -100,13 +105,13 @@ def validate_proof(
         instance, state = reachable[-1]
         compare = partial(instance.compare_formulas_in_state, style=styles[0], reachable=False)
         compare_boundary_states(instance.codec, [state], total_work, compare)
+    if earlier is not None:
+        earlier.save()
     sizes = {} if larger is None else larger.model.sizes
     return ValidationSummary(
         sum(len(instance.states) for instance in instances.values()),
         {sort.__name__: size for sort, size in sizes.items()},
-        sum(
-            x.undetermined for instance in instances.values() for x in instance.validators.values()
-        ),
+        sum(instance.undetermined for instance in instances.values()),
     )
 
 
@@ -114,6 +119,7 @@ def _make_larger_instance_validator(
     conditions: VerificationConditions,
     lowering: Callable[[EncodingOptions], QueryEncoder],
     chance: random.Random,
+    earlier: EarlierComparisons | None,
 ) -> _InstanceValidator | None:
     """An instance with more elements of each sort than any of the proof's. It has their quorum
     system if that fits, else majorities. None if constants need values and no instance has any."""
@@ -134,7 +140,7 @@ def _make_larger_instance_validator(
         models.append(model)
         if lawful:
             break
-    return _InstanceValidator(conditions, models[-1], lowering, chance) if models else None
+    return _InstanceValidator(conditions, models[-1], lowering, chance, earlier) if models else None
 
 
 class _InstanceValidator:
@@ -146,6 +152,7 @@ class _InstanceValidator:
         model: Model,
         lowering: Callable[[EncodingOptions], QueryEncoder],
         chance: random.Random,
+        earlier: EarlierComparisons | None = None,
     ) -> None:
         self.conditions, self._lowering, self._random = conditions, lowering, chance
         self.model = replace(
@@ -159,12 +166,22 @@ class _InstanceValidator:
         assumptions = conditions.proof.evaluate_assumptions(self.model, self.codec.universe)
         self._lawful = all(assumptions.values())
         self._original = self._reference_without_ghosts()
+        self._earlier = earlier
+        self._skipped: list[Comparison] = []
 
     @property
     def python_call_count(self) -> int:
         """The work done so far, in calls of plain Python."""
         bindings = sum(x.structure.work for x in self.validators.values())
-        return self.reference.calls + bindings // BINDINGS_PER_CALL
+        skipped = sum(x.work for x in self._skipped)
+        return self.reference.calls + bindings // BINDINGS_PER_CALL + skipped
+
+    @property
+    def undetermined(self) -> int:
+        """The number of formulas that could not be evaluated."""
+        return sum(x.undetermined for x in self.validators.values()) + sum(
+            x.undetermined for x in self._skipped
+        )
 
     def interpreter_state_to_fields(self, system: Interpreter, cells: Cells) -> State | None:
         """Convert an interpreter's state, dropping the restart count. Return None if its network
@@ -181,7 +198,9 @@ class _InstanceValidator:
         first = style not in self.validators
         if first:
             lowering = self._lowering(style)
-            self.validators[style] = FormulaValidator(lowering, self.reference, self._random)
+            # Skipping a comparison must not change the states that are drawn after it.
+            chance = self._random if self._earlier is None else random.Random(0)
+            self.validators[style] = FormulaValidator(lowering, self.reference, chance)
         validator = self.validators[style]
         self.states.add(state)
         validator.load_state(state)
@@ -189,7 +208,7 @@ class _InstanceValidator:
             validator.compare_invariants()
         for action in self.conditions.spec.actions:
             if only in (None, action.name):
-                steps = validator.compare_action(action)
+                steps = self._compare_action(style, action, state)
                 if reachable and steps is not None:
                     self._compare_with_ghost_free_protocol(action, state, steps)
         if reachable and only is None:
@@ -199,6 +218,30 @@ class _InstanceValidator:
             validator.check_assumptions_and_axioms()
         if only is None:
             validator.check_defining_axioms()
+
+    def _compare_action(
+        self, style: EncodingOptions, action: n.Action, state: State
+    ) -> Mapping[Arguments, State] | None:
+        """As :meth:`.FormulaValidator.compare_action`, unless an earlier run has done the same."""
+        validator, earlier = self.validators[style], self._earlier
+        if earlier is None or not earlier.enabled:
+            return validator.compare_action(action)
+        key, in_python = earlier.run_in_python(self._uncounted_reference, style, action, state)
+        if key is not None and (known := earlier.known.get(key)) is not None:
+            earlier.passed[key] = known
+            self._skipped.append(known)
+            return in_python.targets if known.has_steps else None
+        work, undetermined = self.python_call_count, self.undetermined
+        steps = validator.compare_action(action)
+        if key is not None:
+            earlier.passed[key] = Comparison(
+                self.python_call_count - work, self.undetermined - undetermined, steps is not None
+            )
+        return steps
+
+    @cached_property
+    def _uncounted_reference(self) -> PythonReference:
+        return PythonReference(self.model, self.codec)
 
     def require_invariants(self, state: State) -> None:
         """Check that the proved invariants hold in a reachable state, also without ghost fields."""

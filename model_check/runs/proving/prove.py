@@ -44,8 +44,9 @@ from ...induction.solving.queries import is_trivially_preserved
 from ...induction.solving.strategies import fallback_encodings, first_attempt_encoding
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
 from ...induction.validation.contracts import run_contract_tests
+from ...induction.validation.earlier_comparisons import EarlierComparisons
 from ...induction.validation.instances import ValidationSummary, validate_proof
-from .core_search import CoreRun
+from .core_search import CoreRun, is_shipped_core
 
 __all__ = [
     "ProofAttempt",
@@ -219,6 +220,7 @@ def prove(
     attempt = attempt or ProofAttempt()
     conditions = attempt.conditions = _all_obligations(proof)
     cells = conditions.select_obligations(selection)
+    compared = EarlierComparisons(conditions, enabled=cache) if is_shipped_core(proof) else None
     run_contract_tests(proof)
     inherited: dict[str, ObligationResult] = {}
     if proof.inherits is not None and not selection:
@@ -273,7 +275,7 @@ def prove(
         )
     validated = NOT_VALIDATED
     if results and not selection and all(r.status.holds for r in results.values()):
-        validated = cross_check_encodings_with_python(prover, results.values(), found)
+        validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
     fragment = _classify_logic_fragment(
         prover, _obligations_needing_solver(conditions, cells, results), results.values()
     )
@@ -308,7 +310,10 @@ def _results_for_inherited_invariants(
 
 
 def cross_check_encodings_with_python(
-    prover: Prover, results: Collection[ObligationResult], found: NonVacuityEvidence
+    prover: Prover,
+    results: Collection[ObligationResult],
+    found: NonVacuityEvidence,
+    earlier: EarlierComparisons | None = None,
 ) -> ValidationSummary:
     """Compare the formulas with plain Python, in each encoding that proved an obligation.
 
@@ -321,7 +326,7 @@ def cross_check_encodings_with_python(
         styles.setdefault((style.order, style.sealed), replace(style, closed="", laws=True))
     work = sum(r.work for r in results)
     return validate_proof(
-        prover.conditions, prover.encoder_for_options, list(styles.values()), found, work
+        prover.conditions, prover.encoder_for_options, list(styles.values()), found, work, earlier
     )
 
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.proof_scope import compute_proof_scope
 from ballotproof.model_check.induction.solving import cache
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.native.machine.cache import VARIABLE
@@ -193,6 +194,15 @@ def test_options_that_need_the_queries_repeat_all(run, tmp_path):
 def test_the_scope_follows_an_edit_of_a_threshold(run):
     assert run()[0].scope.derived == ("two majorities of Node share a member",)
     assert run("2 * len(self.votes) >", "4 * len(self.votes) >")[0].scope.derived == ()
+
+
+def test_the_scope_with_the_cache_is_that_without_it(run):
+    """Another action gets a new threshold, or the one that `vote` has."""
+    down = "        self.handle(Down(STEP))\n"
+    for threshold in ("3 * len(self.votes) > 2 * len(Node)", "2 * len(self.votes) > len(Node)"):
+        result, _ = run(down, f"{down}        self.won = {threshold}\n")
+        assert result.scope.derived
+        assert result.scope == compute_proof_scope(result.conditions, cache=False)
 
 
 def test_the_digest_covers_each_module_that_makes_queries():
