@@ -72,7 +72,7 @@ class EarlierComparisons:
             return None, ActionSteps({})
         if steps.tried is not None:
             return None, steps
-        parts = (action, *conditions.invariants, *conditions.steps)
+        parts: list[n.Action | n.Property] = [action, *conditions.invariants, *conditions.steps]
         formulas = hash_encoder_inputs(conditions, parts), action.name, repr(style)
         python = _serialise(state), _serialise(frozenset(steps.targets.items())), error
         key = hash_key_parts([self._sources, self._hash_instance(reference), *formulas, *python])
