@@ -260,7 +260,7 @@ class CompiledProgram:
         self._may_use_background = False
         self._coming: tuple[_Request, Future[bytes]] | None = None  # compiled in the background
         self._lock = threading.Lock()
-        self._spent_s, self._ahead = 0.0, AHEAD
+        self._spent_s, self._ahead, self._fair_pays = 0.0, AHEAD, False
         self._tiers = [*reversed(Tier)] if quick else [Tier.BEST]
         self.tier, self._is_final = Tier.QUICK, False
         present = tuple(x for x in exported if x in self._defined)
@@ -270,7 +270,7 @@ class CompiledProgram:
             self._install(_Request(whole, Tier.BEST), built)
         else:
             self._load_best_available(self._request_entry_points)
-        self._again = self.tier is Tier.FAIR
+        self._again = self.tier is not Tier.QUICK
         if not quick:  # LLVM is not needed again, and a memory limit should not count its pages
             self.free_compiler_memory()
 
@@ -314,9 +314,9 @@ class CompiledProgram:
         else:
             broken = bind_function(address("broken")) if self._checked else None
             self._calls |= {x: (bind_function(address(x)), broken) for x in program.exported}
-            if tier > self.tier:
-                self.tier = tier
+            if self.tier is Tier.QUICK and tier is not Tier.QUICK:
                 self._spent_s *= GAIN
+            self.tier = max(self.tier, tier)
         self._is_final = {self.tier, *(x.tier for x in self._loaded.values())} == {Tier.BEST}
 
     def _load_unit(self, name: str) -> _Unit:
@@ -332,16 +332,17 @@ class CompiledProgram:
     # --------------------------------------------------------------------------- optimising
     def _choose_tier(self) -> Tier:
         """Return the tier that the expected remaining work pays for, for all hot code."""
-        cold = (x for name, x in self._units.sizes.items() if not self._is_hot(name))
-        fair_s = PATIENCE_S * (len(self._source) - sum(cold))
-        quick = self.tier is Tier.QUICK
+        sizes, quick = self._units.sizes, self.tier is Tier.QUICK
+        hot = len(self._source) - sum(sizes.values())
+        unoptimised = hot if quick else 0
+        for name, unit in self._loaded.items():
+            hot += sizes[name] if unit.is_hot else 0
+            unoptimised += sizes[name] if unit.tier is Tier.QUICK else 0  # it may yet become hot
         sure_s = self._spent_s * (0.5 + min(self._ahead, AHEAD))  # waiting costs little by now
-        if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * fair_s:
+        if sure_s * (GAIN if quick else AGAIN if self._again else 1) > FOR_BEST * PATIENCE_S * hot:
             return Tier.BEST
-        return Tier.QUICK if quick and self._spent_s * (0.5 + self._ahead) <= fair_s else Tier.FAIR
-
-    def _is_hot(self, name: str) -> bool:
-        return name in self._loaded and self._loaded[name].is_hot
+        self._fair_pays |= self._spent_s * (0.5 + self._ahead) > PATIENCE_S * unoptimised
+        return Tier.FAIR if self._fair_pays else Tier.QUICK
 
     def _optimise(self, tier: Tier) -> None:
         """Raise the hot code to a tier, or as much of it as a short pause allows. Quick code is too
