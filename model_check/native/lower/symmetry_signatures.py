@@ -26,7 +26,9 @@ from . import terms as t
 from .code_writer import FunctionWriter
 from .element_codes import Code, split_code_into_lanes, split_list_into_slot_codes
 from .layout import Layout
+from .loops import write_code_loop
 from .permutation import bit_field, small_table_lookup
+from .scratch_areas import has_many_lanes
 from .sequences import element_code_at
 from .shapes import (
     BitSetElementDomain,
@@ -220,6 +222,17 @@ class SignatureWriter:
         self, shape: SortedListShape, lanes: tuple[Term, ...], x: int, own: bool
     ) -> Feature:
         """Combine the elements that mention ``x``, independently of their order."""
+        if has_many_lanes(lanes[::2]):  # the same sum, in a loop
+            f = self.function
+            total = f.assign_to_local(Const(0), "a")
+
+            def add(code: Code) -> None:
+                speaks, features = self.element_code_features(shape, code, x, own)
+                one, _ = self.hash_features_commutatively([features], [speaks])
+                f.add_line(f"{total.text} = {total.text} + {t.to_source(one)}")
+
+            write_code_loop(f, shape, lanes, add, copies=True)
+            return total, 62
         parts, there = [], []
         for code in split_list_into_slot_codes(
             shape, tuple(map(self.function.assign_to_local, lanes))
