@@ -6,10 +6,12 @@ different: only its recipient says whom it is for.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
+from itertools import combinations
 
 from .predicates import Stage
 from .simulation import RandomWalkBatch
+from .whole_values import WholeValues
 
 __all__ = ["find_implied_recipients"]
 
@@ -23,16 +25,19 @@ def find_implied_recipients(walks: RandomWalkBatch) -> set[str]:
     informative = set()
     for p in vocabulary.translate(envelopes).values():
         columns = walks.columns_of(p)
-        sent_by, recipients = defaultdict[object, int](int), defaultdict[object, set[object]](set)
+        sent_by = defaultdict[object, int](int)
+        sent_to = defaultdict[object, Counter[int]](Counter)
         for (sender, to, *content), states in columns.items():
             sent_by[sender, *content] |= states
-            if states:
-                recipients[*content,].add(to)
+            sent_to[*content,][to] |= states
         is_broadcast = all(
             states == sent_by[sender, *content]
             for (sender, to, *content), states in columns.items()
             if sender != to
         )
-        if not is_broadcast and any(len(x) > 1 for x in recipients.values()):
+        # A position in a table of ballots stands for another ballot in each walk.
+        has_table = any(isinstance(x, WholeValues) for x in p.sorts)
+        pairs = (x for each in sent_to.values() for x in combinations(each.values(), 2))
+        if not is_broadcast and any(a & b if has_table else a and b for a, b in pairs):
             informative.add(p.subject)
     return {p.subject for p in envelopes} - informative

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 
 from ...ir import walk
@@ -15,7 +15,7 @@ from .lemma_source import LemmaWriter
 from .minimisation import ease_of_use, fewest_hypotheses, without_needless_hypotheses
 from .predicates import Role
 from .proof_source import ProofSource
-from .search import LemmaSearch
+from .search import SMALL_INSTANCE, LemmaSearch
 from .starting_proof import hints_with_own_invariants
 
 __all__ = ["add_inferred_lemmas", "lemmas_by_name", "proved_hypotheses"]
@@ -70,9 +70,7 @@ def add_inferred_lemmas(
             name, fewest = f"{action}/{name_of(claim)}", search.fewest.get((claim, action))
             some = sorted((x for x in search.claims if x in used), key=ease_of_use)
             if name in hard and fewest:
-                least = without_needless_hypotheses(search.checkers, claim, action, fewest)
-                # If few are needless, it may rather need a lemma that these instances do not.
-                chosen = least if 4 * len(least) <= 3 * len(fewest) else [*fewest, *some]
+                chosen = _revise_hypotheses(search, claim, action, some)
                 hints[name] = (*names_of(chosen), *(x.name for x in finite))
             elif name in hard:
                 hints[name] = names_of(fewest_hypotheses(search.checkers, claim, action, some))
@@ -84,6 +82,19 @@ def add_inferred_lemmas(
     return replace(
         source, lemmas=[*written.values(), *finite], support=support, dropped=dropped, hard=hints
     )
+
+
+def _revise_hypotheses(
+    search: LemmaSearch, claim: Claim, action: str, core: Sequence[Claim]
+) -> Sequence[Claim]:
+    """Choose again after the prover has failed: it had too many lemmas, or lacked one that these
+    instances do not need."""
+    fewest = search.fewest[claim, action]
+    if max(x.size for x in search.instances) < SMALL_INSTANCE:  # else the SAT solver gives up
+        least = without_needless_hypotheses(search.checkers, claim, action, fewest)
+        if 4 * len(least) <= 3 * len(fewest):
+            return least
+    return fewest if 2 * len(fewest) > len(search.claims) else [*fewest, *core]
 
 
 def _assumes_quorum(claim: Claim) -> bool:

@@ -52,7 +52,13 @@ from .simulation import BitParallelWalker, RandomWalkBatch
 from .vocabulary import PredicateVocabulary
 from .work import MILLION, WorkMeter
 
-__all__ = ["LemmaSearch", "RandomWalkViolationError", "SearchLimits", "SearchPausedError"]
+__all__ = [
+    "SMALL_INSTANCE",
+    "LemmaSearch",
+    "RandomWalkViolationError",
+    "SearchLimits",
+    "SearchPausedError",
+]
 
 GRACE_S = 3.0
 """The time for finding a counterexample to show, after the search has stopped."""

@@ -568,7 +568,8 @@ class Prover:
         written = [h for h in named if h.name == "lemmas of the text"]
         yield from escalating_strategies(first, written or named[:1], [small], styles=0)
         if self.settings.is_inferred:
-            yield strategy_by_goals(default_encoding(self.conditions), named[0], 24 * small)
+            limit = max(24 * small, 4 * most)
+            yield strategy_by_goals(default_encoding(self.conditions), named[0], limit)
             yield from strategies_without_triggers(
                 default_encoding(self.conditions), named[0], 2 * small
             )
