@@ -5,7 +5,7 @@ its CPU time. The group ``suite`` has the protocols of the literature, ``own`` h
 nothing but their main property, ``variants`` start from the proofs of their bases, ``forms`` need a
 first-order form or TLA+, and ``broken`` has the shipped safety bugs, of which none may be proved.
 ``python -m benchmarks inference --repeats 1 --write`` runs these and records their summaries.
-``fresh`` has protocols in the styles of new users.
+``fresh`` and ``second`` have protocols in the styles of new users; only the first was tuned on.
 """
 
 from __future__ import annotations
@@ -70,6 +70,7 @@ GROUPS = {
     "variants": Group("safe variants of Raft and Paxos, from their base's proof", "15", 60),
     "forms": Group("small protocols with counts, extrema, loops, constants or TLA+", "all", 60),
     "fresh": Group("protocols written as a new user would", "14", 120),
+    "second": Group("further protocols written as a new user would", "15", 120),
     "broken": Group("safety bugs of `broken`", "", 5),
 }
 
@@ -121,6 +122,8 @@ def targets(folder: Path) -> Iterator[tuple[str, str, str]]:
         yield "suite", file.stem, str(file)
     for file in sorted((HERE / "inference_fresh").glob("[a-z]*.py")):
         yield "fresh", f"fresh.{file.stem}", str(file)
+    for file in sorted((HERE / "inference_fresh" / "second_draw").glob("[a-z]*.py")):
+        yield "second", f"second.{file.stem}", str(file)
     for module, goal in OWN.items():
         file = write_without_lemmas(module, goal, folder)
         last = [x for x in ast.parse(file.read_text()).body if isinstance(x, ast.ClassDef)][-1]
@@ -202,8 +205,8 @@ def summarise(name: str, outcomes: Sequence[Outcome], seconds: float | None = No
 
 
 def all_groups(settings: Settings) -> list[Row]:
-    """Measure every group but ``fresh``, whose figure is that of its first run."""
-    return measure_groups(GROUPS.keys() - {"fresh"}, sys.stderr, repeats=settings.repeats)
+    """Measure every group but the fresh ones, whose figures are those of their first runs."""
+    return measure_groups(GROUPS.keys() - {"fresh", "second"}, sys.stderr, repeats=settings.repeats)
 
 
 def beside_duoai(settings: Settings) -> list[Row]:
