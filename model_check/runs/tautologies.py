@@ -90,14 +90,15 @@ def _find_valid(model: Model, names: Sequence[str]) -> Iterator[str]:
             problems = map(encoder.query_to_named_assertions, encoder.queries(cell, ()))
             replies = (solve_with_z3(encoder.signature, x, resources=RESOURCES) for x in problems)
             is_valid = all(x.answer is SolverAnswer.UNSATISFIABLE for x in replies)
+            is_exact = not encoder.signature.approximated
         except Unsupported:
-            is_valid = _is_valid_in_instance(conditions, model, name)
-        if is_valid:
+            is_valid = is_exact = False
+        if is_valid or (not is_exact and _is_valid_in_instance(conditions, model, name)):
             yield name
 
 
 def _is_valid_in_instance(conditions: VerificationConditions, model: Model, name: str) -> bool:
-    """Decide an invariant without a first-order form, if the fields that it reads are finite."""
+    """Decide an invariant without an exact first-order form, if its fields are finite."""
     from ..backends.circuit.unconstrained_states import ValueEnumerator  # noqa: PLC0415  # seldom needed
     from ..induction.bounded.finite_instance import FiniteInstance, ObligationStatus  # noqa: PLC0415  # likewise
 

@@ -280,6 +280,7 @@ HINTS = [
     Hint("BP621", framed("{Node: 3}", "{Node: 3, Node: 2}"), "remove one of the two", ", Node: 2", ""),
     quoted("BP622", with_model("expect=Holds"), "expect=Holds", "expect=Holds()"),
     quoted("BP623", with_model("properties='fine'"), "properties='fine'", 'properties=["fine"]'),
+    Hint("BP624", with_model("fairness=[weakly_fair(P.step), faults_end(Node, P.ends)]", LIVE), "name one of: step", "Node, P.ends", "Node"),
     Hint("BP701", framed("MODELS = [", "MODELS = [P, "), "`MODELS = [Model(", "[P, ", "["),
     Hint("BP702", framed("fine(self) -> bool:", "fine(self) -> bool"), "correct the marked code", "-> bool", "-> bool:"),
     Hint("BP703", framed("ballotproof.spec.lang", "ballotproof.lang"), "`from ballotproof.spec.lang import *`", "ballotproof.lang", "ballotproof.spec.lang"),

@@ -191,16 +191,18 @@ def test_a_mistake_in_a_claim_has_one_value_before_and_after_a_step(protocol):
 
 class Summing(Protocol):
     log: tuple[int, ...]
+    pairs: Set[tuple[int, int]]  # a sum over these has no first-order form
     total: int
 
     def init(self) -> None:
         self.log = ()
+        self.pairs = Set()
         self.total = 0
 
     @action
     def add(self) -> None:
         require(len(self.log) > 0)
-        self.total = sum(x for x in self.log)
+        self.total = sum(x for x, _ in self.pairs)
 
     @action
     def head(self) -> None:
@@ -210,7 +212,7 @@ class Summing(Protocol):
 class SummingLazily(Summing):
     @action
     def add(self) -> None:
-        self.total = 1 if len(self.log) > 0 and sum(x for x in self.log) > 7 else 0
+        self.total = 1 if len(self.log) > 0 and sum(x for x, _ in self.pairs) > 7 else 0
 
 
 @pytest.mark.parametrize("protocol", [Summing, SummingLazily])

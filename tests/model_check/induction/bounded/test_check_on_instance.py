@@ -400,19 +400,31 @@ def test_a_proof_that_cannot_be_laid_out_is_told_beside_the_others(tmp_path: Pat
         "from dataclasses import replace\n"
         "from tests.model_check.induction.small import LOCK, STACK\n"
         "from ballotproof.spec.lang import Model\n"
-        "OPEN = Model(name='open', protocol=STACK.protocol)\n"
+        "OPEN = Model(name='open', protocol=STACK.protocol, lengths=2, integers=(0, 10**9))\n"
         "PROOFS = [replace(STACK, instances=[OPEN]), LOCK]\n"
     )
     code, document = answer_of(str(file))
     assert code == 64
     (error,) = document["errors"]
     assert (error["proof"], error["model"], error["exit_code"]) == ("stack", "open", 64)
-    assert "lengths=2" in error["error"]["message"]
+    assert "at most 200,000" in error["error"]["message"]
     assert [len(p["instances"]) for p in document["proofs"]] == [0, 1]
     code, text = prove(str(file))
     assert code == 64
-    assert "lengths=2" in text
+    assert "at most 200,000" in text
     assert "inductive on this instance" in text
+
+
+def test_an_instance_without_bounds_gets_default_ones_in_its_name(tmp_path: Path) -> None:
+    (tmp_path / "unbounded.py").write_text(
+        "from dataclasses import replace\n"
+        "from tests.model_check.induction.small import STACK\n"
+        "from ballotproof.spec.lang import Model\n"
+        "PROOFS = [replace(STACK, instances=[Model(name='open', protocol=STACK.protocol)])]\n"
+    )
+    _, text = prove(str(tmp_path / "unbounded.py"))
+    assert "open, lengths=2" in text
+    assert "9 of 9 proof obligations hold" in text
 
 
 def test_a_trace_of_a_shipped_proof_names_its_class() -> None:

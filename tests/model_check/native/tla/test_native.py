@@ -14,6 +14,7 @@ import pytest
 from ballotproof.model_check.answers.json_output import violations_of
 from ballotproof.model_check.checking.check import RuntimeErrorWithTrace
 from ballotproof.model_check.checking.languages.tla import LoadedModule
+from ballotproof.model_check.checking.languages.tla_vacuity import _AnyFairBehaviour
 from ballotproof.model_check.explore.breadth_first import BreadthFirstSearch
 from ballotproof.model_check.explore.liveness import _LivenessChecker
 from ballotproof.model_check.explore.search import LimitReached, Limits, StopReason
@@ -146,7 +147,9 @@ def test_random_claims_about_the_long_run(seed, tmp_path):
     slow = outcome(path, "interpret")
     with counting_liveness_searches() as asked:
         assert outcome(path, "native") == slow
-    assert asked.call_count == len(slow[0])  # the kernel has ruled out all the others
+    # The kernel has ruled out all the others. One more search may ask for any fair behaviour.
+    own = [x for x in asked.call_args_list if type(x.args[0].properties) is not _AnyFairBehaviour]
+    assert len(own) == len(slow[0])
     with patch.object(liveness, "FEW_STATES", 0):
         assert outcome(path, "native") == slow
 

@@ -236,7 +236,7 @@ CASES = [
         64,
         ":3: no object has the operations read, transfer",
     ),
-    ("0 :invoke :read [[:r 1 nil]]", 64, "it takes none"),
+    ("0 :invoke :read [[1 2 3]]", 64, "it takes none"),
     (
         '0 :invoke :get nil|0 :ok :get ""|0 :invoke :put "a"|0 :info :put "a" no (leader|'
         ':nemesis :info :start "{"',
