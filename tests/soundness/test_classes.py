@@ -238,6 +238,18 @@ def test_every_engine_has_the_result_of_python(name: str, engine: Engine, tmp_pa
     assert check(model_of(HOLDING[name], tmp_path), engine=engine)
 
 
+def test_a_class_that_msgspec_has_decoded_is_accepted(tmp_path: Path) -> None:
+    classes = """
+import msgspec
+class Role(Enum): LEADER = 1
+@dataclass(frozen=True)
+class Vote: role: Role
+msgspec.convert({"role": 1}, Vote)
+"""
+    text = program("self.answer = Vote(Role.LEADER).role == Role.LEADER", classes)
+    assert check(model_of(text, tmp_path), engine=Engine.INTERPRET)
+
+
 def test_a_member_that_deepcopy_would_change_is_not_copied(tmp_path: Path) -> None:
     mixin = "class Mixin:\n    def __reduce_ex__(self, protocol): return int, ()\n"
     text = program("self.answer = deepcopy(E.A) == E.A", f"{mixin}class E(Mixin, Enum): A = 1")

@@ -42,6 +42,7 @@ HARMLESS = frozenset({
     "__orig_bases__", "__parameters__", "__qualname__", "__repr__", "__slotnames__", "__slots__",
     "__static_attributes__", "__str__", "__type_params__", "__weakref__",
     "__callable_proto_members_only__", "__non_callable_proto_members__", "__protocol_attrs__",
+    "__msgspec_cache__",  # msgspec adds it to each class that it decodes
 })  # fmt: skip
 """Special names that only describe or print a class, or whose effect is inspected elsewhere."""
 
@@ -242,7 +243,7 @@ def _find_named_tuple_problems(cls: type[Any]) -> Iterator[str]:
 
 
 def _find_struct_problems(cls: type[Any]) -> Iterator[str]:
-    yield from _find_disallowed_special_methods(cls, {"__record__", "__msgspec_cache__"})
+    yield from _find_disallowed_special_methods(cls, {"__record__"})
     for base in cls.__mro__[1:]:
         if not _is_trusted_class(base):
             yield f"{_RELATED} {base.__name__}"
