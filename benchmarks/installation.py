@@ -31,6 +31,7 @@ def first_run(
     folder: Path = ROOT,
     variables: Mapping[str, str] | None = None,
     accepted: tuple[int, ...] = (0,),
+    interrupt_s: float | None = None,
 ) -> Took:
     """Run a command of that installation. Its cache is empty, unless ``variables`` name one."""
     installed = install()
@@ -38,4 +39,6 @@ def first_run(
         path = os.pathsep.join(map(str, (installed, ROOT)))  # models import `benchmarks`
         given = {"BALLOTPROOF_CACHE": empty, "PYTHONPATH": path, **(variables or {})}
         command = [installed / "bin" / "ballotproof", *arguments]
-        return run(command, folder=folder, variables=given, accepted=accepted)
+        return run(
+            command, folder=folder, variables=given, accepted=accepted, interrupt_s=interrupt_s
+        )

@@ -39,8 +39,10 @@ def run(
     variables: Mapping[str, str] | None = None,
     most_s: float | None = None,
     accepted: tuple[int, ...] = (0,),
+    interrupt_s: float | None = None,
 ) -> Took:
-    """Run a command to its end, or kill it after ``most_s`` seconds, which is no failure.
+    """Run a command to its end, or kill it after ``most_s`` seconds, which is no failure. It gets
+    Ctrl-C after ``interrupt_s`` seconds.
 
     **Errors** :class:`Failed` when it ends with a code that is not accepted.
     """
@@ -56,6 +58,9 @@ def run(
             stderr=subprocess.STDOUT,
             start_new_session=True,
         )
+        if interrupt_s is not None:
+            time.sleep(interrupt_s)
+            os.killpg(process.pid, signal.SIGINT)
         killed = False
         while True:
             pid, status, usage = os.wait4(process.pid, os.WNOHANG if most_s is not None else 0)

@@ -13,6 +13,7 @@ import click
 
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
+from ..support.background import exit_if_a_call_is_running
 from .envelope import INVOCATION
 
 __all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
@@ -136,6 +137,8 @@ class CommandGroup(click.Group):
             from .common import echo_json  # noqa: PLC0415  # only after an error
 
             echo_json({"exit_code": code})
+        if is_program:
+            exit_if_a_call_is_running(code)
         sys.exit(code)
 
     def resolve_command(

@@ -21,6 +21,8 @@ Function = Callable[..., int]
 class InterpretedProgram:
     """A program run by CPython."""
 
+    poll: Callable[[], None] | None = None
+
     def __init__(self, source: str, parameters: Mapping[str, int] | None = None) -> None:
         self._names: dict[str, Any] = {x: getattr(intrinsics, x) for x in intrinsics.__all__}
         if parameters:  # they are addresses

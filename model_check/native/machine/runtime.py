@@ -15,9 +15,11 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import partial
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ....spec.lang.errors import InternalError
+from ...explore.search import LimitReached, StopReason
+from ...support.background import BackgroundCall
 from ...support.time_limit import poll_deadline
 from . import object_code, prebuilt
 from .bounds_violation import BoundsCheckKind, BoundsViolation
@@ -28,9 +30,6 @@ from .interpreted import InterpretedProgram
 from .object_code import Tier
 from .resident_memory import release_library_pages
 from .units import Units
-
-if TYPE_CHECKING:
-    from concurrent.futures import Future
 
 __all__ = ["Code", "CompiledProgram", "InterpretedProgram", "Memory", "bind_function"]
 
@@ -54,6 +53,9 @@ class Code(Protocol):
     ``free_compiler_memory`` returns whether code was loaded since the last call. The remaining work
     is estimated as a multiple of the work done so far.
     """
+
+    poll: Callable[[], None] | None
+    """Called before each call and while code is optimised. It may raise, to end a search."""
 
     def function(self, name: str) -> Function: ...
     def allocate(self, words: int, *, half: bool = False) -> Any: ...
@@ -169,15 +171,6 @@ def bind_function(address: int) -> Function:
     return call
 
 
-def _start_thread(task: Callable[[], bytes]) -> Future[bytes]:
-    from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # brings logging
-
-    pool = ThreadPoolExecutor(1)
-    result = pool.submit(task)
-    pool.shutdown(wait=False)
-    return result
-
-
 DEFINED = re.compile(r"\ndef (\w+)")
 PATIENCE_S = 8e-6
 """Per character of a program, the expected remaining run time at which the fair tier pays off.
@@ -258,7 +251,8 @@ class CompiledProgram:
         self._loaded: dict[str, _Unit] = {}
         self._shed_at = 0
         self._may_use_background = False
-        self._coming: tuple[_Request, Future[bytes]] | None = None  # compiled in the background
+        self._coming: tuple[_Request, BackgroundCall[bytes]] | None = None
+        self.poll: Callable[[], None] | None = None
         self._lock = threading.Lock()
         self._spent_s, self._ahead, self._fair_pays = 0.0, AHEAD, False
         self._tiers = [*reversed(Tier)] if quick else [Tier.BEST]
@@ -353,21 +347,22 @@ class CompiledProgram:
             pending.insert(0, (self.tier, self._request_entry_points(tier)))
         until_s = time.monotonic() + PAUSE_S
         for present, request in sorted(pending, key=itemgetter(0)):
+            poll_deadline()
+            self._coming = request, BackgroundCall(partial(self._get_object_code, request))
             if self._may_use_background and present is not Tier.QUICK:
-                self._coming = request, _start_thread(partial(self._get_object_code, request))
                 break
-            self._load_or_compile(request)
+            self._await_background_compilation()
             if time.monotonic() > until_s:
                 break
 
     def _await_background_compilation(self) -> None:
         coming, self._coming = self._coming, None
         if coming is not None:
-            self._install(coming[0], coming[1].result())
+            self._install(coming[0], coming[1].wait(self.poll or poll_deadline))
 
     def _ensure_compiled(self, name: str) -> None:
         with self._lock:
-            if self._coming is not None and (self._coming[1].done() or name not in self._calls):
+            if self._coming is not None and (self._coming[1].is_done or name not in self._calls):
                 self._await_background_compilation()
             if self._coming is None:
                 self._optimise(self._choose_tier())
@@ -381,6 +376,8 @@ class CompiledProgram:
             raise InternalError(f"the program has no function {name}")
 
         def call_native(*args: Any) -> int:
+            if self.poll is not None:
+                self.poll()
             if not self._is_final:
                 self._ensure_compiled(name)
             call, broken = self._calls[name]
@@ -413,10 +410,15 @@ class CompiledProgram:
     @contextmanager
     def optimising_in_background(self) -> Iterator[None]:
         """Within the block, fair code keeps running while another thread compiles the best tier.
-        Leaving the block waits for the unit that the thread is compiling."""
+        Leaving the block waits for the unit that the thread is compiling, except after Ctrl-C or
+        the time limit."""
         self._may_use_background = True
         try:
             yield
+        except (KeyboardInterrupt, LimitReached) as stop:
+            if not isinstance(stop, LimitReached) or stop.why is StopReason.TIME:
+                self._coming = None
+            raise
         finally:
             self._may_use_background = False
             with self._lock:

@@ -8,8 +8,10 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Any
 
+from ...support.background import BackgroundCall
 from ..kernels import read_kernel_sources
 from ..machine.compiler import Program
 from ..machine.interface import FINDING, ROWS, GraphCounter, Node
@@ -18,6 +20,8 @@ from ..machine.runtime import Code, CompiledProgram
 __all__ = ["FairCycleFinder", "assemble_cycle_kernel", "compile_cycle_kernel"]
 
 FIND = FINDING[-1]
+LONG = 1 << 17
+"""A search of more nodes than this would delay a time limit or Ctrl-C."""
 
 
 def assemble_cycle_kernel() -> Program:
@@ -38,8 +42,8 @@ class FairCycleFinder:
     """The memories of a graph, which the caller fills in, and the search for a fair component.
 
     Memory is reserved for the given numbers of nodes and edges, and costs nothing until it is
-    written. ``order`` lists the nodes to search, nearest first. ``poll`` is called between the
-    steps of a search, and may raise.
+    written. ``order`` lists the nodes to search, nearest first. ``poll`` is called during a
+    search. If it raises, the finder cannot be used again.
     """
 
     def __init__(self, code: Code, nodes: int, edges: int, poll: Callable[[], None]) -> None:
@@ -50,6 +54,7 @@ class FairCycleFinder:
         self.first_edge, self.edges = memory(nodes + 1), memory(2 * edges + 2, half=True)
         self.order, self._stack = memory(nodes, half=True), memory(nodes, half=True)
         self.concerns: Any = None
+        self.is_usable = True
 
     @property
     def graph_arrays(self) -> tuple[Any, Any, Any]:
@@ -65,7 +70,10 @@ class FairCycleFinder:
 
         def search(horizon: int) -> int:
             memories = *self.graph_arrays, self.order, self._stack, self.concerns, self.meta
-            height = self._code.function(FIND)(*memories, horizon)
+            find = partial(self._code.function(FIND), *memories, horizon)
+            self.is_usable = False
+            height = BackgroundCall(find).wait(self._poll) if listed > LONG else find()
+            self.is_usable = True
             self._poll()
             return height
 

@@ -9,13 +9,14 @@ the IR, and :mod:`..tla.search.breadth_first` for the TLA+ kernel, through the i
 
 from __future__ import annotations
 
+import time
 import weakref
 from abc import abstractmethod
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from ...explore.fingerprint_statistics import FingerprintStatistics
-from ...explore.search import LimitReached, Search, StopReason
+from ...explore.search import NOT_VALIDATED, LimitReached, Search, StopReason
 from ...support.interruption import deferred_interrupts
 from ...support.resources import Resources
 from ..machine.interface import Meta, Status
@@ -37,6 +38,8 @@ __all__ = ["LevelSearch"]
 S = TypeVar("S", bound=StoredLevels)
 SHED_BYTES = 16 << 20
 """When the states take this much memory, the compiler frees what it can."""
+OVERDUE_S = 0.3
+"""For this long after the time limit or Ctrl-C, a search tries to reach the end of a round."""
 
 
 class _DeferredInterrupt(KeyboardInterrupt):
@@ -62,7 +65,9 @@ class LevelSearch(Search, Generic[S]):
         # A weak reference avoids a cycle, so the memory of a search is freed with the search.
         self.checkpointer = Checkpointer(weakref.proxy(self), stored, self.disk, resources)
         self._inside = 0  # states within the constraint when the level began
-        self._interrupted = False
+        self._interrupted_at_s: float | None = None
+        self.is_abandoned = False
+        """Whether the search has ended within a change of its store, which cannot be read then."""
 
     @property
     def shards(self) -> list[Shard]:
@@ -135,7 +140,12 @@ class LevelSearch(Search, Generic[S]):
     def _search_and_checkpoint(self) -> None:
         """Run the search. Save a checkpoint if a limit stops it, or liveness is to be checked."""
         try:
-            self._search_levels()
+            # A checkpoint needs an intact store, however long that takes.
+            self.code.poll = self._abandon_if_overdue if self.archive is None else None
+            try:
+                self._search_levels()
+            finally:
+                self.code.poll = None
             if self.archive is not None and self.claims.liveness:
                 self.checkpointer.mark_resume_point()
                 self._save_checkpoint()
@@ -200,6 +210,7 @@ class LevelSearch(Search, Generic[S]):
     def _end_search_for_status(self, shard: Shard, status: Status) -> None:
         """End the search where native code stopped. **Errors** LimitReached, and those of
         :meth:`_handle_violation_or_error`."""
+        self.code.poll = None  # a violation is reported, however late it is
         if status in (Status.STATES, Status.DEPTH, Status.BROKEN):
             self._recount_steps_up_to_state(shard, shard.meta[Meta.SOURCE])
         self._update_statistics()
@@ -216,7 +227,22 @@ class LevelSearch(Search, Generic[S]):
             shard.recount_steps(position + 1)
 
     def _set_interrupt_flag(self) -> None:
-        self._interrupted = True
+        self._interrupted_at_s = time.monotonic()
+
+    @property
+    def _interrupted(self) -> bool:
+        return self._interrupted_at_s is not None
+
+    def _abandon_if_overdue(self) -> None:
+        """End a search that should have stopped, but is still sorting, rehashing, re-encoding or
+        compiling. **Errors** LimitReached, KeyboardInterrupt."""
+        at_s, limit_s = self._interrupted_at_s, self.limits.seconds
+        if at_s is not None and time.monotonic() > at_s + OVERDUE_S:
+            self.is_abandoned = True
+            raise KeyboardInterrupt
+        if limit_s is not None and self.elapsed_s() > limit_s + OVERDUE_S:
+            self.is_abandoned = True
+            raise LimitReached(StopReason.TIME, NOT_VALIDATED)
 
     def report_progress(self) -> None:
         if self._interrupted:

@@ -369,6 +369,8 @@ class GeneratedProgramSearch(LevelSearch[StoredStateDecoder]):
         return self.confirmation.here()
 
     def _on_search_end(self, stop: BaseException | None) -> None:
+        if self.is_abandoned:
+            return
         self._some = self.stored.sample_expanded()
         self.result.samples.deepest = self.stored.last_expanded_state()
 

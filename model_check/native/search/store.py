@@ -18,6 +18,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 from ....spec.lang.errors import InternalError
+from ...support.background import BackgroundCall
 from ..lower.fingerprints import Fingerprinter
 from ..machine.interface import APART, BUCKET, NEVER, SORTED_BITS, TRAILED, Meta, Status
 from ..machine.runtime import Code
@@ -57,6 +58,9 @@ BITS = 4
 """The bits per candidate in the filter that rules out most states on disk as duplicates."""
 WINDOW = 1 << 16
 """The number of states that are read from disk at once."""
+
+LONG = 1 << 20
+"""A call of native code for more states than this would delay a time limit or Ctrl-C."""
 
 Part = tuple[Any, Any, int, int]
 """A chunk of states: their keys, their parents, and the range within these."""
@@ -267,9 +271,9 @@ class Shard:
         if self.room < self.resident_count + self.size:
             self._grow_state_arrays(2 * self.room)
         bins = self.code.allocate(1 << SORTED_BITS, half=True)
-        sort = self.code.function("sort_level")
         buckets = 0 if self.past or self._stale else self._bucket_count
-        sort(
+        sort = partial(
+            self.code.function("sort_level"),
             self.keys,
             self.parents,
             self.first,
@@ -279,6 +283,10 @@ class Shard:
             buckets,
             self.scratch,
         )
+        if self.size > LONG:
+            BackgroundCall(sort).wait(self.code.poll)
+        else:
+            sort()
 
     def mark_table_for_full_rebuild(self) -> None:
         """Allow successors to equal any stored state again; :meth:`try_grow` rebuilds the table."""
@@ -348,9 +356,9 @@ class Shard:
         for keys, _, first, end in self.read_chunks(
             self.base + done, self.base + self.resident_count
         ):
-            self._rehash(
-                keys, self.table, first, end, done - first, self._bucket_count, self.scratch
-            )
+            for at in range(first, end, LONG):
+                span = at, min(end, at + LONG), done - first
+                self._rehash(keys, self.table, *span, self._bucket_count, self.scratch)
             done += end - first
         self._write_capacity_to_meta()
 

@@ -351,6 +351,8 @@ class TlaSearch(LevelSearch[StoredStates]):
         self._update_statistics()
         result.cut = bool(kernel.words[at.CUT])
         kernel.publish_order_dependent_lines()
+        if self.is_abandoned:
+            return
         if stop is None or (
             isinstance(stop, LimitReached) and stop.why not in (StopReason.MEMORY, StopReason.DISK)
         ):
@@ -391,7 +393,7 @@ class TlaSearch(LevelSearch[StoredStates]):
 
     def finish(self) -> None:
         super().finish()
-        if self.marks is None and not self.shard.base:
+        if self.marks is None and not (self.shard.base or self.is_abandoned):
             self.result.expanded = LazyStates(self.stored)
             if self.kernel.formulas.group and not self.stored.packed:
                 self.result.confirm_symmetry = self._verdict_holds_without_symmetry

@@ -96,6 +96,8 @@ class FairCycleProductSearch(ABC):
         if nodes > WORTH_OPTIMISING:
             self._compiled_cycle_finder.switch_to_best_tier()
         finder, self._finder = self._finder, None
+        if finder is not None and not finder.is_usable:
+            finder = None
         if finder is None or len(finder.order) < nodes or len(finder.edges) < 2 * arcs + 2:
             del finder
             finder = FairCycleFinder(self._compiled_cycle_finder, SPARE * nodes, SPARE * arcs, poll)

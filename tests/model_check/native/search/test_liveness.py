@@ -20,6 +20,7 @@ from ballotproof.model_check.explore.search import Limits, RuntimeErrorFound, Se
 from ballotproof.model_check.native.lower.adaptive_bounds import Bounds
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.model_check.native.program import liveness
+from ballotproof.model_check.native.search import fair_cycles
 from ballotproof.model_check.native.search.bound_estimation import estimate_bounds
 from ballotproof.model_check.native.search.liveness import NativeCycleSearch
 from ballotproof.spec.lang import (
@@ -171,6 +172,15 @@ def test_shipped_models_by_machine_code():
     ]
     plain = [model for model in models if Environment(model).is_plain]
     assert sum(bool(agree(model, CHECKED, 10_000)) for model in plain) > 5
+
+
+def test_a_large_graph_is_searched_on_another_thread(monkeypatch):
+    fairness = [weakly_fair("enter", "ask", each="a")]
+    model = assorted.model(assorted.Queue, {assorted.Node: 2}, fairness=fairness)
+    found = agree(model)
+    monkeypatch.setattr(fair_cycles, "LONG", 0)
+    assert found[0]
+    assert agree(model) == found
 
 
 def test_the_default_engine_does_not_list_the_states_again(monkeypatch):
