@@ -13,7 +13,7 @@ from .verdict import (
     ExitCode,
     FailsWithOtherConstantsError,
     FalseAssumptionError,
-    ImportTimeoutError,
+    TimeLimitError,
 )
 
 __all__ = ["error_message_and_exit_code"]
@@ -30,7 +30,7 @@ def error_message_and_exit_code(error: BallotproofError) -> tuple[str, ExitCode]
             return f"error: {error}", ExitCode.ASSUMPTION
         case FailsWithOtherConstantsError():
             return f"error: {error}", ExitCode.SAFETY
-        case ImportTimeoutError():
+        case TimeLimitError():
             return f"unknown: {error}", ExitCode.INCONCLUSIVE
         case UsageError() | Unsupported():
             return f"error: {error}", ExitCode.USAGE

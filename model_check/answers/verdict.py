@@ -37,6 +37,7 @@ __all__ = [
     "FalseAssumptionError",
     "Holds",
     "ImportTimeoutError",
+    "TimeLimitError",
     "Unknown",
     "Verdict",
     "Violated",
@@ -93,7 +94,11 @@ class FailsWithOtherConstantsError(UsageError):
     """A TLA+ module fails with other constants, so that it has no proof for every size."""
 
 
-class ImportTimeoutError(UsageError):
+class TimeLimitError(UsageError):
+    """The time limit was reached before there was anything to report."""
+
+
+class ImportTimeoutError(TimeLimitError):
     """The time limit was reached before a TLA+ module was imported and the import validated."""
 
     def __init__(self, module: str) -> None:

@@ -256,7 +256,8 @@ def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colourise
     fragments = ["  quantifiers"]
     for a in attempts:
         if a.made is None:
-            rows.append([a.found.identity, *[""] * (len(head) - 2), "error"])
+            word = "open" if a.code is ExitCode.INCONCLUSIVE else "error"
+            rows.append([a.found.identity, *[""] * (len(head) - 2), word])
             fragments.append("")
             continue
         results = a.made.results.values()

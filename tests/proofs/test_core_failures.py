@@ -5,15 +5,17 @@ import re
 from dataclasses import replace
 
 import pytest
+from click.testing import CliRunner
 
 from ballotproof.impl.paxos import single_decree
 from ballotproof.impl.raft import elections, reads, replication, sessions, step, turn
 from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.runs.options import Options
-from ballotproof.model_check.runs.proving import core_search, proofs
+from ballotproof.model_check.runs.proving import core_search, proofs, prove
 from ballotproof.model_check.runs.proving.core_failures import find_handler, format_core_run
 from ballotproof.model_check.runs.proving.proof_report import format_proof_report
 from ballotproof.model_check.runs.proving.proofs import ProofRun
@@ -111,6 +113,13 @@ def test_a_failed_contract_test_has_a_run_too(monkeypatch):
     found = replace(found, proof=replace(found.proof, contract_tests=[broken]))
     with pytest.raises(SpecError, match=r"(?s)`broken`.*a run of the code.*not Known"):
         ProofRun(Options(jobs=1, cache=False)).prove(found)
+
+
+def test_after_the_time_limit_a_core_is_not_read(monkeypatch):
+    monkeypatch.setattr(prove, "generate_obligations", None)
+    result = CliRunner().invoke(main, ["prove", "impl.raft", "--time", "0.000001"])
+    assert result.exit_code == ExitCode.INCONCLUSIVE
+    assert "unknown: stopped at the time limit before the proof `turn` was read" in result.output
 
 
 def answer_for_turn(old, new, monkeypatch, folder):

@@ -18,7 +18,7 @@ from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import contracts_of
 from ...answers.progress import Progress
-from ...answers.verdict import ExitCode
+from ...answers.verdict import ExitCode, TimeLimitError
 from ...discovery.discover import FoundProof
 from ...explore.system import UnusedCodeWarning
 from ...induction.bounded.smallest_cti import find_smallest_cti
@@ -134,7 +134,8 @@ class ProofRun:
                 raise
             result = self._explain_error(error, search, settings)
         broken = result.witnesses.broken
-        if failing := [r.name for r in result.unproved] or (broken and broken.claims):
+        failing = [r.name for r in result.unproved] or (broken and broken.claims)
+        if failing and self.deadline.left_s != 0:
             with self.progress.during("looking for a run of the code"):
                 search.search(failing)
         return replace(result, run=search.run)
@@ -228,6 +229,9 @@ class ProofRun:
                     attempt=attempt,
                 )
         except TimeoutError:
+            if attempt.conditions is None and is_shipped_core(proof):  # listing them takes seconds
+                message = f"stopped at the time limit before the proof `{proof.name}` was read"
+                raise TimeLimitError(f"{message}; raise --time") from None
             return attempt.interrupted_result(proof, options.cells, time.monotonic() - start_s)
         if options.selected_properties and (failing := _find_failing_lemmas(result)):
             # An invariant that was not selected is only a lemma: try again without it.
