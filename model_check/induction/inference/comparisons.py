@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import permutations, product
 
 from ...ir import sorts as s
@@ -13,7 +14,7 @@ from .predicates import Predicate, Stage
 from .terms import Term
 from .whole_values import WholeValues, compare_values, is_ordered, is_prefix, parts_of_value
 
-__all__ = ["comparison_predicates"]
+__all__ = ["at_current_value", "comparison_predicates", "is_one_place"]
 
 ORDERS = {">": "above", ">=": "reaches"}
 
@@ -22,7 +23,9 @@ def comparison_predicates(
     facts: Sequence[Predicate], protocol: GeneralisedProtocol
 ) -> list[Predicate]:
     """Return the comparisons of the places that some facts name."""
-    places = [p for p in facts if _is_one_place(p)]
+    places = [p for p in facts if is_one_place(p)]
+    if (clocks := protocol.clocks) is not None and clocks.kind not in protocol.stored_ints:
+        places = [p for p in places if p.sorts[-1] != clocks.kind]  # see :mod:`.clocks`
     ordered = [p for p in places if protocol.is_ordered(p.sorts[-1])]
     logs = [p for p in places if p not in ordered and isinstance(p.sorts[-1], WholeValues)]
     made = [_compare_with_argument(p, op) for p in ordered for op in ORDERS]
@@ -36,7 +39,7 @@ def comparison_predicates(
     ]
 
 
-def _is_one_place(p: Predicate) -> bool:
+def is_one_place(p: Predicate) -> bool:
     """Return whether a fact says that one place, if it exists, has some value."""
     *guards, last = p.clauses
     read = set(last.subterms())
@@ -49,6 +52,27 @@ def _is_one_place(p: Predicate) -> bool:
                 return False
 
     return last.kind == "is" and all(x.kind == "if" and says_that_it_exists(x) for x in guards)
+
+
+def at_current_value(message: Predicate, place: Predicate) -> Iterator[Predicate]:
+    """Yield "this message is of its recipient's current round", for a counter of the recipient."""
+    is_envelope = message.needs_recipient and message.stage is Stage.BASIC
+    if is_envelope and message.recipients == {1} and place.sorts == message.sorts[1:]:
+        sender, to, number = map(t.argument, range(3))
+        if len(place.clauses) == 1:
+            own = place.clauses[0].parts[0].apply([to])
+            clauses = tuple(
+                t.test(t.compare(x.parts[0], "==", own)) if x.parts[1:] == (number,) else x
+                for x in message.clauses
+            )
+            yield replace(
+                message,
+                sorts=message.sorts[:2],
+                formula=message.formula.apply([sender, to, own]),
+                word=f"current_{message.word}",
+                cost=2,
+                clauses=clauses,
+            )
 
 
 def _compare_with_argument(p: Predicate, op: str) -> Predicate:

@@ -9,6 +9,7 @@ values that are kept whole (:mod:`.whole_values`).
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import count
@@ -22,11 +23,12 @@ from .generalisation import GeneralisedProtocol
 from .int_kinds import ELEMENT, INDEX, IntKind, Shape
 from .predicates import VARIABLE_SORTS, Predicate, Role, Stage, snake_case
 from .terms import Term
-from .whole_values import VariableSort, parts_of_value
+from .whole_values import VariableSort, component_sorts, parts_of_value
 
 __all__ = ["FieldPredicates"]
 
 MAX_ARITY = 5
+MANY_CLASSES = 4
 MAX_VIEWS = 96
 """The most views of one record; those that say least are kept."""
 
@@ -48,6 +50,8 @@ class _View(NamedTuple):
     """The classes that it selects from unions."""
     is_wide: bool = False
     """Whether the value has so many parts that a premise must leave some out."""
+    is_partial: bool = False
+    """Whether it mentions only a part of a record that identifies something."""
 
     def then(self, other: _View) -> _View:
         return _View(
@@ -58,6 +62,7 @@ class _View(NamedTuple):
             self.hidden + other.hidden,
             None if self.clauses else other.formula,
             self.classes + other.classes,
+            is_partial=self.is_partial or other.is_partial,
         )
 
 
@@ -70,7 +75,8 @@ def _test(condition: Term, value: Term | None = None, *words: str) -> _View:
 
 def _is_instance(value: Term, kind: s.Sort) -> _View:
     test = _test(t.call("isinstance", value, t.name(kind)), None, "", snake_case(str(kind)))
-    return test._replace(classes=(str(kind),))
+    is_role = isinstance(kind, s.ElementSort)
+    return test._replace(words=()) if is_role else test._replace(classes=(str(kind),))
 
 
 def _loop(target: Term, domain: Term) -> _View:
@@ -94,6 +100,7 @@ class FieldPredicates:
         self._counts_from_one = any(
             _is_one_based(e) for a in spec.actions for e in walk.subexpressions(a.body)
         )
+        self._identifiers = _find_identifiers(spec) - protocol.wholes.keys()
         self._sorts: list[VariableSort] = []
         self._recipients: set[Term] = set()
         self._keys: set[Term] = set()
@@ -153,7 +160,7 @@ class FieldPredicates:
             re.sub(r"\W", "_", "_".join(filter(None, words))),
             cost,
             clauses=tuple(x.substitute(numbers) for x in view.clauses),
-            stage=Stage.DERIVED if view.hidden else Stage.BASIC,
+            stage=Stage.ALL if view.is_partial else Stage(min(view.hidden, Stage.DERIVED)),
             role=role,
             is_constant=is_constant,
             subject=subject,
@@ -243,11 +250,14 @@ class FieldPredicates:
                     for x in self._views(u, sort, shape)[1:]
                 ]
             case s.UnionSort():
-                for kind in sort.records:
+                for kind in map(s.untag, sort.records):
                     made += map(_is_instance(place, kind).then, self._views(place, kind, shape))
             case s.RecordSort() | s.TupleSort():
                 parts = self._parts_of(parts_of_value(place, sort), sort, shape)
-                return [_construct(x, sort) for x in self._product(parts)]
+                views = [_construct(x, sort) for x in self._product(parts)]
+                if sort in self._identifiers:
+                    views = [x._replace(is_partial=bool(x.said and x.hidden)) for x in views]
+                return views
             case s.SetSort() | s.BagSort():
                 made = list(self._views_of_members(place, sort.of, shape.part(ELEMENT)))
                 made += self._negate_views(place, [x for x in made if x.formula])
@@ -275,7 +285,7 @@ class FieldPredicates:
         return [*made, size._replace(built=None, words=("length",))]
 
     def _views_of_members(self, place: Term, of: s.Sort, shape: Shape) -> Iterator[_View]:
-        for kind in s.record_alternatives(of) or [of]:
+        for kind in map(s.untag, s.record_alternatives(of) or [of]):
             m = self._variable("m")
             each = _loop(m, place)
             if isinstance(of, s.UnionSort):
@@ -289,7 +299,10 @@ class FieldPredicates:
                     self._variable("m" if s.record_alternatives(x) else "x") for x in kind.items
                 ]
                 each, parts = _loop(t.tuple_of(names), place), self._parts_of(names, kind, shape)
-                views = [_construct(x, kind) for x in self._views_of_items(parts)]
+                items = self._views_of_items(parts) if kind not in self._protocol.routes else []
+                for route in self._protocol.routes.get(kind, ()):
+                    items += self._views_of_route(parts, route)
+                views = [_construct(x, kind) for x in items]
             else:
                 views = self._views(m, kind, shape)
             is_wide = all(x.hidden for x in views) or any(x.said > 4 for x in views)
@@ -307,6 +320,20 @@ class FieldPredicates:
         return [
             x._replace(hidden=0).then(y._replace(formula=None))
             for y in contents
+            for x in self._product(ends)
+            if x.said + y.said <= MAX_ARITY
+        ]
+
+    def _views_of_route(self, parts: Sequence[_Part], route: Sequence[s.Sort]) -> list[_View]:
+        """Return the views of the envelopes with one class of messages between two roles."""
+        tests, narrowed = _View(built=()), list[_Part]()
+        for (place, sort, shape), kind in zip(parts, map(s.untag, route), strict=True):
+            tests = tests.then(_is_instance(place, kind)) if sort != kind else tests
+            narrowed.append((place, kind, shape))
+        *ends, message = narrowed
+        return [
+            tests.then(x._replace(hidden=0)).then(y._replace(formula=None))
+            for y in self._views(*message)
             for x in self._product(ends)
             if x.said + y.said <= MAX_ARITY
         ]
@@ -368,6 +395,16 @@ def _entry_of_dict_by_elements(
             return (key, value) if not key.ordered or key in protocol.node_sorts else None
         case _:
             return None
+
+
+def _find_identifiers(spec: n.Spec) -> set[s.Sort]:
+    """Return the records that many classes of messages carry, such as the name of a transaction."""
+    unions = {x for f in spec.fields for x in component_sorts(f.sort) if isinstance(x, s.UnionSort)}
+    found: set[s.Sort] = set()
+    for union in unions:
+        uses = Counter(x for kind in union.records for x in {part for _, part in kind.fields})
+        found |= {x for x, k in uses.items() if isinstance(x, s.RecordSort) and k >= MANY_CLASSES}
+    return found
 
 
 def _is_one_based(e: n.Expr) -> bool:

@@ -1,6 +1,7 @@
 """Rewrite a protocol so that a small instance shows what large ones do.
 
 * Constants and the members of each quorum become fields that no action changes.
+* Durations become small (:mod:`.clocks`).
 * A guard that only keeps a model finite, such as ``term < MAX_TERM``, is dropped.
 * Where a count of nodes is compared with their number, each node gets an unknown weight, and stands
   for that many nodes that act alike. Otherwise "any two nodes are a majority" would be a lemma.
@@ -18,10 +19,12 @@ from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
 from ..obligations.proof_obligations import VerificationConditions
+from .clocks import find_clocks
 from .compile_subclasses import protocol_types_by_name
 from .expansion import conjuncts, expanded_expressions
 from .int_kinds import IntKinds, is_count
 from .recipients import Part, find_recipients
+from .routes import find_routes
 from .whole_values import (
     VariableSort,
     component_sorts,
@@ -56,9 +59,9 @@ def total_weight_field(sort: s.ElementSort) -> n.Field:
 class GeneralisedProtocol:
     """The rewritten ``spec`` of a proof. ``parameters`` are its new fields, apart from weights.
 
-    ``is_exact`` says that each of its behaviours is one of the protocol. ``unchanging`` has the
-    sorts of the constants, and of the fields that only ``init`` writes. ``node_sorts`` are
-    those that a quorum counts, or that only break the ties between ballots.
+    ``is_exact`` says that each of its behaviours is one of the protocol, up to durations.
+    ``unchanging`` has the sorts of the constants, and of the fields that only ``init`` writes.
+    ``node_sorts`` are those that a quorum counts, or that only break the ties between ballots.
     """
 
     def __init__(self, conditions: VerificationConditions, *, exact: bool, whole: bool) -> None:
@@ -68,9 +71,13 @@ class GeneralisedProtocol:
         protocol = conditions.proof.protocol
         classes = {**protocol_types_by_name(protocol), "": protocol}
         self.wholes = find_whole_values(spec, classes) if whole else {}
-        self.recipients = find_recipients(spec)
+        self.routes = find_routes(protocol, spec)
+        self.recipients = find_recipients(spec) | {(envelope, 1) for envelope in self.routes}
         self.kinds = IntKinds(spec, self.wholes)
         self.stored_ints = self.kinds.stored_apart
+        self.clocks = find_clocks(protocol, spec, self.kinds)
+        if self.clocks is not None and self.clocks.kind not in self.kinds.stored_in("sent", spec):
+            self.stored_ints = [x for x in self.stored_ints if x != self.clocks.kind]
         bodies = [*(a.body for a in spec.actions), *(p.body for p in claims)]
         counts = [e for body in bodies for e in walk.subexpressions(body) if is_count(e)]
         pairs = [(e, sort) for e in counts if (sort := self.kinds.counted_sort(e))]
@@ -117,8 +124,12 @@ class GeneralisedProtocol:
 
     def rewrite(self, e: n.Expr) -> n.Expr:
         """Rewrite an expression that ``kinds`` has seen."""
+        e = self._generalise(e)
+        return e if self.clocks is None else self.clocks.shorten(e)
+
+    def _generalise(self, e: n.Expr) -> n.Expr:
         counted = self.kinds.counted_sort(e)
-        e = walk.map_children(self.rewrite, e)
+        e = walk.map_children(self._generalise, e)
         if counted is not None and counted in self.weighted:
             return _weigh(e, counted, self.recipients) or e
         if isinstance(e, n.Lt | n.Le):

@@ -132,6 +132,7 @@ class EncodedInstance:
             kinds,
             self.ints_of,
             self.bounds.lengths,
+            self.protocol.routes,
         )
         for whole in filter(is_ordered, self.protocol.wholes.values()):
             assert not isinstance(whole.of, s.SeqSort)
@@ -165,6 +166,8 @@ class EncodedInstance:
         """Return the ints of a kind. A stored one can be below the kind's range, so that a proof
         that rests on the lower bound has to state it."""
         high = sort.high + (self.bounds.lengths if sort.is_index else self.bounds.more_integers)
+        if (clocks := self.protocol.clocks) is not None and sort == clocks.kind:
+            high = clocks.horizon + self.bounds.more_integers
         if sort.counted is not None:
             weight = MAX_WEIGHT if sort.counted in self.protocol.weighted else 1
             high = max(high, weight * self.codec.sort_size(sort.counted))

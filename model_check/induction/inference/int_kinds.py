@@ -103,6 +103,12 @@ class IntKinds:
         apart = {self.kind_of(shape) for sort, shape in stored_parts(wholes) if sort == s.INT}
         self.stored_apart = [x for x in self.stored if x in apart]
 
+    def stored_in(self, name: str, spec: n.Spec) -> set[IntKind]:
+        """Return the kinds that occur in a field."""
+        sorts = (f.sort for f in spec.fields if f.name == name)
+        parts = (x for sort in sorts for x in self._parts_within(sort, self.of_field(name), ()))
+        return {self.kind_of(shape) for sort, shape in parts if sort == s.INT}
+
     def of_whole(self, sort: s.Sort) -> Shape:
         """Return the shape of the values of a sort that is kept whole."""
         return self._declared[sort]

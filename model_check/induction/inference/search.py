@@ -145,7 +145,8 @@ class LemmaSearch:
         protocol = self.vocabulary.protocol
         has_quorums = bool(protocol.subsets or protocol.weighted)
         self._languages = TIERS if has_quorums == other_order else QUORUM_TIERS
-        if has_quorums and not other_order and hasattr(conditions.proof.of, "node_class"):
+        is_cluster = hasattr(conditions.proof.of, "node_class")
+        if has_quorums and not other_order and is_cluster and protocol.clocks is None:
             self._languages = CLUSTER_TIERS
         self._tiers: list[list[SeparatingLemmaFinder]] = []
         self._local: set[Claim] = set()

@@ -22,6 +22,7 @@ from ...backends.codec import Codec, Value
 from ...ir import sorts as s
 from .factored_values import Entry, FactoredAlgebra
 from .int_kinds import ELEMENT, IntKind, IntKinds, Shape
+from .routes import Routes
 from .whole_values import component_sorts
 
 __all__ = ["StateUpdate", "StateVariable", "StateVariableFactory"]
@@ -78,9 +79,14 @@ class StateVariableFactory:
         kinds: IntKinds,
         ints: Callable[[IntKind], range],
         lengths: int,
+        routes: Routes,
     ) -> None:
         self.algebra, self.circuit, self.codec = algebra, algebra.circuit, codec
         self.kinds, self.ints, self.lengths = kinds, ints, lengths
+        self._routes = {
+            envelope: {tuple(codec.tags[x] for x in route) for route in each}
+            for envelope, each in routes.items()
+        }
         self.inputs: list[int] = []
         self.clauses: list[list[Literal]] = []
         self.slots: dict[Value, tuple[int, int]] = {}
@@ -311,13 +317,18 @@ class StateVariableFactory:
 
         return StateVariable({v: x.value for v, x in counts.items()}, overwrite)
 
+    def _is_read(self, sort: s.Sort, value: Value) -> bool:
+        """Return False for an envelope that its recipient does not accept."""
+        return sort not in self._routes or tuple(x[0] for x in value) in self._routes[sort]
+
     def _set_of(self, sort: s.Sort, shape: Shape, many: int) -> StateVariable:
         circuit, algebra = self.circuit, self.algebra
         present: Cases = {}
         slots: dict[s.Sort, dict[Value, StateVariable]] = {}
         for kind in s.record_alternatives(sort) or [sort]:
             if not self.is_wide(kind):
-                present |= {v: self._new_input() for v in self.all_values(kind, shape)}
+                values = self.all_values(kind, shape)
+                present |= {v: self._new_input() for v in values if self._is_read(sort, v)}
                 continue
             made = [self.create(kind, shape) for _ in range(many)]
             slots[kind] = own = {algebra.box(kind, x.value): x for x in made}
@@ -331,7 +342,7 @@ class StateVariableFactory:
 
         def overwrite(new: Cases, when: Literal, update: StateUpdate) -> None:
             used = {v: new.get(v, FALSE) for v in present}
-            for v in [v for v in new if v not in present]:
+            for v in [v for v in new if v not in present and (slots or self._is_read(sort, v))]:
                 kind = self.codec.records[v[0]] if isinstance(sort, s.UnionSort) else sort
                 waiting = new[v]
                 for key, slot in slots.get(kind, {}).items():

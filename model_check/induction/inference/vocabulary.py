@@ -23,7 +23,8 @@ from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
 from ..obligations.proof_obligations import VerificationConditions
 from . import terms as t
-from .comparisons import comparison_predicates
+from .clocks import PROMISE
+from .comparisons import at_current_value, comparison_predicates, is_one_place
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .concepts import authors_lemmas, concept_predicates
 from .field_predicates import FieldPredicates
@@ -85,19 +86,28 @@ class PredicateVocabulary:
         lemmas, variables = authors_lemmas(conditions), [*self.sorts, s.INT]
         concepts = concept_predicates(proof, erased, variables)
         mined = MinedPredicates(erased, claims, lemmas, concepts, variables)
+        places = [*filter(is_one_place, fields.facts)]
+        timed = protocol.clocks.make_predicates(places) if protocol.clocks else []
+        envelopes = [p for p in relations if hasattr(proof.of, "node_class")]
         self.quantifier_free = [
             *relations,
+            *timed,
+            *(x for p in envelopes for q in places for x in at_current_value(p, q)),
             *comparisons,
             *stateless_predicates(self.sorts, with_first, protocol.kinds),
         ]
         self.never_true = [*fields.underflows, *violated_initial_conditions(erased, spec)]
         """Each of these is taken to be false in all states, until a sample shows otherwise."""
+        self.never_true += protocol.clocks.make_bounds(places) if protocol.clocks else ()
         for x, limit in protocol.size_limits.items():
             if most := closed_term(limit):
                 too_many = t.compare(t.call("len", t.field(x.name)), ">", most)
                 self.never_true.append(Predicate((), too_many, f"too_many_{x.name}"))
         ghosts = {f.name for f in spec.fields} - hints_of(proof.of).keys()
-        quorums = QuorumPredicates(protocol, [*fields.facts, *comparisons], ghosts)
+        promises = [p for p in timed if p.subject == PROMISE]
+        quorums = QuorumPredicates(
+            protocol, [*fields.facts, *comparisons, *promises], ghosts | {PROMISE}
+        )
         self.quorum_tests = [*mined.tests, *quorums.tests]
         changing = [p for p in relations if not p.is_constant]
         constant = [p for p in relations if p.is_constant]

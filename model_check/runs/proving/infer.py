@@ -236,6 +236,7 @@ class _InferenceRun:
             if (
                 violation := replay_violation(self.find_violation_in_smaller_instance(found))
                 or replay_violation(found)
+                or self.refuter.violation_in_models
             ) is None:
                 return self.build_incomplete_result(explain_failed_replay(found))
             if self.is_imported_from_tla and found.instance.subsets:
@@ -491,6 +492,8 @@ class _InferenceRun:
                 return self.build_refuted_result(broken)
             if not result.unproved and not broken:
                 break
+            if search.vocabulary.protocol.clocks and (real := self.refuter.violation_in_models):
+                return self.build_refuted_result(real)  # no instance has the real durations
             is_refuted = self.add_instances_until_lemmas_fail(search, result)
             if not is_refuted and not search.is_refuted_by_harder_queries():
                 reason = "the lemmas are inductive on all instances that were tried"

@@ -66,7 +66,7 @@ class Refuter:
         for model in sorted(models, key=lambda m: m.slow) if self._goals else ():
             seconds = self._begin_phase(f"checking the model `{model.name}`")
             model = replace(model, properties=self._goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
-            verdict = check(model, limits=Limits(states=states, seconds=seconds))
+            verdict = check(model, limits=Limits(states=states, seconds=seconds), reduces=True)
             if violation := _violation_of(verdict, model):
                 return violation
             if (states := states - verdict.evidence.states) <= 0:

@@ -1,6 +1,7 @@
 """Inference with concepts that it derives, that an author gives, or that a base's proof has."""
 
 import ast
+import inspect
 import os
 import re
 import shutil
@@ -12,6 +13,7 @@ import pytest
 
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.runs.proving import infer
+from ballotproof.spec.nodes import lease
 
 from .test_infer import CASES, answer_of, prove
 
@@ -51,6 +53,42 @@ def test_a_bug_among_pairs_is_refuted(tmp_path):
     text = (CASES / "stamps.py").read_text().replace("op.stamp[0] + 1", "op.stamp[0]")
     (tmp_path / "same_counter.py").write_text(text)
     assert prove(tmp_path / "same_counter.py").exit_code == 12
+
+
+# ---------------------------------------------------------------------------------- node code
+def test_lemmas_name_the_roles_between_which_a_message_travels():
+    run = prove(CASES / "two_roles.py", "--details")
+    assert run.exit_code == 0, run.output
+    assert "Granted" in run.output
+
+
+def test_a_bug_between_roles_is_found_although_the_model_is_too_small(tmp_path):
+    text = (CASES / "two_roles.py").read_text().replace("Durable[Client | None]", "Client | None")
+    (tmp_path / "forgetful.py").write_text(text.replace("Client: 2", "Client: 1"))
+    assert prove(tmp_path / "forgetful.py").exit_code == 12
+
+
+def copy_of_lease(folder, promise_ms):
+    text = inspect.getsource(lease).replace("from ..lang", "from ballotproof.spec.lang")
+    (folder / "my_lease.py").write_text(text.replace("MS = 1200", f"MS = {promise_ms}"))
+    return folder / "my_lease.py"
+
+
+@pytest.mark.costly
+def test_the_time_left_on_two_clocks_is_compared_with_the_real_drift(tmp_path):
+    run = prove(copy_of_lease(tmp_path, 1100), "--details")
+    assert run.exit_code == 0, run.output
+    assert "110 * (" in run.output
+
+
+@pytest.mark.costly
+def test_a_promise_that_only_the_drift_makes_too_short_is_refuted(tmp_path):
+    """An instance has only the order of the durations, which is right."""
+    assert prove(copy_of_lease(tmp_path, 1040)).exit_code == 12
+
+
+def test_a_promise_that_is_shorter_than_the_lease_is_refuted(tmp_path):
+    assert prove(copy_of_lease(tmp_path, 900)).exit_code == 12
 
 
 # ----------------------------------------------------------------------------- the author's part

@@ -9,6 +9,7 @@ from unittest.mock import patch
 
 import pytest
 
+from ballotproof.model_check.checking.languages import tla_vacuity
 from ballotproof.model_check.native.tla.search import liveness
 
 from ..native.tla.test_native import counting_liveness_searches, outcome, put
@@ -47,7 +48,8 @@ MORE_SEEDS = [pytest.param(seed, marks=pytest.mark.slow) for seed in range(40, 1
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize("seed", [*range(30, 40), *MORE_SEEDS])
-def test_both_engines_find_the_same_properties_violated(seed, tmp_path):
+def test_both_engines_find_the_same_properties_violated(seed, tmp_path, monkeypatch):
+    monkeypatch.setattr(tla_vacuity, "SIZES", ())  # its search for a fair behaviour would count
     path = put(tmp_path, *draw_module(seed))
     slow = outcome(path, "interpret")
     with patch.object(liveness, "FEW_STATES", 0), counting_liveness_searches() as asked:
