@@ -31,7 +31,7 @@ def list_kernels() -> Iterator[tuple[str, Callable[[str], bytes]]]:
     for part in PARTS:
         yield kernel_loader.digest_part(part), partial(kernel_loader.compile_part, part, Tier.BEST)
     programs = (
-        build_store_program(1, 1, 1).program,  # the sizes are parameters
+        *(build_store_program(3, 3, 1, size).program for size in (0, 8, 16)),  # for any state
         assemble_cycle_kernel(),
         Program(decoupled.assemble_kernel(), decoupled.FUNCTIONS),
         Program(bit_parallel.assemble_kernels(), bit_parallel.FUNCTIONS),

@@ -73,4 +73,7 @@ def test_checks_need_no_compiler_and_count_the_same_on_each_processor(folder, cp
     (tmp_path / "M.tla").write_text(COUNTERS)
     (tmp_path / "M.cfg").write_text("SPECIFICATION Spec PROPERTY Moves")
     assert check(tmp_path / "M.tla", "--engine=native") == 3 * 9**3 + 1
+    (tmp_path / "M.cfg").write_text("SPECIFICATION Spec")
+    for bits in ("64", "128"):
+        assert check(tmp_path / "M.tla", "--hash-only", bits) == 3 * 9**3 + 1
     assert check(ROOT / "benchmarks/checking/models/node_classes/lean_paxos.py", "--size=Id=2") > 0

@@ -82,24 +82,40 @@ class Fingerprinter:
         return (made & (1 << self.bits) - 1).to_bytes(self.size, "little")
 
 
-def generate_fingerprint_functions(packing: Packing, mark: int = MARK) -> str:
+def generate_fingerprint_functions(packing: Packing | None, mark: int = MARK) -> str:
     """Return the functions of a program that stores fingerprints. In a record, the fingerprint
     follows the hash and the word after it. The hash is computed from the fingerprint, so that it
-    can be recomputed without the key."""
-    count = count_key_half_words(packing)
-    lines = ["def hash_record(q, j, tmp):"]
-    for k in range(packing.words):
-        lines.append(f"    w{2 * k} = ld(q, j + {k}) & {HALF}")
-        if 2 * k + 1 < count:
-            lines.append(f"    w{2 * k + 1} = lshr(ld(q, j + {k}), 32)")
-    for i in range(SUMS):
-        start = i * (1 + count)
-        terms = [f"wmul(ld(tmp, FACTORS + {start + 1 + k}), w{k})" for k in range(count)]
-        lines.append(f"    s{i} = ld(tmp, FACTORS + {start})")
-        lines += [f"    s{i} = s{i} + {term}" for term in terms]
+    can be recomputed without the key. Without a packing, a key has ``KEY_WORDS`` whole words."""
+    sums = _sum_in_loop() if packing is None else _sum_unrolled(packing)
+    lines = ["def hash_record(q, j, tmp):", *sums]
     for i, mask in enumerate(fingerprint_word_masks(mark)):
         whole = f"lshr(s{2 * i}, 32) | wmul(lshr(s{2 * i + 1}, 32), {1 << 32})"
         whole = whole if mask == ALL else f"({whole}) & {mask}"
         lines += [f"    m{i} = {whole}", f"    sto(q, j + HASH + {2 + i}, m{i})"]
     lines += ["    return hash_fingerprint(m0, m1)", f"\nFINGERPRINT_BYTES = {mark}"]
     return "\n".join([*lines, join_kernel_sources("fingerprints")])
+
+
+def _sum_unrolled(packing: Packing) -> Iterator[str]:
+    count = count_key_half_words(packing)
+    for k in range(packing.words):
+        yield f"    w{2 * k} = ld(q, j + {k}) & {HALF}"
+        if 2 * k + 1 < count:
+            yield f"    w{2 * k + 1} = lshr(ld(q, j + {k}), 32)"
+    for i in range(SUMS):
+        start = i * (1 + count)
+        yield f"    s{i} = ld(tmp, FACTORS + {start})"
+        for k in range(count):
+            yield f"    s{i} = s{i} + wmul(ld(tmp, FACTORS + {start + 1 + k}), w{k})"
+
+
+def _sum_in_loop() -> Iterator[str]:
+    for i in range(SUMS):
+        yield f"    f{i} = FACTORS + {i} * (1 + 2 * KEY_WORDS)"
+        yield f"    s{i} = ld(tmp, f{i})"
+    yield "    for k in range(KEY_WORDS):"
+    yield f"        low = ld(q, j + k) & {HALF}"
+    yield "        high = lshr(ld(q, j + k), 32)"
+    for i in range(SUMS):
+        yield f"        s{i} = s{i} + wmul(ld(tmp, f{i} + 2 * k + 1), low)"
+        yield f"        s{i} = s{i} + wmul(ld(tmp, f{i} + 2 * k + 2), high)"

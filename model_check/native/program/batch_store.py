@@ -1,7 +1,7 @@
 """Assemble the program of a state store without a model; see :mod:`..kernels.batch_store`.
 
 The sizes of a state are parameters that are set at load time, so one compiled copy serves all
-models. Only the hash function for fingerprints is generated for each size.
+models. Each size of fingerprints has another.
 """
 
 from __future__ import annotations
@@ -129,7 +129,6 @@ def build_store_program(
         return scratch - words
 
     hashed = fingerprint_bytes > 0 and packing.size > min(fingerprint_bytes, fingerprints.LEAST)
-    factors = allocate(fingerprints.count_hash_multipliers(key_packing)) if hashed else None
     record = row_words + (4 if hashed else 2)
     stride = fingerprint_bytes if hashed else packing.size
     parameters = {
@@ -144,7 +143,6 @@ def build_store_program(
     }
     constants = {
         "FULL_COLUMN": parameters.pop("FULL_COLUMN"),
-        "FACTORS": factors or 0,
         "HASHES": allocate(LOOKAHEAD),
         "NUMBERS": allocate(LOOKAHEAD),
         "KEY": allocate(row_words),
@@ -166,10 +164,12 @@ def build_store_program(
         **_select_kernel_functions("compression", *READING_BLOCKS),
         **read_kernel_sources("batch_store"),
     }
+    factors = None
     if hashed:
+        factors = parameters["FACTORS"] = allocate(fingerprints.count_hash_multipliers(key_packing))
         for name in ONLY_FOR_KEYS:
             del functions[name]
-        storage = fingerprints.generate_fingerprint_functions(key_packing, fingerprint_bytes)
+        storage = fingerprints.generate_fingerprint_functions(None, fingerprint_bytes)
     else:
         storage = join_kernel_sources("full_keys")
         functions |= _select_kernel_functions("compression", *COMPRESSING)
