@@ -178,11 +178,11 @@ def test_random_specifications_agree() -> None:
     assert refused == []
 
 
-REFUSED = (1013, 1014, 1030, 1031, 1042, 1077, 1080, 1084, 1140, 1142, 1152, 1167, 1176, 1180, 1188)
+REFUSED = (1077, 1084, 1140, 1142, 1152)
 """The seeds that the native engine refuses under the line limit of the next test."""
 
 
-@pytest.mark.nightly_cases("1075")
+@pytest.mark.nightly_cases("1075", "1150", "1175")
 @pytest.mark.slow
 @pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
