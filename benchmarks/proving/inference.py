@@ -5,7 +5,8 @@ its CPU time. The group ``suite`` has the protocols of the literature, ``own`` h
 nothing but their main property, ``variants`` start from the proofs of their bases, ``forms`` need a
 first-order form or TLA+, and ``broken`` has the shipped safety bugs, of which none may be proved.
 ``python -m benchmarks inference --repeats 1 --write`` runs these and records their summaries.
-``fresh`` and ``second`` have protocols in the styles of new users; only the first was tuned on.
+``fresh``, ``second`` and ``nodes`` have protocols in the styles of new users. Inference was tuned
+on the first, and of the last on corfu, presumed_abort, lock_lease, timed_election and cache_leases.
 """
 
 from __future__ import annotations
@@ -71,6 +72,7 @@ GROUPS = {
     "forms": Group("small protocols with counts, extrema, loops, constants or TLA+", "all", 60),
     "fresh": Group("protocols written as a new user would", "14", 120),
     "second": Group("further protocols written as a new user would", "15", 120),
+    "nodes": Group("node classes written as a new user would", "", 120),
     "broken": Group("safety bugs of `broken`", "", 5),
 }
 
@@ -124,6 +126,8 @@ def targets(folder: Path) -> Iterator[tuple[str, str, str]]:
         yield "fresh", f"fresh.{file.stem}", str(file)
     for file in sorted((HERE / "inference_fresh" / "second_draw").glob("[a-z]*.py")):
         yield "second", f"second.{file.stem}", str(file)
+    for file in sorted((HERE / "inference_fresh" / "node_classes").glob("[a-z]*.py")):
+        yield "nodes", f"nodes.{file.stem}", str(file)
     for module, goal in OWN.items():
         file = write_without_lemmas(module, goal, folder)
         last = [x for x in ast.parse(file.read_text()).body if isinstance(x, ast.ClassDef)][-1]

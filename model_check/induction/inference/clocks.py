@@ -70,6 +70,10 @@ class Clocks:
             return n.Literal(SHORTEST + self._durations.index(e.value), s.INT)
         return walk.map_children(lambda x: x if _is_factor(x, e) else self.shorten(x), e)
 
+    def describe(self) -> list[str]:
+        """Say what stands for each duration."""
+        return [f"{SHORTEST + i} for {x} ms" for i, x in enumerate(self._durations)]
+
     def make_predicates(self, places: Sequence[Predicate]) -> list[Predicate]:
         """Return the predicates about deadlines. Each of ``places`` names one part of a node."""
         deadlines = list(self._list_deadlines(places))
@@ -105,7 +109,9 @@ class Clocks:
         guards = [x.apply([SECOND]) for x in lease.clauses]
         formula = t.exists([*guards, *promise.clauses, t.test(t.compare(long, ">=", short))])
         word = f"{promise.word}_outlasts_{lease.word}"
-        return Predicate((promise.nodes, lease.nodes), formula, word, role=Role.CONCLUSION)
+        sorts = promise.nodes, lease.nodes
+        # Only drift, which an instance lacks, would refute a lemma that assumes it.
+        return Predicate(sorts, formula, word, role=Role.CONCLUSION, is_never_premise=True)
 
 
 def find_clocks(cluster: type[Any], spec: n.Spec, kinds: IntKinds) -> Clocks | None:
@@ -117,7 +123,12 @@ def find_clocks(cluster: type[Any], spec: n.Spec, kinds: IntKinds) -> Clocks | N
 
 def _durations_in(root: n.Expr) -> Iterator[int]:
     """Yield the large literals that are not factors."""
-    if isinstance(root, n.Literal) and root.sort == s.INT and (root.value or 0) > MAX_OFFSET:
+    if (
+        isinstance(root, n.Literal)
+        and root.sort == s.INT
+        and root.value
+        and root.value > MAX_OFFSET
+    ):
         yield root.value
     for x in walk.children(root):
         if not _is_factor(x, root):

@@ -21,7 +21,7 @@ from ...explore.shorten_counterexample import shorten
 from ...frontend.read import read
 from ...ir import nodes as n
 from ...ir import sorts as s
-from ...ir.walk import may_raise_error, subexpressions
+from ...ir.walk import map_spec_expressions, may_raise_error, subexpressions
 from ..bounded.finite_instance import adapt_model_to_proof
 from ..vacuity_witnesses import InvariantViolation
 from .consecution import Counterexample
@@ -201,7 +201,11 @@ def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
     instance = cti.instance
     loose = instance.protocol.dropped_bounds
     model = replace(build_model_with_concrete_constants(instance, cti.before, loose), assume=False)
-    system = Interpreter(instance.conditions.spec, replace(model, restarts=0))
+    spec = instance.conditions.spec
+    if (clocks := instance.protocol.clocks) is not None:
+        spec = map_spec_expressions(clocks.shorten, spec)
+        model = replace(model, name=", ".join([model.name, *clocks.describe()]))
+    system = Interpreter(spec, replace(model, restarts=0))
     state = cti.after if cti.is_initial else cti.before
     fields = tuple(instance.decode_field(f, state) for f in instance.conditions.spec.fields)
     path = Path(system.cells.fields_to_cells(fields))

@@ -64,6 +64,8 @@ class Predicate:
     is_constant: bool = False
     is_comparison: bool = False
     """Whether it compares a part of the state with its last argument."""
+    is_never_premise: bool = False
+    """Whether a lemma of any language may only conclude it."""
     subject: str = ""
     """The class of messages that it is about, or else the field, as ``Class.field`` in a record."""
     recipients: frozenset[int] = frozenset()

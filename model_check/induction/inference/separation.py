@@ -69,6 +69,7 @@ class _TemplateTruthTable:
         self.mentions, self.binders = [0] * len(sorts), [0] * len(sorts)
         self.roles, owned = dict.fromkeys(Role, 0), [0] * len(sorts)
         owners = cache(lambda p: p.owners)
+        self.never_premises = sum(p.is_never_premise << i for i, (p, _) in enumerate(self.atoms))
         for i, (p, xs) in enumerate(self.atoms):
             self.roles[p.role] |= 1 << i
             for k, x in enumerate(xs):
@@ -89,6 +90,7 @@ class _TemplateTruthTable:
         The greatest int of each kind, each whole value, and each variable of a local lemma, must
         be in a true fact."""
         bits, roles, conclusions = int.from_bytes(row, "little"), self.roles, 0
+        unused |= self.never_premises & bits
         if language.is_horn:
             unused |= roles[Role.CONCLUSION] & bits | roles[Role.PREMISE] & ~bits
             conclusions = (roles[Role.CONCLUSION] | roles[Role.FACT]) & ~bits

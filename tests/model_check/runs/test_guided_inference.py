@@ -82,6 +82,16 @@ def test_the_time_left_on_two_clocks_is_compared_with_the_real_drift(tmp_path):
 
 
 @pytest.mark.costly
+def test_a_counterexample_to_induction_says_what_stands_for_each_duration(tmp_path, monkeypatch):
+    monkeypatch.setattr(LemmaSearch, "_open_tier", lambda _: False)
+    monkeypatch.setattr(infer._InferenceRun, "other_searches", lambda *_: iter(()))
+    monkeypatch.setattr(infer._InferenceRun, "add_instances_until_lemmas_fail", lambda *_, **k: k)
+    monkeypatch.setattr(infer.Refuter, "violation_in_models", None)
+    monkeypatch.setattr(infer, "LAST_TURNS", 0)
+    assert "2 for 1000 ms, 3 for 1200 ms`" in prove(copy_of_lease(tmp_path, 1200)).output
+
+
+@pytest.mark.costly
 def test_a_promise_that_only_the_drift_makes_too_short_is_refuted(tmp_path):
     """An instance has only the order of the durations, which is right."""
     assert prove(copy_of_lease(tmp_path, 1040)).exit_code == 12

@@ -1,0 +1,1 @@
+"""Node classes that a language model wrote from papers, after reading only the manual."""
