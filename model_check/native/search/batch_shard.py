@@ -56,6 +56,8 @@ LEAST_BATCH, MOST_BATCH = 1 << 10, 1 << 13
 RECENT = 1 << 15
 """The newest states are not compressed: most duplicates equal one, and thin levels are among
 them."""
+SHARED_WINDOWS = 4
+"""Several threads expand this many times more decompressed states in a round."""
 VECTOR_BYTES = 64
 """Vector instructions may read this far beyond the last record."""
 
@@ -308,7 +310,10 @@ class BatchShard(BatchStore):
         at, level_end, (start, end) = self.expanded_count, self.first + self.size, self._window
         if at >= self.freezer.count:
             return super()._load_next_batch()
-        buffers = self._decompressed = self._decompressed or self.freezer.allocate_buffers()
+        if self._decompressed is None:  # a round ends with the window, and threads then wait
+            has_threads = self.generator.choose_thread_count(self.size) > 1
+            self._decompressed = self.freezer.allocate_buffers(SHARED_WINDOWS if has_threads else 1)
+        buffers = self._decompressed
         if at < start or end < min(at + self.batch_states, level_end):
             count = self.freezer.decompress_into_buffers(
                 buffers, self.keys, self.parents, at, level_end
@@ -457,7 +462,7 @@ class _ParallelExpansionRound:
         self.most_states = -(-states // self.threads)
         self.most_held = shard.resident_count + ROUND_CANDIDATES
         # Threads wait for each other at the end, which matters less in a longer round.
-        self.deadline_s = shard.clock() + ROUND_S * self.threads
+        self.deadline_s = shard.clock() + ROUND_S * self.threads * min(self.threads, 2)
         self.stopped = False
         self.turn = Condition()
         self.waiting: dict[int, _WaitingBatch] = {}  # by the position of its first state

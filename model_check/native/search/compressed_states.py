@@ -65,17 +65,17 @@ class CompressedStates:
         self._code.function("decompress_states")(parents, self.memory, first, end, *self._thawed)
         return *self._thawed, end - first
 
-    def allocate_buffers(self) -> tuple[Any, Any]:
-        """Return memory for the keys and the parents that are decompressed at once."""
-        memory = self._code.allocate
-        return memory(AT_ONCE * self._size // 8 + 2), memory(AT_ONCE, half=True)
+    def allocate_buffers(self, times: int = 1) -> tuple[Any, Any]:
+        """Return memory for the keys and the parents of ``times`` calls of :meth:`decompress`."""
+        memory, states = self._code.allocate, times * AT_ONCE
+        return memory(states * self._size // 8 + 2), memory(states, half=True)
 
     def decompress_into_buffers(
         self, buffers: tuple[Any, Any], keys: Any, parents: Any, first: int, end: int
     ) -> int:
         """Fill such buffers with states from the compressed state ``first`` on, and return their
         number. The later ones need not be compressed."""
-        code, end = self._code, min(end, first + AT_ONCE)
+        code, end = self._code, min(end, first + len(buffers[1]))
         plain = min(end, self.count)
         code.function("decompress_states")(parents, self.memory, first, plain, *buffers)
         for source, target, size in zip((keys, parents), buffers, (self._size, 4), strict=True):
