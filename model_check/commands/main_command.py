@@ -13,7 +13,6 @@ import click
 
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
-from ..support.background import exit_if_a_call_is_running
 from .envelope import INVOCATION
 
 __all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
@@ -137,7 +136,9 @@ class CommandGroup(click.Group):
             from .common import echo_json  # noqa: PLC0415  # only after an error
 
             echo_json({"exit_code": code})
-        if is_program:
+        if is_program and "ballotproof.model_check.support.background" in sys.modules:
+            from ..support.background import exit_if_a_call_is_running  # noqa: PLC0415  # only after native code
+
             exit_if_a_call_is_running(code)
         sys.exit(code)
 
