@@ -21,7 +21,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol
 from ..answers.variant_comparison import ProofReuseResult
-from ..discovery.discover import PROOFS, shipped_proofs
+from ..discovery.discover import PROOFS, shipped_modules, shipped_proofs
 from ..ir import nodes as n
 from .obligations.proof_obligations import (
     ProofObligation,
@@ -55,7 +55,8 @@ def find_existing_proof(protocol: type[Protocol]) -> Proof | None:
     """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file or
     among the shipped proofs."""
     own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
-    proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped_proofs())]
+    shipped = shipped_proofs(_list_modules_that_may_prove(protocol))
+    proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped)]
     proofs = [p for p in proofs if p.inherits is None]  # others are not inductive by themselves
     if exact := [proof for proof in proofs if proof.of is protocol]:
         return exact[0]
@@ -67,6 +68,15 @@ def find_existing_proof(protocol: type[Protocol]) -> Proof | None:
                 continue  # it adds more than ghost state
             return proof
     return None
+
+
+def _list_modules_that_may_prove(protocol: type[Protocol]) -> Iterator[str]:
+    """Leave out the proofs of cores and of node code unless they may apply: they load slowly."""
+    applies = {
+        "impl": protocol.__module__.startswith(f"{PROOFS}.impl."),
+        "nodes": hasattr(protocol, "node_class"),
+    }
+    return (x for x in shipped_modules(PROOFS) if applies.get(x.partition(".")[0], True))
 
 
 def put_lemma_base_class_first(proof: Proof) -> Proof:
