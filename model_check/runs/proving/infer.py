@@ -378,7 +378,9 @@ class _InferenceRun:
     def infer_and_prove_lemmas(self) -> InferenceResult:
         """Search the generalised protocol, and if that gives no verdict, the exact one."""
         given = self.conditions, self.optional, self.limits, self.report
-        search = LemmaSearch(*given, earlier=self.lemma_cache.read())
+        # A base's lemmas have the argument about quorums, so plain lemmas come first.
+        is_repair = bool(self.start.inherited) and not hasattr(self.start.proof.of, "node_class")
+        search = LemmaSearch(*given, other_order=is_repair, earlier=self.lemma_cache.read())
         if not search.vocabulary.protocol.is_exact:
             if not self.start.proof.instances:
                 self.sample_first_instances(self.exact_search)
