@@ -63,7 +63,7 @@ BESIDE_TLC = {
     "paxos-3": paxos_for_tlc(3),
 }
 DEEPER = [replace(SEARCHED[i], depth=depth) for i, depth in ((1, 19), (2, 29), (7, 23))]
-"""Their levels grow so slowly that some depth takes TLC about five minutes."""
+"""Their levels grow so slowly that some depth takes TLC three to six minutes."""
 TWINS = sorted((Path(__file__).with_name("models") / "twins").glob("[a-z]*.py"))
 TUNING_OF_TWINS = {"paxos": TUNED, "two_phase": RELATIVE_TUNED, "pull_raft": RELATIVE_TUNED}
 RUNS_TO_FILL_CACHE = 2
