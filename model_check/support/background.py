@@ -48,7 +48,7 @@ class BackgroundCall(threading.Thread, Generic[T]):
         return self._finished.is_set()
 
     def wait(self, poll: Callable[[], None] | None = None) -> T:
-        """Return the result, or raise the error. Meanwhile call ``poll``, which may raise."""
+        """Return the result, or raise the error. Until then call ``poll``, which may raise."""
         while not self._finished.wait(POLL_S):
             if poll is not None:
                 poll()
