@@ -12,8 +12,9 @@ import os
 import signal
 import time
 from collections.abc import Callable, Generator, Iterator, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor, as_completed, wait
+from concurrent.futures import Future, ProcessPoolExecutor, wait
 from contextlib import contextmanager, suppress
+from queue import Empty, SimpleQueue
 from threading import Thread
 from types import FrameType, TracebackType
 from typing import Any, ParamSpec, TypeVar
@@ -25,14 +26,18 @@ __all__ = [
     "can_fork",
     "create_forked_process_pool",
     "forked_pool_running_tasks",
+    "run_beside",
     "run_in_parallel",
     "run_until_deadline",
 ]
 
 P = ParamSpec("P")
+R = TypeVar("R")
 T = TypeVar("T")
 
 PARENT_POLL_S = 1.0
+POLL_S = 0.2
+"""No wait is longer. CPython notices a signal that arrives just before a wait only after it."""
 
 
 def can_fork() -> bool:
@@ -74,10 +79,14 @@ class _KillOnInterruptPool(_InterruptSafePool):
     ) -> bool | None:
         if kind is not None and issubclass(kind, KeyboardInterrupt | GeneratorExit):
             # The order matters: cancel pending tasks before the pool finds its workers dead.
-            working = list(self._processes.values())
+            working, manager = list(self._processes.values()), self._executor_manager_thread
             self.shutdown(wait=False, cancel_futures=True)
             for process in working:
                 process.kill()
+            if isinstance(
+                manager, Thread
+            ):  # or an exiting Python writes to the pipe that it closes
+                manager.join(POLL_S)
         return super().__exit__(kind, error, traceback)
 
 
@@ -111,7 +120,25 @@ def run_in_parallel(
         yield from (task() for task in tasks)
         return
     with forked_pool_running_tasks(tasks, jobs) as waiting:
-        yield from (done.result() for done in (waiting if in_order else as_completed(waiting)))
+        yield from map(_await_result, waiting if in_order else _as_completed(waiting))
+
+
+def _await_result(future: Future[T]) -> T:
+    while not future.done():
+        wait([future], POLL_S)
+    return future.result()
+
+
+def _as_completed(futures: Sequence[Future[T]]) -> Iterator[Future[T]]:
+    done = SimpleQueue[Future[T]]()
+    for future in futures:
+        future.add_done_callback(done.put)
+    for _ in futures:
+        found = None
+        while found is None:
+            with suppress(Empty):
+                found = done.get(timeout=POLL_S)
+        yield found
 
 
 def run_until_deadline(
@@ -130,9 +157,25 @@ def run_until_deadline(
         jobs = min(jobs or count_processors(), len(tasks))
         with suppress(_Abandoned), forked_pool_running_tasks(tasks, jobs) as waiting:
             for future in waiting:
-                yield future.result() if wait([future], deadline.cap(1e8)).done else None
+                while deadline.left_s and not future.done():
+                    wait([future], deadline.cap(POLL_S))
+                yield future.result() if future.done() else None
             if not all(future.done() for future in waiting):
                 raise _Abandoned
+
+
+def run_beside(task: Callable[[], T], work: Callable[[], R]) -> tuple[T, R]:
+    """Run ``task`` in a forked worker, and meanwhile ``work`` in this process. An error of ``work``
+    kills the worker. Requires :func:`can_fork`."""
+    failures: list[Exception] = []
+    with suppress(_Abandoned), forked_pool_running_tasks([task], 1) as (future,):
+        try:
+            result = work()
+        except Exception as error:
+            failures.append(error)
+            raise _Abandoned from None
+        return _await_result(future), result
+    raise failures[0]
 
 
 class _Abandoned(GeneratorExit):

@@ -17,11 +17,11 @@ pytestmark = pytest.mark.skipif(not can_fork(), reason="the system makes no copi
 
 ASKS = """
 import os, time
-from ballotproof.model_check.support.worker_pool import create_forked_process_pool
+from ballotproof.model_check.support.worker_pool import _await_result, create_forked_process_pool
 with create_forked_process_pool(2) as pool:
     for done in [pool.submit(os.getpid), pool.submit(os.getpid)]:
         print(done.result(), flush=True)
-    pool.submit(time.sleep, 1000).result()
+    _await_result(pool.submit(time.sleep, 1000))
 """
 
 
@@ -72,6 +72,33 @@ def test_ctrl_c_ends_them_without_a_word() -> None:
     said, _ = asking.communicate(timeout=100)
     assert said == "interrupted\n"
     assert not any(map(alive, working))
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "list(run_in_parallel([sleep, sleep], 2))",
+        "list(run_in_parallel([sleep, sleep], 2, in_order=False))",
+        "list(run_until_deadline([sleep], 2, Deadline(1000)))",
+        "run_beside(sleep, int)",
+    ],
+)
+def test_ctrl_c_that_does_not_wake_the_wait_is_noticed(call):
+    """`interrupt_main` only sets Python's flag, like a signal that arrives just before a wait."""
+    program = f"""
+import _thread, signal, threading, time
+from ballotproof.model_check.support.time_limit import Deadline
+from ballotproof.model_check.support.worker_pool import *
+signal.signal(signal.SIGINT, signal.default_int_handler)
+sleep = lambda: time.sleep(1000)
+try:
+    threading.Timer(0.1, _thread.interrupt_main).start()
+    {call}
+except KeyboardInterrupt:
+    print("interrupted")
+"""
+    command = [sys.executable, "-W", "ignore", "-c", program]
+    assert subprocess.check_output(command, text=True, timeout=100) == "interrupted\n"
 
 
 def alive(process: int) -> bool:
