@@ -24,6 +24,7 @@ from .symbols import (
     ACTION,
     BUILT_IN,
     CONSTANT,
+    LOWEST,
     STATE,
     TEMPORAL,
     Exports,
@@ -47,6 +48,10 @@ AT_MOST = (
     "write no prime, UNCHANGED or temporal operator here, directly or through a definition",
     "write no [], <>, ~>, WF_ or SF_ here, directly or through a definition",
 )
+VARIADIC = ops.names_with(ops.VARIADIC)
+TEMPORAL_CONTEXTS = ("[]", "<>", "~>", "-+->", "/\\", "\\/", "=>", "<=>")
+"""The operators that :func:`check_stuttering_invariance` may reject."""
+PLAIN_KINDS = (SymbolKind.BOUND, SymbolKind.OPERATOR, SymbolKind.VARIABLE, SymbolKind.CONSTANT)
 
 
 @dataclass(frozen=True, slots=True)
@@ -352,8 +357,9 @@ class _ModuleAnalyser:
         """Check that no part exceeds the level ``limit``, and return the highest level."""
         levels = []
         for e in parts:
-            levels.append(self.check_expression(e))
-            self.require_level(levels[-1], limit, what, e.at)
+            levels.append(level := self.check_expression(e))
+            if limit < TEMPORAL:
+                self.require_level(level, limit, what, e.at)
         return highest_level(levels)
 
     # ------------------------------------------------------------------------- expressions
@@ -377,7 +383,7 @@ class _ModuleAnalyser:
             case s.Apply():
                 return self.check_application(e)
             case s.Number() | s.String():
-                return Level()
+                return LOWEST
             case s.Subexpression(whole):
                 if (found := self.resolve(whole, e)) is None:
                     return Level()
@@ -512,6 +518,12 @@ class _ModuleAnalyser:
     ) -> tuple[Symbol, Level] | None:
         """Return an operator or label, and the level of it or its ``part`` after the substitutions
         of its instances. Return None if it is unknown, as for a name of a proof system library."""
+        if not e.path and part is None:
+            symbol = self.table.visible.get(e.name)
+            if symbol is not None and symbol.kind in PLAIN_KINDS:  # nearly every name
+                if symbol.home:
+                    self.modules.facts.used.add(symbol.name)
+                return symbol, symbol.level
         names = [*(name for name, _ in e.path), e.name]
         symbol = self.table.find(names[0], e.at)
         through: list[Mapping[Symbol, Level]] = []
@@ -552,21 +564,23 @@ class _ModuleAnalyser:
         return symbol, level
 
     def check_application(self, e: s.Apply) -> Level:
-        if ops.has(e.name, ops.VARIADIC) and not e.path:
+        if e.name in VARIADIC and not e.path:
             limit = BUILT_IN[e.name].parameters[0].limit
             levels = [self.check_parts_within_level(limit, (x,)) for x in e.args]
             check_stuttering_invariance(e, levels)
             return highest_level(levels)
         found = self.resolve(e)
         if found is None:
-            return Level()
+            return LOWEST
         symbol, level = found
+        if not (e.args or symbol.parameters):
+            return level
         given = self.check_arguments(symbol, e.args, e.at)
         if symbol.kind in (SymbolKind.BOUND, SymbolKind.CONSTANT):
             if given:
                 symbol.applications += enumerate(given.values())
             return highest_level((level, *given.values()))
-        if not e.path:
+        if e.name in TEMPORAL_CONTEXTS and not e.path:
             check_stuttering_invariance(e, list(given.values()))
         return level.substitute(given)
 
@@ -583,9 +597,10 @@ class _ModuleAnalyser:
             given[formal], operator = self.check_argument(e, len(formal.parameters))
             if not is_whole:
                 continue
-            what = f"argument {i + 1} of {symbol.name}"
-            what = "the primed expression" if symbol.name == "'" else what
-            self.require_level(given[formal], formal.limit, what, e.at)
+            if formal.limit < TEMPORAL and given[formal] is not LOWEST:
+                what = f"argument {i + 1} of {symbol.name}"
+                what = "the primed expression" if symbol.name == "'" else what
+                self.require_level(given[formal], formal.limit, what, e.at)
             if not formal.is_leibniz:
                 self.mark_non_leibniz(given[formal])
             if operator is not None:

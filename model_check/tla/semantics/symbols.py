@@ -22,6 +22,7 @@ __all__ = [
     "ACTION",
     "BUILT_IN",
     "CONSTANT",
+    "LOWEST",
     "STATE",
     "TEMPORAL",
     "Exports",
@@ -58,6 +59,8 @@ class Level:
         """Return the level after expressions are substituted for some symbols."""
         if self.symbols.isdisjoint(given):
             return self
+        if self.value == CONSTANT and self.symbols == given.keys():  # most built-in operators
+            return highest_level(given.values())
         rest = Level(self.value, self.symbols.difference(given))
         return highest_level([rest, *(given[x] for x in self.symbols if x in given)])
 
