@@ -39,7 +39,7 @@ from ..explore.search import (
 )
 from ..explore.system import TemporalOperator
 from ..support.resources import NO_RESOURCES, Resources
-from ..support.time_limit import GRACE_S, Deadline, run_until
+from ..support.time_limit import Deadline
 from .early_cycles import EarlyCycleSearch
 from .languages.base import (
     ABORTED,
@@ -245,13 +245,8 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
 
 def _validate(loaded: Loaded, found: Exploration) -> None:
     """Validate a search. If that is cut short, the search counts as stopped, so nothing holds."""
-    left_s = None if loaded.plan.deadline is None else loaded.plan.deadline.left_s
     try:
-        run_until(
-            None if left_s is None else left_s + GRACE_S,
-            lambda: with_deep_stack(loaded.cross_check_search, found),
-            lambda: LimitReached(StopReason.TIME),
-        )
+        run_within_deadline(loaded.plan, lambda: with_deep_stack(loaded.cross_check_search, found))
     except LimitReached:
         if found.stopped is not StopReason.TIME:
             found.stopped, found.stopped_by = StopReason.TIME, NOT_VALIDATED

@@ -93,7 +93,9 @@ class LoadedModel(ABC, Generic[S]):
         """The context of all searches of this check. Its time limit starts on first use."""
         limits, deadline = self.plan.limits, self.plan.deadline
         if deadline is not None and limits.seconds is not None:
-            limits = replace(limits, seconds=deadline.extended(GRACE_S / 2).cap(limits.seconds))
+            # Only a search that would have hardly any time may go past the deadline.
+            seconds = max(deadline.cap(limits.seconds), min(limits.seconds, GRACE_S / 2))
+            limits = replace(limits, seconds=deadline.extended(GRACE_S / 2).cap(seconds))
         return SearchContext(limits, keep_going=self.plan.keep_going, report=self.report)
 
     def run(self, stages: Callable[[], T]) -> T:

@@ -74,7 +74,7 @@ __all__ = [
 ]
 
 DEFAULT_SECONDS = 600.0
-GRACE_S = 0.5
+GRACE_S = 0.3
 """A phase that has not stopped by itself this long after the deadline is interrupted."""
 
 QUERY_RESOURCES = 1_600_000
