@@ -202,7 +202,7 @@ def on_append_entries(s: Server, sender: NodeId, m: AppendEntries) -> tuple[Serv
     s, waits = contact(s, sender)
     log = s.log
     if not log.holds(m.prev_index, m.prev_term):
-        refused = None
+        refused: Refused | None = None
         if s.config.backtrack:
             hint = backtrack(s, m.prev_index, m.prev_term)
             refused = Refused(m.prev_index, hint, log.term_at(hint))

@@ -14,6 +14,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
+from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
 from ...spec.lang.ties import tie_choices
@@ -600,8 +601,7 @@ def check_unsupported_function_features(m: MethodContext) -> None:
     needs_self = m.callee.is_method or m.callee.receiver is not None
     if needs_self and not (args.posonlyargs or args.args or args.vararg):
         m.errors.add(Diagnostic.NO_SELF.error(span_of(m.method), name=m.name))
-    # Only `setattr` gives a class such a member.
-    private = {x for cls in m.declared.protocol.__mro__ for x in vars(cls) if is_private_name(x)}
+    private = _private_members(m.declared.protocol)
     for part in ast.walk(m.node) if private else ():
         if isinstance(part, ast.Attribute) and part.attr in private:
             _refuse_private_name(m, part, part.attr)
@@ -613,6 +613,12 @@ def check_unsupported_function_features(m: MethodContext) -> None:
                     Diagnostic.STATEMENT, make_node_spanning_keyword(node, word), statement=word
                 )
             )
+
+
+@cached_during_run
+def _private_members(protocol: type[Any]) -> set[str]:
+    """Only ``setattr`` gives a class such a member."""
+    return {x for cls in protocol.__mro__ for x in vars(cls) if is_private_name(x)}
 
 
 def _check_parameter_domains(m: MethodContext, given: list[n.Parameter], scope: Scope) -> None:

@@ -71,7 +71,7 @@ def closure_of(method: Callable[..., Any]) -> dict[str, Any]:
     return found
 
 
-@lru_cache(maxsize=256)
+@lru_cache(maxsize=2048)
 def local_names(function: ast.FunctionDef | ast.AsyncFunctionDef) -> frozenset[str]:
     """Return the names that a function binds anywhere, even in dead code; not those of
     comprehensions.

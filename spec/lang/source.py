@@ -114,13 +114,11 @@ def tree_of(file: str) -> ast.Module:
 def span_in(file: str, node: Any) -> Span:
     """Return the span of a syntax node, with columns in characters (``ast`` counts UTF-8 bytes)."""
     end_line = node.end_lineno or node.lineno
-    return Span(
-        file,
-        node.lineno,
-        _byte_offset_to_column(file, node.lineno, node.col_offset),
-        end_line,
-        _byte_offset_to_column(file, end_line, node.end_col_offset or node.col_offset + 1),
-    )
+    column, end_column = node.col_offset, node.end_col_offset or node.col_offset + 1
+    if file not in _sources or not _sources[file].text.isascii():
+        column = _byte_offset_to_column(file, node.lineno, column)
+        end_column = _byte_offset_to_column(file, end_line, end_column)
+    return Span(file, node.lineno, column, end_line, end_column)
 
 
 def _byte_offset_to_column(file: str, line: int, offset: int) -> int:

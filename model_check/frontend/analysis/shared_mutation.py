@@ -121,8 +121,9 @@ def _note_sharing_at_step_end(d: ProtocolContext, heap: _AbstractHeap) -> None:
     """Record which objects a step leaves in another field, or in two places."""
     held = {name: heap.held.get((None, name), frozenset()) for name in d.fields}
     for name, objects in held.items():
-        moved = (x for x in objects if x[0] in d.fields)
-        d.sharing.moves += [(x, (name, x[1])) for x in sorted(moved, key=str)]
+        moved = [x for x in objects if x[0] in d.fields]
+        moved.sort(key=lambda x: (x[0], str(x[1])))
+        d.sharing.moves += [(x, (name, x[1])) for x in moved]
     for (name, sort), at in reversed(heap.stores.items()):
         own = {x for x in held[name] if x[1] == sort}
         others = [x for x in held if x != name and (own & held[x]) - {(TWICE, sort)}]
@@ -301,6 +302,8 @@ class _SharingAnalysis:
         return (self.frame if isinstance(e, n.Var) else None), e.name
 
     def check_stale_reads(self, s: n.Stmt, heap: _AbstractHeap) -> None:
+        if not (heap.stale or heap.moved):
+            return
         for e in (x for root in direct_expressions(s) for x in subexpressions(root)):
             if isinstance(e, n.Var) and (
                 error := heap.stale.get(self.heap_key_of_local_or_field(e))

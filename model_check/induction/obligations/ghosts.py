@@ -130,7 +130,9 @@ def _check_action_same_modulo_ghosts(
     own = {p.name: p.name for p in old.parameters}
     heads = [[(p.name, p.sort, p.drawn) for p in a.parameters] for a in (old, new)]
     original = erase_ghosts(old.body, ghosts, needed)
-    if heads[0] != heads[1] or _alpha_normalise(body, own) != _alpha_normalise(original, own):
+    if heads[0] != heads[1] or (
+        body != original and _alpha_normalise(body, own) != _alpha_normalise(original, own)
+    ):
         raise Diagnostic.GHOST_CHANGES_ACTION.error(new.span, action=new.name, protocol=of.name)
 
 

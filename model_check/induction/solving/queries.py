@@ -69,8 +69,20 @@ def is_trivially_preserved(cell: ProofObligation) -> bool:
         cell.part is ObligationKind.CONSECUTION
         and cell.action is not None
         and cell.goal is not None
-        and walk.fields_written(cell.action.body).isdisjoint(walk.fields_read(cell.goal.body))
+        and walk.fields_written(cell.action.body).isdisjoint(_fields_read(cell.goal))
     )
+
+
+_FIELDS_READ: dict[int, tuple[n.Property, set[str]]] = {}
+"""Recent results by the id of the invariant, which the entry keeps valid. Every action asks."""
+
+
+def _fields_read(p: n.Property) -> set[str]:
+    if (found := _FIELDS_READ.get(id(p))) is None:
+        if len(_FIELDS_READ) >= 1024:
+            _FIELDS_READ.clear()
+        found = _FIELDS_READ[id(p)] = p, walk.fields_read(p.body)
+    return found[1]
 
 
 def has_counts(x: n.Action | n.Property) -> bool:

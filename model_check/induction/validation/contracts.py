@@ -3,16 +3,42 @@
 from __future__ import annotations
 
 import traceback
+from collections.abc import Callable
 from random import Random
+from typing import TypeVar
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector, Span
 from ....spec.lang.proof import Proof
+from ...support.worker_pool import can_fork, run_beside
 from .unread_conditions import observe_conditions
 
-__all__ = ["run_contract_tests", "run_each_test"]
+__all__ = ["run_contract_tests", "run_contract_tests_beside", "run_each_test"]
+
+T = TypeVar("T")
 
 SEEDS = 200
+
+
+def run_contract_tests_beside(proof: Proof, work: Callable[[], T], jobs: int) -> T:
+    """Return the result of ``work`` if the tests pass. With several ``jobs`` another process runs
+    them meanwhile, and they are repeated here only if they fail. **Errors** those of ``work``, or
+    else as :func:`run_contract_tests`."""
+    if jobs > 1 and proof.contract_tests and can_fork():
+        has_passed, result = run_beside(lambda: _passes_contract_tests(proof), work)
+    else:
+        has_passed, result = False, work()
+    if not has_passed:
+        run_contract_tests(proof)
+    return result
+
+
+def _passes_contract_tests(proof: Proof) -> bool:
+    try:
+        run_contract_tests(proof)
+    except Exception:
+        return False
+    return True
 
 
 def run_contract_tests(proof: Proof) -> None:

@@ -43,7 +43,7 @@ from ...induction.solving.prover import (
 from ...induction.solving.queries import is_trivially_preserved
 from ...induction.solving.strategies import fallback_encodings, first_attempt_encoding
 from ...induction.vacuity_witnesses import NonVacuityEvidence, find_non_vacuity_witnesses
-from ...induction.validation.contracts import run_contract_tests
+from ...induction.validation.contracts import run_contract_tests_beside
 from ...induction.validation.earlier_comparisons import EarlierComparisons
 from ...induction.validation.instances import ValidationSummary, validate_proof
 from .core_search import CoreRun, is_shipped_core
@@ -218,10 +218,15 @@ def prove(
         )
     start_s, before_s = time.monotonic(), cpu_time_s()
     attempt = attempt or ProofAttempt()
-    conditions = attempt.conditions = _all_obligations(proof)
-    cells = conditions.select_obligations(selection)
-    compared = EarlierComparisons(conditions, enabled=cache) if is_shipped_core(proof) else None
-    run_contract_tests(proof)
+    is_core = is_shipped_core(proof)
+
+    def read() -> tuple[VerificationConditions, Sequence[ProofObligation]]:
+        attempt.conditions = made = _all_obligations(proof)
+        return made, made.select_obligations(selection)
+
+    # A user's tests may print or write, so they run once and in this process.
+    conditions, cells = run_contract_tests_beside(proof, read, settings.jobs if is_core else 1)
+    compared = EarlierComparisons(conditions, enabled=cache) if is_core else None
     inherited: dict[str, ObligationResult] = {}
     if proof.inherits is not None and not selection:
         parent = next((x for x in earlier if x.conditions.proof is proof.inherits), None)

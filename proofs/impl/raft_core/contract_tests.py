@@ -8,7 +8,7 @@ from __future__ import annotations
 import bisect
 import inspect
 from collections.abc import Callable, Iterable
-from functools import cache
+from functools import cache, lru_cache
 from random import Random
 from types import SimpleNamespace
 from typing import Any, get_args, get_type_hints
@@ -50,10 +50,10 @@ contract: Any = instance  # here it runs on numbers and bytes, in place of sorts
 def abstract(x: Any) -> Any:
     """Convert an object of the shipped core to the contracts' classes."""
     match x:
+        case Entry():
+            return abstract_entry(x)
         case tuple() | list():
             return tuple(map(abstract, x))
-        case Entry():
-            return contract.Entry(x.term, abstract(x.payload))
         case Placed():
             return contract.Placed(x.index, abstract(x.configuration))
         case Configuration():
@@ -65,6 +65,11 @@ def abstract(x: Any) -> Any:
             return contract.Log(x.base, abstract(gone + x.entries))
         case _:
             return x
+
+
+@lru_cache(maxsize=64)  # the long logs repeat a few entries
+def abstract_entry(x: Entry) -> Any:
+    return contract.Entry(x.term, abstract(x.payload))
 
 
 def some_of(chance: Random, nodes: Iterable[int]) -> tuple[int, ...]:
