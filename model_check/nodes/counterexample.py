@@ -3,6 +3,8 @@
 Between its loud steps each node is free, so its cheapest way through them is found on its own. The
 result is then shortened: steps are dropped, and the rest is planned again from the messages that
 are still received.
+
+The result is replayed in plain Python. It need not be a shortest counterexample.
 """
 
 from __future__ import annotations

@@ -83,9 +83,8 @@ class _KillOnInterruptPool(_InterruptSafePool):
             self.shutdown(wait=False, cancel_futures=True)
             for process in working:
                 process.kill()
-            if isinstance(
-                manager, Thread
-            ):  # or an exiting Python writes to the pipe that it closes
+            # Otherwise an exiting Python may write to the pipe that this thread is closing.
+            if isinstance(manager, Thread):
                 manager.join(POLL_S)
         return super().__exit__(kind, error, traceback)
 

@@ -23,6 +23,16 @@ def test_the_size_of_the_certificate_checker_is_within_twenty_lines():
     assert abs(len((ROOT / checker).read_bytes().splitlines()) - int(stated.replace(",", ""))) <= 20
 
 
+def test_the_sizes_of_the_trusted_models_are_within_twenty_lines():
+    page = (ROOT / "docs/reference/core.md").read_text("utf-8")
+    rows = re.findall(r"\| `(\w+)/`: (.*) \| ([\d,]+) \|", page)
+    assert len(rows) == 3
+    for folder, names, lines in rows:
+        files = (ROOT / "proofs/impl" / folder / x for x in re.findall(r"[\w.]+", names))
+        size = sum(len(file.read_bytes().splitlines()) for file in files)
+        assert abs(size - int(lines.replace(",", ""))) <= 20
+
+
 def test_the_changelog_is_short_and_ordered_by_version():
     text = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
     versions = [tuple(map(int, x.split("."))) for x in re.findall(r"(?m)^## (\S+)", text)]

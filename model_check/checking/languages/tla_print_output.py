@@ -1,9 +1,9 @@
 """The output of ``Print`` and ``PrintT`` in initial predicates, actions and safety properties.
 
-In the search that gives the verdict, they are pure functions. Their output comes from a second
-evaluator, which searches the first states in TLC's order and evaluates the end of a counterexample
-again. So they change neither the verdict nor the engine
-(docs/decisions/tla.md).
+The search that gives the verdict folds, caches and reorders formulas, so there they are pure
+functions. Their output comes from a second evaluator, which searches the first states in TLC's
+order and evaluates the end of a counterexample again. So they change neither the verdict nor the
+engine. A search with random values is silent.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 Unlike those of :mod:`ast`, nodes are immutable and compare by structure. So rules can share them,
 and analyses can use them as keys and ask whether one occurs in another.
+
+Read sets, the order of statements and the guards of partial operations come from this tree, because
+equal spelling does not mean equal operands: ``1 // x`` is no part of ``y * 1 // x``.
 """
 
 from __future__ import annotations

@@ -8,6 +8,8 @@ precondition, restricted to what it says about that member. For a vote in Paxos 
 The precondition is taken from the circuit, not from the text, so it does not matter how the guard
 is written. Samples propose a condition, and the SAT solver confirms that no step does without it.
 
+Templates for it would fit only the protocols that they came from.
+
 **Source** *choosable* is from L. Lamport, D. Malkhi, L. Zhou, "Vertical Paxos and Primary-Backup
 Replication" (2009), section 3. The derivation is ours.
 """

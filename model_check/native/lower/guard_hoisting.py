@@ -1,4 +1,7 @@
-"""Hoist guards, so that each is evaluated once and not for every choice that it ignores."""
+"""Hoist guards, so that each is evaluated once and not for every choice that it ignores.
+
+A guard stays where it is if moving it could hide an error.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 Only the parts that a model needs are loaded (:mod:`.kernel_parts`). Where the package has none that
 match (:mod:`..machine.prebuilt`), they are compiled and cached. They then start at the fair tier,
 which takes a third of the time to compile, and is nearly as fast as the best.
+
+Such a part is fully optimised after ten CPU seconds, or by the next search of some length that
+finds it in the cache. That search takes about two seconds longer, once.
 """
 
 from __future__ import annotations

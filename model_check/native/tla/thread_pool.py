@@ -1,4 +1,8 @@
-"""The threads that run the kernel. Each has its own registers, and all share the values."""
+"""The threads that run the kernel. Each has its own registers, and all share the values.
+
+They read values and states without a lock, and add batches under one, in the order of the frontier.
+A batch that is ready before its turn waits in a buffer while its thread expands the next.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Build the term for the key that identifies a state under VIEW and SYMMETRY."""
+"""Build the term for the key that identifies a state under VIEW and SYMMETRY.
+
+Under SYMMETRY, only the image with the least hash is built, except after a checkpoint of format
+``tla-1``.
+"""
 
 from __future__ import annotations
 

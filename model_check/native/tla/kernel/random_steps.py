@@ -7,6 +7,9 @@ of growing size, so that the lanes that try the same branch do that together.
 
 A walk must depend only on its seed and its number. The numbers of values depend on all that was
 computed before, so elements are ordered by a *digest* of their contents.
+
+Branches are therefore equally likely, but steps are not. A uniform choice among the steps would
+have to compute all of them.
 """
 
 from __future__ import annotations

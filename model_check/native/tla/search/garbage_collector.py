@@ -14,6 +14,8 @@ Between rounds, these hold numbers of values. Whatever else does must be added h
 
 POSITION_KINDS and MISSED_KEYS depend on hashes of numbers, but affect only the speed.
 
+Nothing is collected with a checkpoint or fingerprints, or while states are packed or on disk.
+
 **Source** R. Jones, A. Hosking, E. Moss, "The Garbage Collection Handbook" (2011), chapter 2.
 """
 

@@ -4,6 +4,8 @@ Otherwise the level is rolled back, and the states go back into the shared store
 at fault they are packed again with a better one. If not, the shared level loop continues, and
 packing is tried again when there are several times as many states. This is the one specialised
 search; docs/decisions/tla-kernel.md has the measurement.
+
+Each step is memoised as the bits that it flips.
 """
 
 from __future__ import annotations

@@ -12,6 +12,10 @@ A variable that is read only by tests of it alone, such as ``last # None``, make
 test tells the two values apart. Otherwise both states have the same properties, and steps to states
 that agree in the same way: the variable keeps its value, or gets the same new one in both.
 
+Once rivals have met, a second search shows the variables in which they differ. Running both over
+one store would save little more than the first, which takes an eighth of the time for KIP-966 at
+depth 9. If the second outgrows its budget, the evaluator searches in TLC's order.
+
 **Source** for the variables, the cone of influence: E. M. Clarke, O. Grumberg, D. Peled, "Model
 Checking" (1999), section 13.1. For the tests, predicate abstraction: S. Graf, H. Saidi,
 "Construction of Abstract State Graphs with PVS" (CAV 1997).
