@@ -232,10 +232,11 @@ class PaxosProof(PaxosCluster):
         """If two proposals have different values, the lower ballot is blocked.
 
         Holds because a quorum has joined the higher ballot (`promises_counted`, `promises_kept`).
-        It blocks the lower one, unless a member has accepted that. Then the value comes from a
-        proposal at least as high (`highest_complete`, `promises_complete`, `highest_proposed`,
-        `proposals_unique`), to which this lemma applies. If the lower proposal is made last, nobody
-        has accepted it yet (`ballots_fresh`, `acceptances_proposed`, `proposals_prepared`).
+        If no member has accepted the lower ballot, it is blocked. Otherwise the higher value comes
+        from a proposal between the two (`highest_complete`, `promises_complete`,
+        `highest_proposed`, `proposals_unique`), and induction applies. If the lower proposal is
+        made last, nobody has accepted it yet (`ballots_fresh`, `acceptances_proposed`,
+        `proposals_prepared`).
         """
         return all(
             self.is_blocked(low.ballot)

@@ -21,8 +21,8 @@ sections are named in the modules of the features.
 **Modelled** Pre-votes, CheckQuorum, changes of membership by one server, snapshots, reads by
 ReadIndex, leadership transfer. **Left out** Sessions, which look at committed commands only and so
 combine with anything (:class:`.sessions.SessionsWithSnapshots` is their only interaction); leases,
-which take the place of ReadIndex and of CheckQuorum's time (:class:`.transfer.TransferWithLease`);
-joint consensus, which takes the place of single changes.
+which take the place of ReadIndex, and use clocks where CheckQuorum has abstract timeouts
+(:class:`.transfer.TransferWithLease`); joint consensus, which takes the place of single changes.
 """
 
 from __future__ import annotations
