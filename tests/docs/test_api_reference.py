@@ -25,6 +25,7 @@ def test_every_public_name_is_described(page):
     assert set(sys.modules[module].__all__) - described == set()
 
 
+@pytest.mark.costly
 def test_a_signature_has_every_parameter():
     entries = {x.name: x for x in list_entries("ballotproof")}
     for name in ("check", "prove", "Model", "Proof", "Ranking", "Recorder"):

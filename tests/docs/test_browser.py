@@ -73,6 +73,7 @@ def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     expect(tab.locator("li:visible")).to_have_count(4)
 
 
+@pytest.mark.costly
 def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
     file = tmp_path / "notebook.html"
     file.write_text(
@@ -180,6 +181,7 @@ def test_search(tab, site, language, query, found):
     expect(tab.locator(f"#search-results a[href^='{found}.html']").first).to_be_visible()
 
 
+@pytest.mark.costly
 def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     with browser.new_page(java_script_enabled=False) as plain:
         plain.goto(site)

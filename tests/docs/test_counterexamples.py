@@ -135,6 +135,7 @@ def test_nothing_is_left_over() -> None:
     assert {f.name for f in RECORDED.glob("*")} <= {file_of(f).name for f in refuted()}
 
 
+@pytest.mark.costly
 def test_the_machine_makes_no_difference(monkeypatch: pytest.MonkeyPatch) -> None:
     """A search large enough to be divided finds the recorded counterexample with any number of
     processors, though three threads left to themselves would find another one."""

@@ -134,6 +134,7 @@ def editors_of_rules():
                 yield target, rule, text.rstrip()
 
 
+@pytest.mark.costly
 def test_every_editor_finds_every_known_bug_of_its_rule():
     """The search is cut short where a recorded run must do the work."""
     pasted = set()

@@ -46,6 +46,7 @@ def downloaded(tab):
     return tab.evaluate("performance.getEntriesByType('resource').map(r => r.name).join(' ')")
 
 
+@pytest.mark.costly
 def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
     tab.goto(f"{site}/book/08_recovery.html")
     press(tab, "Make the edit and check")
@@ -173,6 +174,7 @@ def test_three_nodes_of_paxos_are_searched_to_the_end_in_the_page(tab, site):
     assert "reduced search" in result
 
 
+@pytest.mark.costly
 def test_node_code_is_checked_in_the_page(tab, site):
     tab.goto(f"{site}/playground.html")
     tab.get_by_label("Example").select_option("examples.election")

@@ -12,6 +12,7 @@ from ballotproof.strategies import behaviours, states
 FAULTY = MODELS[2]  # with loss and a restart
 
 
+@pytest.mark.costly
 @settings(max_examples=5, suppress_health_check=[HealthCheck.too_slow])
 @given(behaviours(FAULTY, min_steps=8, max_steps=20))
 def test_plain_python_takes_the_same_steps(run):

@@ -141,6 +141,7 @@ def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
     assert answer_to_json(answer).run.violated == "crash_is_a_restart"
 
 
+@pytest.mark.costly
 def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
     """The bug needs more steps than the search takes."""
     old = "question=t.question + 1"

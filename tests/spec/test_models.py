@@ -22,6 +22,7 @@ def has_a_recorded_counterexample(found: FoundModel) -> bool:
     return found.module.startswith("broken.") and not isinstance(found.model.expect, Holds)
 
 
+@pytest.mark.sampled(20)
 @pytest.mark.parametrize("found", [f for f in MODELS if not f.model.slow], ids=lambda f: f.identity)
 def test_a_model_of_make_check(found: FoundModel) -> None:
     """CI runs `make check` instead."""

@@ -343,6 +343,7 @@ def run_with_faults(seed, monkeypatch, *, traced):
     return run.run_and_check() + Counter(jobs=len(jobs))
 
 
+@pytest.mark.costly
 def test_random_runs_with_slow_work_are_linearizable_and_replay(monkeypatch):
     runs = [run_with_faults(seed, monkeypatch, traced=False) for seed in (0, 1, 2, 3, 0)]
     assert all(x["jobs"] > 20 and x["answers"] > 20 for x in runs)

@@ -240,6 +240,7 @@ class Log(Anything):
 SETTINGS = settings(max_examples=120, stateful_step_count=60, deadline=None)
 
 
+@pytest.mark.costly
 # What is drawn depends on which modules are loaded: Hypothesis looks for constants in them. So no
 # more is asked for than that something happened.
 def test_one_decision() -> None:

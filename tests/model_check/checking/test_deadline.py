@@ -104,7 +104,7 @@ def test_a_search_whose_validation_runs_out_of_time_does_not_hold(monkeypatch):
         loaded.plan.deadline.at_s = time.monotonic()
         validate(loaded, found)
 
-    monkeypatch.setattr(checking, "GRACE_S", 0.01)
+    monkeypatch.setattr(base, "GRACE_S", 0.01)
     monkeypatch.setattr(checking, "_validate", validate_at_the_limit)
     monkeypatch.setattr(f"{PACKAGE}.validation.search.validate_search", never_end)
     result = run("check counter.py --time 1h")

@@ -310,6 +310,7 @@ def test_a_goal_that_is_always_true_is_warned_of():
     assert "has_term asks for no step" in warning.message
 
 
+@pytest.mark.costly
 def test_a_full_network_is_named():
     (model,) = [x for x in live.MODELS if x.name == "the leader is left alone"]
     sizes = {**dict.fromkeys(model.sizes, 2), Server: 3}

@@ -55,6 +55,7 @@ def test_a_bug_among_pairs_is_refuted(tmp_path):
     assert prove(tmp_path / "same_counter.py").exit_code == 12
 
 
+@pytest.mark.costly
 # ---------------------------------------------------------------------------------- node code
 def test_lemmas_name_the_roles_between_which_a_message_travels():
     run = prove(CASES / "two_roles.py", "--details")

@@ -98,6 +98,7 @@ def test_the_written_proof_is_minimal_and_needs_no_search(
     assert "exists; delete it" in again.output
 
 
+@pytest.mark.costly
 def test_a_history_variable_is_added_written_and_checked(tmp_path, monkeypatch):
     search_and_prove = infer._InferenceRun.search_and_prove
 
@@ -387,6 +388,7 @@ def test_options_that_do_not_fit_are_refused(arguments: list[str], advice: str) 
     assert advice in run.output
 
 
+@pytest.mark.costly
 # -------------------------------------------------------------------------------------- variants
 def test_a_variant_keeps_the_lemmas_of_its_base() -> None:
     run = prove(f"{VARIANTS}::StepsDown", "--json")

@@ -195,6 +195,7 @@ def test_a_full_store_is_emptied_and_a_server_is_moved(cluster, caplog):
     ]
 
 
+@pytest.mark.costly
 def test_the_client_passes_over_a_server_that_accepts_and_never_answers(tmp_path, monkeypatch):
     monkeypatch.setattr(client_module, "PROBE_S", (0.2, 60))
     with Threaded(tmp_path, 1) as one, socket.create_server(("127.0.0.1", 0)) as paused:

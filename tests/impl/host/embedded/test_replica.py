@@ -159,6 +159,7 @@ def test_an_audit_moves_no_method_to_another_thread_and_keeps_the_context(tmp_pa
     assert {threading.get_ident()} == THREADS
 
 
+@pytest.mark.costly
 def test_a_member_joins_and_another_leaves(tmp_path: Path) -> None:
     cluster = Cluster(tmp_path, 1)
     both = cluster.peers | {"s2": cluster.spare}
@@ -446,6 +447,7 @@ def test_the_counter_of_the_guide_survives_being_killed(tmp_path: Path) -> None:
             assert sorted(int(x.readline()) for x in outputs) == expected
 
 
+@pytest.mark.costly
 def test_a_replica_keeps_the_longer_timeout_of_its_last_run(tmp_path: Path) -> None:
     cluster, promise = Cluster(tmp_path, 1), tmp_path / "s1" / "election_ms"
     with cluster.replica("s1", tuning=Tuning(20, 600_000)):

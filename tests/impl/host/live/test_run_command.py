@@ -97,6 +97,7 @@ def test_single_decree_paxos_from_the_command_line(tmp_path):
     assert run.returncode == 0
 
 
+@pytest.mark.costly
 def test_registers_on_multi_paxos_are_linearizable_under_faults(tmp_path):
     run, passed = run_with_faults(tmp_path, seed=2)
     assert passed, run.history

@@ -148,6 +148,7 @@ class Late(RaftProgram):
         return core, tuple(sorted(effects, key=lambda e: isinstance(e, Persist)))
 
 
+@pytest.mark.costly
 def test_a_failing_run_becomes_small() -> None:
     """It needs a few of some thousand faults and decisions, and fails again whenever it is run."""
     storm = next(k for k in KINDS if "storm" in k.name)

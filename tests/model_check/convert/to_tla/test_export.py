@@ -141,6 +141,7 @@ MODELS = [Model(name="m", protocol=Loops, sizes={Node: 2}, fairness=FAIR)]
 """
 
 
+@pytest.mark.costly
 def test_loops_in_order_and_fairness_for_messages_with_numbers(tmp_path: Path) -> None:
     with loaded(LOOPS) as (model,):
         made, states = export(model), check_ours(model).evidence.states

@@ -497,6 +497,7 @@ def test_a_mutant_is_judged_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
     assert before == [file.stat().st_mtime_ns for file in kept if file.suffix == ".json"]
 
 
+@pytest.mark.costly
 def test_a_law_that_the_protocol_states_is_needed() -> None:
     """Quorums of Flexible Paxos that do not cross; what is said of other sorts still holds."""
     c = conditions("paxos.flexible")
