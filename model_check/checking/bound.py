@@ -27,6 +27,7 @@ from ..explore.breadth_first import breadth_first
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import (
     Exploration,
+    LimitReached,
     Limits,
     Report,
     RuntimeErrorFound,
@@ -37,11 +38,11 @@ from ..explore.system import PythonSystem, System, TemporalOperator
 from ..frontend.read import read
 from ..native.search.memory_budget import resident_memory_bytes, total_memory_bytes
 from ..support.resources import describe_address_space_limit
-from ..support.time_limit import stop_long_evaluation
+from ..support.time_limit import Deadline, stop_long_evaluation
 from ..validation.circuit import validate_circuit_by_random_walks
-from .check import run_check_stages, software_versions
+from .check import run_check_stages, software_versions, verdict_of_unread_model
 from .deep_search_schedule import DeepSearchSchedule
-from .languages.base import LoadedModel
+from .languages.base import LoadedModel, run_within_deadline
 from .languages.python import LoadedProtocol
 from .search_plan import Plan
 
@@ -62,6 +63,7 @@ def check_bounded(
     report: Report | None = None,
     requested: Collection[str] = (),
     first: bool = False,
+    deadline: Deadline | None = None,
 ) -> Verdict:
     """Check the invariants and step invariants in every behaviour of at most ``steps`` steps.
 
@@ -69,7 +71,8 @@ def check_bounded(
     CaDiCaL has no such limit. After ``seconds``, building and solving the formula stop, and the
     verdict covers the steps that were completed. The same happens when the process uses
     ``memory_bytes``, by default three quarters of the machine's memory. If a property that the user
-    has ``requested`` by name is of another kind, the verdict is at best unknown.
+    has ``requested`` by name is of another kind, the verdict is at best unknown. A ``deadline``
+    also ends loading and translation.
 
     A counterexample is a shortest one, unless the verdict says otherwise: with ``first``, or if a
     limit is reached while shorter ones are ruled out.
@@ -83,8 +86,18 @@ def check_bounded(
 
     using = SolverName(solver)
     shown = {SolverName.Z3: "Z3", SolverName.CADICAL: "CaDiCaL"}[using]
+    plan = Plan(engine=Engine.INTERPRET, checks_liveness=False, deadline=deadline)
+    began_s = time.monotonic()
+    try:
+        system, loaded = run_within_deadline(
+            plan,
+            lambda: (Interpreter(read(model.protocol, model), model), LoadedProtocol(model, plan)),
+        )
+    except LimitReached:
+        return verdict_of_unread_model(model, plan, "bounded", time.monotonic() - began_s)
     spec = read(model.protocol, model)
-    system = Interpreter(spec, model)
+    if deadline is not None and seconds is not None:
+        seconds = deadline.cap(seconds)
     made: list[BoundedResult] = []
     most = total_memory_bytes() * 3 // 4 if memory_bytes is None else memory_bytes
 
@@ -151,9 +164,10 @@ def check_bounded(
         except TimeoutError:  # keep the depths that were completed, and validate them below
             result = replace(made[0], seconds=time.monotonic() - start_s)
         except KeyboardInterrupt:
-            if deep.finding is None:
-                raise
-            return replace(accept_deep_finding(start_s), stopped=StopReason.INTERRUPTED)
+            if deep.finding is not None:
+                return replace(accept_deep_finding(start_s), stopped=StopReason.INTERRUPTED)
+            result = replace(made[0], seconds=time.monotonic() - start_s)
+            exploration.stopped = StopReason.INTERRUPTED
         except MemoryError:
             if deep.finding is not None:
                 return accept_deep_finding(start_s)
@@ -173,23 +187,24 @@ def check_bounded(
             exploration.findings.append(result.finding)
             exploration.halted = True
         elif result.unknown is not None:
-            exploration.stopped = StopReason.SOLVER
+            exploration.stopped = exploration.stopped or StopReason.SOLVER
         elif result.steps < steps:
-            exploration.stopped = StopReason.TIME
+            exploration.stopped = exploration.stopped or StopReason.TIME
         if result.finding is None and result.unrolling is not None:
             asked = PropertyChecker(system, names)
             left_s = None if seconds is None else max(0.0, start_s + seconds - time.monotonic())
+            is_interrupted = exploration.stopped is StopReason.INTERRUPTED
             try:
-                with stop_long_evaluation(left_s, TimeoutError):
+                with stop_long_evaluation(0 if is_interrupted else left_s, TimeoutError):
                     simulated = validate_circuit_by_random_walks(
                         system, asked, result.unrolling, result.refuted
                     )
                     loaded.cross_check(system, asked, simulated)
             except TimeoutError:  # no depth is claimed without its validation
-                made[0], exploration.stopped = BoundedResult(claims=list(names)), StopReason.TIME
+                made[0] = BoundedResult(claims=list(names))
+                exploration.stopped = exploration.stopped if is_interrupted else StopReason.TIME
         return exploration
 
-    loaded = LoadedProtocol(model, Plan(engine=Engine.INTERPRET, checks_liveness=False))
     loaded.search_name = f"bounded, {shown} {solver_version(using)}"
     verdict = run_check_stages(loaded, run_solver)
     if not made:

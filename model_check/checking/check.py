@@ -25,7 +25,7 @@ from ..answers.instance_bounds import InstanceBounds
 from ..answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from ..discovery.system_loading import Engine, build_transition_system
 from ..discovery.tla_model import AnyModel, TlaModel, run_with_large_stack_if_tla
-from ..explore.property_checks import PropertyKind
+from ..explore.property_checks import PropertyChecker, PropertyKind
 from ..explore.search import (
     NO_LIMITS,
     NOT_VALIDATED,
@@ -34,6 +34,7 @@ from ..explore.search import (
     Limits,
     Report,
     RuntimeErrorFound,
+    SearchContext,
     SimulationSettings,
     StopReason,
 )
@@ -63,11 +64,15 @@ __all__ = [
     "sample_random_behaviours",
     "simulate",
     "software_versions",
+    "verdict_of_unread_model",
 ]
 
 M = TypeVar("M", Model, TlaModel)
 Loaded = LoadedModel[Any]
 LIMITS = (StopReason.STATES, StopReason.TIME, StopReason.DEPTH)
+
+SHORT_WALKS_S = 10.0
+"""With less time than this, compiling may leave none for the walks."""
 
 
 @caching_reflection()
@@ -203,19 +208,25 @@ def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Explor
     start_s = time.monotonic()
     try:
         loaded = run_within_deadline(plan, lambda: _load_model(model, plan))
-    except LimitReached as stop:
-        evidence = Evidence(
-            model=model.name,
-            protocol=model.name if isinstance(model, TlaModel) else model.protocol.__name__,
-            bounds=InstanceBounds(sizes=()),
-            engine=plan.engine.value,
-            search=plan.order.value if plan.walks is None else "random walks",
-            seconds=time.monotonic() - start_s,
-            stopped_by="while the model was read",
-            versions=software_versions(),
-        )
-        return Unknown(evidence, stop.why)
+    except LimitReached:
+        search_name = plan.order.value if plan.walks is None else "random walks"
+        return verdict_of_unread_model(model, plan, search_name, time.monotonic() - start_s)
     return run_check_stages(loaded, search)
+
+
+def verdict_of_unread_model(model: AnyModel, plan: Plan, search: str, seconds: float) -> Verdict:
+    """Return the verdict of a check whose time ran out before the model was loaded."""
+    evidence = Evidence(
+        model=model.name,
+        protocol=model.name if isinstance(model, TlaModel) else model.protocol.__name__,
+        bounds=InstanceBounds(sizes=()),
+        engine=plan.engine.value,
+        search=search,
+        seconds=seconds,
+        stopped_by="while the model was read",
+        versions=software_versions(),
+    )
+    return Unknown(evidence, StopReason.TIME)
 
 
 def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
@@ -308,15 +319,42 @@ def _choose_engine_and_walk(loaded: Loaded) -> Exploration:
         return loaded.walk_natively()
     if plan.engine is Engine.AUTO and walks.number * walks.steps >= loaded.least_native_walk_steps:
         try:
-            return loaded.walk_natively()
+            return _walk_natively_after_head_start(loaded)
         except Unsupported as reason:
             loaded.engine_note = f"native cannot run it: {reason}"
+    return _walk_interpreted(loaded, loaded.claims, loaded.context)
+
+
+def _walk_natively_after_head_start(loaded: Loaded) -> Exploration:
+    """If time is short, the interpreter has its first quarter. The walks that got further count."""
+    context, engine = loaded.context, loaded.engine
+    left_s = context.deadline.left_s
+    if left_s is None or left_s >= SHORT_WALKS_S or not loaded.compiles_walks:
+        return loaded.walk_natively()
+    limits = replace(context.limits, seconds=left_s / 4)
+    brief = SearchContext(limits, keep_going=context.keep_going, report=context.report)
+    early = _walk_interpreted(loaded, loaded.claims.fresh_copy(), brief)
+    if early.stopped is not StopReason.TIME or (early.findings and not context.keep_going):
+        return early
+    found = loaded.walk_natively()
+    if (len(found.findings), found.transitions) >= (len(early.findings), early.transitions):
+        return found
+    loaded.engine = engine
+    is_interrupted = found.stopped is StopReason.INTERRUPTED
+    return replace(early, stopped=found.stopped) if is_interrupted else early
+
+
+def _walk_interpreted(
+    loaded: Loaded, claims: PropertyChecker, context: SearchContext
+) -> Exploration:
     from ..explore.random_walk import random_walks  # noqa: PLC0415  # only on request
 
+    walks = loaded.plan.walks
+    assert walks is not None
     return random_walks(
         loaded.system,
-        loaded.claims,
-        loaded.context,
+        claims,
+        context,
         seed=walks.seed,
         walks=walks.number,
         steps=walks.steps,

@@ -56,7 +56,7 @@ def run_prove(options: Options) -> int:
     options = default_to_project(options, "PROOFS")
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     run = ProofRun(options, progress)
-    run.show_obstacle = partial(_print_obstacle, options)
+    run.show_obstacle, run.reports_ctrl_c = partial(_print_obstacle, options), True
     if options.certify is not None and not options.cells:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
 

@@ -210,6 +210,7 @@ class ModelRun:
                 first=options.any_counterexample,
                 resources=options.resources,
                 seconds=deadline.left_s,
+                deadline=deadline,
                 memory_bytes=options.memory_bytes,
                 report=report,
                 # --strict has its own exit code

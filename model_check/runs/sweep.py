@@ -11,6 +11,7 @@ from typing import Literal
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
+from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.instance_bounds import liveness_property_names
 from ..answers.phrases import pluralise
 from ..answers.verdict import ExitCode, Violated, headline, warnings_of
@@ -37,8 +38,11 @@ from .variant_checks.variants import instances_of_other_classes
 
 __all__ = ["SweepResult", "SweepSettings", "command_line_for_instance", "sweep"]
 
-REPORT_S = 1.0
-"""The time that the searches leave for the list of known bugs."""
+REPORT_S = 1.5
+"""The time that the searches leave for the list of known bugs, but at most a fifth of all."""
+
+LATE_S = 0.3
+"""Work that does not look at the clock is interrupted this long after its time."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,12 +88,9 @@ def sweep(
     rest of the time. **Errors** UsageError, SpecError."""
     deadline = Deadline(settings.seconds)
     swept = _run_portfolio(options, settings, deadline, announce)
-    warnings = [x for x in warn_of_unused_code(swept.grid.model) if x.urgent]
     if (failure := swept.failure) is None:
-        missed = known_bugs_needing_larger_instances(
-            swept.grid.model.protocol, swept.verified_models()
-        )
-        return SweepResult(swept, swept.exit_code(), warnings, missed=missed)
+        return _report_without_failure(swept, deadline)
+    warnings = _urgent_warnings(swept)
     is_own = not is_shipped_model(failure.model) and not options.properties
     if is_own and violates_only_auxiliary(failure.model, failure.verdict):
         guarantees = replace(options, properties=tuple(guarantee_names(failure.model)))
@@ -99,6 +100,26 @@ def sweep(
     warnings = list(dict.fromkeys([*warnings_of(failure.verdict), *warnings]))
     again = format_reproduction_command(failure, options, settings)
     return SweepResult(swept, swept.exit_code(), warnings, failure, again)
+
+
+def _urgent_warnings(swept: Portfolio) -> list[UnusedCodeWarning]:
+    return [x for x in warn_of_unused_code(swept.grid.model) if x.urgent]
+
+
+@caching_reflection()
+def _report_without_failure(swept: Portfolio, deadline: Deadline) -> SweepResult:
+    """A sweep that passes always gets its warnings. An unfinished one gets those that take no more
+    than the time that is left."""
+    result = SweepResult(swept, swept.exit_code(), ())
+    if result.exit_code is ExitCode.INTERRUPTED:
+        deadline = Deadline(0)
+    elif result.exit_code is not ExitCode.LIMIT:
+        deadline = Deadline()
+    with suppress(TimeoutError), deadline.enforce(LATE_S):
+        result = replace(result, warnings=_urgent_warnings(swept))
+        protocol, covered = swept.grid.model.protocol, swept.verified_models()
+        result = replace(result, missed=known_bugs_needing_larger_instances(protocol, covered))
+    return result
 
 
 def _run_portfolio(
@@ -127,8 +148,9 @@ def _run_portfolio(
         inherited=() if given or settings.networks else instances_of_other_classes(models),
     )
     seconds = deadline.cap(settings.seconds)
-    with suppress(TimeoutError), deadline.enforce():
-        swept.run(seconds - min(REPORT_S, seconds / 10), announce)
+    seconds -= min(REPORT_S, seconds / 5)
+    with suppress(TimeoutError), Deadline(seconds).enforce(LATE_S):
+        swept.run(seconds, announce)
     return swept
 
 

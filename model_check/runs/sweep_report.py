@@ -73,9 +73,9 @@ def format_table(portfolio: Portfolio) -> Iterator[str]:
             figures = [f"{seen.states:,}", f"{seen.seconds:.1f} s"]
             rows.append([point.network, *map(str, point.values), *figures])
             words.append(format_verdict(swept.verdicts[point]))
-    yield from (
-        f"{row}  {word}".rstrip() for row, word in zip(align_columns(rows), words, strict=True)
-    )
+    if swept.verdicts:
+        lines = zip(align_columns(rows), words, strict=True)
+        yield from (f"{row}  {word}".rstrip() for row, word in lines)
     if swept.skipped:
         point, reason = next(iter(swept.skipped.items()))
         example = grid.model_overrides_at(point).describe()

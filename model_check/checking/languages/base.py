@@ -75,6 +75,7 @@ class LoadedModel(ABC, Generic[S]):
     claims: PropertyChecker
     walks_check_all_initial_states = False
     walks_check_whole_actions = False
+    compiles_walks = True
     least_native_walk_steps = 500_000
     """From this many steps on, AUTO walks in native code. A seed's walks depend on the engine."""
 

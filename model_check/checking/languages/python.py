@@ -43,7 +43,7 @@ from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...support.time_limit import Deadline, stop_long_evaluation
 from ..forging_actions import find_forging_actions, require_reducible_search
 from ..search_plan import Plan, refuse_fingerprints_for_liveness
-from .base import ABORTED
+from .base import ABORTED, run_within_deadline
 from .python_search import SearchableProtocolModel
 
 if TYPE_CHECKING:
@@ -268,7 +268,7 @@ class LoadedProtocol(SearchableProtocolModel):
             dead=tuple(a for a in dead if a.name in written),
             not_seen=not_seen,
             warnings=(
-                *warn_of_unused_code(self.model),
+                *self._warn_of_unused_code(found),
                 *of_liveness,
                 *unreached_lines,
                 *self.warn_of_blocking_constraints(found),
@@ -278,6 +278,14 @@ class LoadedProtocol(SearchableProtocolModel):
             cut_off=any(self.warn_of_blocking_constraints(found)),
             growing=self._find_unbounded_growth(found),
         )
+
+    def _warn_of_unused_code(self, found: Exploration) -> list[UnusedCodeWarning]:
+        """These warnings may translate the protocol again. Only "unknown" may go without them."""
+        if found.stopped is not StopReason.TIME or found.findings:
+            return list(warn_of_unused_code(self.model))
+        with suppress(LimitReached):
+            return run_within_deadline(self.plan, lambda: list(warn_of_unused_code(self.model)))
+        return []
 
     def report_on_liveness(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
         """Add the notes of the liveness check to the remarks, and yield its warnings."""
@@ -317,6 +325,8 @@ class LoadedProtocol(SearchableProtocolModel):
     def _find_unbounded_growth(self, found: Exploration) -> tuple[str, ...]:
         """Say what seems to grow without bound, if a limit has ended a deep search."""
         if found.stopped in (None, StopReason.SAMPLED) or 0 < found.depth < LOOK_DEPTH:
+            return ()
+        if self.plan.walks is not None or not found.states:  # no store of states that could fill
             return ()
         from ...explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
 
@@ -388,6 +398,8 @@ def _refuse_unsupported_liveness(model: Model, plan: Plan) -> None:
 
 def _find_dead_actions(system: PythonSystem, found: Exploration) -> tuple[DeadAction, ...]:
     """Return the actions that were enabled in no expanded state, with counts for their guards."""
+    if found.stopped in (StopReason.TIME, *ABORTED) and not found.transitions:
+        return ()  # no action has been tried
     if found.stopped in ABORTED:
         return tuple(DeadAction(n, 0, ()) for n, c in found.actions.items() if not c.enabled_in)
     most = STATES_FOR_GUARDS if found.complete else STATES_FOR_GUARDS_IN_HASTE

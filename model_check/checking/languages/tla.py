@@ -78,7 +78,8 @@ class LoadedModule(LoadedModel[TlaSystem]):
     """
 
     walks_check_all_initial_states = walks_check_whole_actions = True
-    least_native_walk_steps = 20_000  # nothing is compiled for the model
+    compiles_walks = False
+    least_native_walk_steps = 20_000
 
     def __init__(self, settings: TlaModel, plan: Plan) -> None:
         super().__init__(plan, EVALUATOR)

@@ -236,6 +236,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
     if p.run is not None:
         yield "  next: correct the code, and run this again"
+    elif answer.code is ExitCode.INTERRUPTED and answer.inference is None:
+        yield "  next: run this again, and let it finish"
     elif answer.searched and not answer.timed_out and not _is_goal_broken(answer):
         said = f"No violation was found in {' or '.join(answer.searched)}."
         yield from _fit([f"{said} The change may be safe."], None, "  ")

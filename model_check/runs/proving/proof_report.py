@@ -37,14 +37,16 @@ def format_proof_report(
     lemmas, every obligation and the statistics. ``written`` says that inferred lemmas are saved."""
     one, p, inference = answer.found, answer.result, answer.inference
     verdict = _describe_verdict(p, paint)
-    if answer.timed_out and inference is None:
-        verdict = paint("open", "open: the time limit was reached")
+    is_interrupted = answer.code is ExitCode.INTERRUPTED
+    if (is_stopped := answer.timed_out or is_interrupted) and inference is None:
+        reason = "interrupted" if is_interrupted else "the time limit was reached"
+        verdict = paint("open", f"open: {reason}")
     yield f"{one.identity} of {one.proof.of.__name__}: {verdict}; {format_duration(p.seconds)}"
     yield from (f"  {x}" for x in _describe_left_out(p))
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false
-    if p.run is None and (p.results or is_refuted or not (inference or answer.timed_out)):
+    if p.run is None and (p.results or is_refuted or not (inference or is_stopped)):
         yield from format_vacuity_check(p, paint, details=details)
     if inference is not None and inference.reason and not is_refuted:
         yield paint("open", f"  inference stopped: {inference.reason}")

@@ -84,6 +84,10 @@ class ProofRun:
         )
         self.show_obstacle: Callable[[ProofAnswer], None] = lambda _: None
         """Called once in a long search for lemmas, with the obligation that is open by then."""
+        self.reports_ctrl_c = False
+        """Whether Ctrl-C ends a written proof as the time limit does, with what is proved by then.
+        The caller must then stop at an answer with the code INTERRUPTED."""
+        self._interrupted = False
         self._earlier: list[ProofResult] = []
 
     def prove(
@@ -102,7 +106,7 @@ class ProofRun:
         else:
             result, cti = self._prove_or_find_cti(found.proof, settings)
         self._earlier.append(result)
-        code = (inference or result).code
+        code = ExitCode.INTERRUPTED if self._interrupted else (inference or result).code
         timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0
         with self.progress.during("preparing the report"):
             warnings = (
@@ -233,6 +237,12 @@ class ProofRun:
                 message = f"stopped at the time limit before the proof `{proof.name}` was read"
                 raise TimeLimitError(f"{message}; raise --time") from None
             return attempt.interrupted_result(proof, options.cells, time.monotonic() - start_s)
+        except KeyboardInterrupt:
+            if not self.reports_ctrl_c or attempt.conditions is None:
+                raise
+            self._interrupted, self.deadline.at_s = True, time.monotonic()
+            seconds = time.monotonic() - start_s
+            return attempt.interrupted_result(proof, options.cells, seconds, "interrupted")
         if options.selected_properties and (failing := _find_failing_lemmas(result)):
             # An invariant that was not selected is only a lemma: try again without it.
             without = replace(proof, candidates=(*proof.candidates, *failing))

@@ -167,13 +167,13 @@ class ProofAttempt:
     results: dict[str, ObligationResult] = field(default_factory=dict)
 
     def interrupted_result(
-        self, proof: Proof, selection: Sequence[str], seconds: float
+        self, proof: Proof, selection: Sequence[str], seconds: float, reason: str = TIME_LIMIT
     ) -> ProofResult:
-        """Return the result at the time limit: an obligation without one of its own is open."""
+        """Return the result so far: an obligation without one of its own is open."""
         conditions = self.conditions or _all_obligations(proof)
         results = {}
         for cell in conditions.select_obligations(selection):
-            unknown = ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
+            unknown = ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=reason)
             if is_trivially_preserved(cell):
                 unknown = ObligationResult(cell.name, ProofStatus.UNCHANGED)
             results[cell.name] = self.results.get(cell.name, unknown)

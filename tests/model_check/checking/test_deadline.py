@@ -10,11 +10,18 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from ballotproof.model_check.checking import bound, coverage
 from ballotproof.model_check.checking import check as checking
-from ballotproof.model_check.checking import coverage
 from ballotproof.model_check.checking.languages import base
 from ballotproof.model_check.commands import run_models
 from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.discovery.discover import find_models
+from ballotproof.model_check.explore.search import (
+    Exploration,
+    Limits,
+    SimulationSettings,
+    StopReason,
+)
 from ballotproof.model_check.frontend import read
 from ballotproof.model_check.native.tla.search.cross_check import SearchCrossCheck
 from ballotproof.model_check.support.time_limit import run_until
@@ -69,6 +76,10 @@ def never_end(*_, **__):
 
 def interrupt(*_, **__):
     raise KeyboardInterrupt
+
+
+def time_out(*_, **__):
+    raise TimeoutError
 
 
 @pytest.mark.parametrize(
@@ -133,6 +144,63 @@ def test_ctrl_c_during_validation_reports_the_search(monkeypatch):
         result = run(f"check {target}")
         assert result.exit_code == 130
         assert "6 states" in result.stdout
+
+
+def test_the_time_limit_ends_the_translation_for_bound(monkeypatch):
+    monkeypatch.setattr(base, "GRACE_S", 0)
+    monkeypatch.setattr(read, "_translate_protocol", never_end)
+    result = run("bound counter.py --time 0.1")
+    assert result.exit_code == 20
+    assert result.stdout.startswith("unknown: stopped at the time limit")
+
+
+def test_ctrl_c_in_bound_reports_the_validated_depth(monkeypatch):
+    solve = bound.bounded_model_check
+
+    def solve_two_steps(*given, report, **settings):
+        solve(*given, report=lambda x: report(x) or (x.steps == 2 and interrupt()), **settings)
+
+    monkeypatch.setattr(bound, "bounded_model_check", solve_two_steps)
+    result = run("bound counter.py --steps 9")
+    assert result.exit_code == 130
+    assert result.stdout.startswith("unknown: interrupted")
+    assert "at most 2 steps" in result.stdout
+    monkeypatch.setattr(bound, "validate_circuit_by_random_walks", time_out)
+    result = run("bound counter.py --steps 9")
+    assert (result.exit_code, "at most 0 steps" in result.stdout) == (130, True)
+
+
+@pytest.mark.critical
+def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
+    monkeypatch.setattr(
+        f"{PACKAGE}.runs.proving.prove.cross_check_encodings_with_python", interrupt
+    )
+    result = run("prove voting raft.election")
+    assert result.exit_code == 130
+    assert "open: interrupted" in result.stdout.splitlines()[0]
+    assert "raft.election" not in result.stdout
+    answer = json.loads(run("prove voting --json").stdout)
+    assert [(x["proved"], x["exit_code"]) for x in answer["proofs"]] == [(False, 130)]
+
+
+def test_ctrl_c_in_a_sweep_does_not_wait_for_the_known_bugs(monkeypatch):
+    monkeypatch.setattr(f"{PACKAGE}.runs.sweep.known_bugs_needing_larger_instances", never_end)
+    monkeypatch.setattr(
+        f"{PACKAGE}.sweep.portfolio.DeclaredModelSearch.search_for_time_slice", interrupt
+    )
+    result = run("sweep counter.py --time 1h")
+    assert result.exit_code == 130
+    assert result.stdout.startswith("unknown: no violation so far")
+
+
+def test_short_walks_do_not_depend_on_the_compiler(monkeypatch):
+    def run_out_of_time(*_, **__):
+        return Exploration(stopped=StopReason.TIME)
+
+    monkeypatch.setattr(f"{PACKAGE}.native.search.walks.run_native_walks", run_out_of_time)
+    walks, limits = SimulationSettings(seed=1, number=SimulationSettings.MANY), Limits(seconds=2)
+    evidence = checking.simulate(find_models("counter.py")[0].model, walks, limits=limits).evidence
+    assert (evidence.engine, evidence.states) == ("interpret", 6)
 
 
 def test_work_that_swallows_the_exception_has_still_run_out_of_time():
