@@ -41,9 +41,11 @@ def delays(settings: Settings) -> Iterator[Row]:
     moments = [FIRST_S * (LAST_S / FIRST_S) ** (i / (count - 1)) for i in range(count)]
     with file_of_python_model("paxos-4x4") as paxos:
         commands: dict[str, tuple[str | Path, ...]] = {
-            "`check`, Python": ("check", paxos, "--no-symmetry"),
+            "`check`, Python": ("check", paxos, "--no-symmetry", "--size=Ballot=5"),
             "`check`, TLA+": ("check", tlc.PEERS / "Paxos.tla", "--const=MaxBallot=4"),
             "`check`, node code": ("check", NODES, "--size=Id=5"),
+            "`bound`": ("bound", "nodes.raft", "--steps=30"),
+            "`sweep`": ("sweep", "raft.replication", "--size=Server=2..7"),
             "`prove`": ("prove", "impl.raft"),
         }
         for what, arguments in commands.items():

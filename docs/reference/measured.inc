@@ -83,14 +83,18 @@ Made by `python -m benchmarks stopping --repeats 1` on Linux, AMD EPYC, Python 3
 
 | what | measured |
 | --- | --- |
-| `check`, Python: the longest of 4 delays after `--time` | 1.15 s, at 3.9 s |
-| `check`, Python: the longest of 4 delays after Ctrl-C | 0.59 s, at 3.9 s |
-| `check`, TLA+: the longest of 4 delays after `--time` | 0.31 s, at 3.9 s |
-| `check`, TLA+: the longest of 4 delays after Ctrl-C | 0.06 s, at 1.2 s |
-| `check`, node code: the longest of 4 delays after `--time` | 0.59 s, at 0.4 s |
-| `check`, node code: the longest of 4 delays after Ctrl-C | 0.07 s, at 12.0 s |
-| `prove`: the longest of 4 delays after `--time` | 1.18 s, at 12.0 s |
-| `prove`: the longest of 4 delays after Ctrl-C | 0.11 s, at 12.0 s |
+| `check`, Python: the longest of 4 delays after `--time` | 0.56 s, at 1.2 s |
+| `check`, Python: the longest of 4 delays after Ctrl-C | 0.47 s, at 1.2 s |
+| `check`, TLA+: the longest of 4 delays after `--time` | 0.30 s, at 3.9 s |
+| `check`, TLA+: the longest of 4 delays after Ctrl-C | 0.05 s, at 1.2 s |
+| `check`, node code: the longest of 4 delays after `--time` | 0.66 s, at 0.4 s |
+| `check`, node code: the longest of 4 delays after Ctrl-C | 0.18 s, at 3.9 s |
+| `bound`: the longest of 4 delays after `--time` | 0.67 s, at 3.9 s |
+| `bound`: the longest of 4 delays after Ctrl-C | 0.51 s, at 12.0 s |
+| `sweep`: the longest of 4 delays after `--time` | 0.68 s, at 0.4 s |
+| `sweep`: the longest of 4 delays after Ctrl-C | 0.37 s, at 12.0 s |
+| `prove`: the longest of 4 delays after `--time` | 0.89 s, at 12.0 s |
+| `prove`: the longest of 4 delays after Ctrl-C | 0.17 s, at 12.0 s |
 
 Made by `python -m benchmarks real-trace --repeats 1` on Linux, Intel(R) Xeon(R) Processor @ 2.60GHz, Python 3.11.2:
 
