@@ -325,6 +325,7 @@ def simulate(traces: str | None = None, **given: Any) -> int:
     Use this for models that are too large to explore. Walks prove nothing, so the best exit code is
     14. A counterexample is shortened before it is shown. The printed seed reproduces the walks on
     the same engine. From half a million steps on (TLA+: 20,000), --engine auto uses native code.
+    If a Python model has under ten seconds, the interpreter walks first.
 
     \b
     Examples:
