@@ -107,6 +107,9 @@ def produce_certificate(
 
 CONJUNCTS_PER_REFUTATION = 8
 
+SEEDS = 3
+"""The seeds with which an obligation's own style is tried, before any other style."""
+
 MAX_SEQUENTIAL_OBLIGATIONS = 200
 """Up to this many obligations, further processes cost more than they save."""
 
@@ -118,7 +121,7 @@ class _RefutationProducer:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
         self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
-        self._instantiators: dict[EncodingOptions, QuantifierInstantiator] = {}
+        self._instantiators: dict[tuple[EncodingOptions, bool], QuantifierInstantiator] = {}
 
     def refute_obligation(
         self, cell: ProofObligation, result: ObligationResult | None, cases: Sequence[Premises]
@@ -205,8 +208,11 @@ class _RefutationProducer:
     ) -> list[Step] | None:
         """Refute the premises with the instances that Z3 needs for their query, in some style."""
         asked = set()
-        for style, resources, seed, models in self.solver_configurations_to_try(result):
-            instantiator = self.quantifier_instantiator_for(style)
+        attempts = [(*x, False) for x in self.solver_configurations_to_try(result)]
+        # A pattern is lost when a step puts a conditional into it, and Z3 may then infer none.
+        attempts.insert(SEEDS, (*attempts[0][:-1], True))
+        for style, resources, seed, models, by_tags in attempts:
+            instantiator = self.quantifier_instantiator_for(style, by_tags=by_tags)
             instances: list[Instance] | None = []
             if (question := query(instantiator.translate)) is not None:
                 instances = instantiator.find_refuting_instantiations(
@@ -235,24 +241,28 @@ class _RefutationProducer:
         if own.by_reads:
             others = [replace(own, shallow=not own.shallow), replace(own, integers="all")]
         little = min(self.resources, 5 * max(work, FIRST_TRY_RESOURCES))
-        for limit, first in ((little, 0), (self.resources, 3)):
-            for seed in range(first, first + 3):
+        for limit, first in ((little, 0), (self.resources, SEEDS)):
+            for seed in range(first, first + SEEDS):
                 yield own, limit, seed, False
             for style in dict.fromkeys((self.style, *others)):
                 if style != own:
                     yield style, limit, 0, False
             yield own, limit, 0, True
 
-    def quantifier_instantiator_for(self, style: EncodingOptions) -> QuantifierInstantiator:
+    def quantifier_instantiator_for(
+        self, style: EncodingOptions, *, by_tags: bool
+    ) -> QuantifierInstantiator:
         style = replace(style, closed="")
-        if style not in self._instantiators:
+        if (style, by_tags) not in self._instantiators:
             if style.by_reads:
                 translator = self.statement.translate.with_other_hints(style)
             else:
                 lowering = QueryEncoder(self.statement.conditions, style)
                 translator = FormulaTranslator(self.statement.vocabulary, lowering)
-            self._instantiators[style] = QuantifierInstantiator(translator)
-        return self._instantiators[style]
+            self._instantiators[style, by_tags] = QuantifierInstantiator(
+                translator, by_tags=by_tags
+            )
+        return self._instantiators[style, by_tags]
 
     def term_for_certificate_row(self, number: int) -> int:
         return self._term_of[number] if number > 0 else -self._term_of[-number]

@@ -60,6 +60,7 @@ class QuantifierInstantiator:
 
     With ``renaming``, Z3 and the checker get the formulas with those symbols replaced. With
     ``by_lookups``, a quantifier over wide records is instantiated only where their set is read.
+    With ``by_tags``, a quantifier without patterns is instantiated at every tagged term.
     """
 
     def __init__(
@@ -68,9 +69,10 @@ class QuantifierInstantiator:
         renaming: Mapping[Function, Function] | None = None,
         *,
         by_lookups: bool = False,
+        by_tags: bool = False,
     ) -> None:
         self.translate = translate.with_renaming(renaming) if renaming else translate
-        self._renaming, self._by_lookups = renaming or {}, by_lookups
+        self._renaming, self._by_lookups, self._by_tags = renaming or {}, by_lookups, by_tags
         self.terms = translate.vocabulary.terms
         self._atoms: dict[Term, Term] = {}
         self._flat: dict[tuple[Term, Polarity], Term] = {}
@@ -202,6 +204,8 @@ class QuantifierInstantiator:
             if _is_universal(q, positive):
                 body = self._replace_quantifiers_by_atoms(q.args[0], positive)
                 own = seeded_patterns(q) if seeded else q.patterns
+                if self._by_tags and not own:
+                    own = (tuple(map(_tag, q.binders)),)
                 patterns = [(atom, *p) if q.free else p for p in own]
             else:
                 body, patterns = self._skolemise(q, positive), [(atom,)]
@@ -397,6 +401,10 @@ def _mergeable_nested_quantifiers(
     sides = [x.args for x in t.conjuncts(t.conjunction((*guards, t.negate(body)))) if x.op == "="]
     equations = [(x, y) for a, b in sides for x, y in ((a, b), (b, a)) if x in binders]
     return tuple(sorted(chain, key=lambda x: binders.index(x.binders[0]))), tuple(equations)
+
+
+def _tag(x: Term) -> Term:
+    return t.apply_function(Function(f"tag.{x.sort}", (x.sort,), BOOL), (x,))
 
 
 def _format_forall(

@@ -186,6 +186,51 @@ class Crowded(Mutex):
         return all(self.phase[a] == self.phase[b] for a in Node for b in Node)
 
 
+class Slot(TotalOrder):
+    """A place in a log."""
+
+
+class Copies(Protocol):
+    """A step that puts a conditional into the pattern of an existential quantifier."""
+
+    offers: Set[tuple[Turn, Slot, Node]]
+    backers: Set[tuple[Node, Turn, Node]]
+    elected: Map[tuple[Node, Slot], Node | None]
+
+    def init(self) -> None:
+        self.offers = Set()
+        self.backers = Set()
+        self.elected = fill((Node, Slot), None)
+
+    @action
+    def offer(self, t: Turn, s: Slot, n: Node) -> None:
+        self.offers.add((t, s, n))
+        self.backers.add((n, t, n))
+        self.elected[n, s] = n
+
+    @action
+    def copy(self, n: Node, source: Node, last: Slot) -> None:
+        self.elected = Map(
+            {
+                (m, s): self.elected[source, s] if m == n and s <= last else self.elected[m, s]
+                for m in Node
+                for s in Slot
+            }
+        )
+
+    @invariant
+    def offered(self) -> bool:
+        return all(
+            any(
+                at == s and x == self.elected[n, s] and any((b, t, x) in self.backers for b in Node)
+                for t, at, x in self.offers
+            )
+            for n in Node
+            for s in Slot
+            if self.elected[n, s] is not None
+        )
+
+
 def _proof(protocol: type[Protocol], model: Model, name: str = "any size") -> Proof:
     order = "int" if name == "integers" else "axioms"
     return Proof(name=name, protocol=protocol, of=protocol, instances=[model], order=order)
@@ -199,4 +244,5 @@ PROOFS = [
     _proof(Reports, REPORTS, "integers"),
     _proof(Squares, Model(name="small", protocol=Squares, integers=(0, 4)), "squares"),
     _proof(Crowded, Model(name="small", protocol=Crowded, sizes={Node: 1}), "crowded"),
+    _proof(Copies, Model(name="small", protocol=Copies, sizes={Node: 2, Turn: 1, Slot: 1}), "copy"),
 ]

@@ -55,6 +55,12 @@ def test_step_invariants_are_certified_for_a_step_that_only_loses_a_message(tmp_
     assert "2 stuttering" in check(tmp_path)[1]
 
 
+def test_a_quantifier_that_has_lost_its_pattern_is_instantiated(tmp_path: Path) -> None:
+    code, text = certify(tmp_path, example("Copies"))
+    assert code == ExitCode.HOLDS, text
+    assert check(tmp_path)[0] == 0
+
+
 @pytest.mark.critical
 def test_answers_from_the_cache_are_certified_too(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
