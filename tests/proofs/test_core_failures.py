@@ -8,7 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.impl.paxos import single_decree
-from ballotproof.impl.raft import elections, reads, replication, sessions, step, turn
+from ballotproof.impl.paxos.multi import acceptor_reply_handlers
+from ballotproof.impl.raft import elections, membership, reads, replication, sessions, step, turn
 from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.cli import main
@@ -22,7 +23,7 @@ from ballotproof.model_check.runs.proving.proofs import ProofRun
 from ballotproof.model_check.runs.proving.prove_json import answer_to_json
 from ballotproof.model_check.support.time_limit import Deadline
 from ballotproof.proofs.impl.raft_turn import host, lemmas
-from ballotproof.proofs.impl.searches import after_failure
+from ballotproof.proofs.impl.searches import after_failure, raft_rules, random_runs
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
 
@@ -46,9 +47,15 @@ def search_of(target):
 
 @pytest.mark.sampled(2)
 @pytest.mark.parametrize("protocol", after_failure.WORLDS)
-def test_no_random_run_of_a_shipped_core_fails(protocol):
+def test_no_random_run_of_a_shipped_core_fails_or_breaks_a_rule(protocol, monkeypatch):
+    monkeypatch.setattr(random_runs, "MISREAD", ())
     focus = "snapshot change read lease transfer restart"
     assert after_failure.find_random_run(protocol, focus, 30_000) is None
+
+
+def test_an_error_in_the_rules_is_not_blamed_on_the_core(monkeypatch):
+    monkeypatch.setattr(raft_rules.RaftRules, "check_copy", lambda *_: {}["new field"])
+    assert after_failure.find_random_run("RaftCore", "", 500) is None
 
 
 RAFT, SERVICE, PAXOS = "impl.raft/any-size", "impl.raft/service", "impl.paxos.single_decree"
@@ -82,6 +89,33 @@ def test_the_report_marks_the_handler_and_quotes_its_line(monkeypatch):
     assert re.search(
         r"ends at .*elections.py:\d+\n +return s, \(election_timer\(s\), reply\)", text
     )
+
+
+@pytest.mark.costly
+def test_runs_that_break_a_rule_are_continued_to_a_violation(monkeypatch):
+    old = "s.last_executed_slot < m.through or "
+    plant(acceptor_reply_handlers.on_promise, old, "", monkeypatch)
+    assert after_failure.find_random_run("MultiPaxosCore", "", 500_000).violated == "agreement"
+
+
+@pytest.mark.costly
+def test_a_run_that_breaks_only_a_rule_leaves_the_proof_open(monkeypatch, tmp_path):
+    old, new = "if s.commit < s.reads.first:", "if s.commit < s.reads.first - 1:"
+    search = search_of(RAFT)
+    plant(membership.change_membership, old, new, monkeypatch)
+    monkeypatch.setattr(core_search, "BRIEF_STEPS", 5_000)
+    assert not search.search_briefly(["change_membership/changes_anchored"])
+    run = search.rule_run
+    assert [x.handler for x in run.steps][-1] == "change_membership"
+    assert len(run.steps) <= 6
+
+    monkeypatch.setattr(core_search.CoreSearch, "search", lambda s, _: vars(s).update(found))
+    found = {"rule_run": run, "tried": ["random runs"]}
+    answer, text = answer_for_turn(*LATE_BUG, monkeypatch, tmp_path)
+    assert answer.code is ExitCode.INCONCLUSIVE
+    assert "the last step breaks this rule: A change waits for the last one" in text
+    assert "No violation of the theorem was found in random runs. The change may be safe" in text
+    assert (answer_to_json(answer).run, answer_to_json(answer).rule_run) == (None, run)
 
 
 def test_the_search_of_node_code_follows_the_random_runs(monkeypatch):
@@ -122,6 +156,11 @@ def test_after_the_time_limit_a_core_is_not_read(monkeypatch):
     assert "unknown: stopped at the time limit before the proof `turn` was read" in result.output
 
 
+NEXT = "question=t.question + 1"
+LATE_BUG = NEXT, f"{NEXT}, announced=t.announced + (1 if t.question == 19 else 0)"
+"""It needs more steps than the search takes."""
+
+
 def answer_for_turn(old, new, monkeypatch, folder):
     edit(turn, inspect.getsource(turn).replace(old, new), folder, monkeypatch)
     proof = replace(instantiate(host, lemmas)[-1].TURN_PROOF, contract_tests=())
@@ -143,10 +182,7 @@ def test_a_run_makes_the_verdict_false(monkeypatch, tmp_path):
 
 @pytest.mark.costly
 def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
-    """The bug needs more steps than the search takes."""
-    old = "question=t.question + 1"
-    new = f"{old}, announced=t.announced + (1 if t.question == 19 else 0)"
-    answer, text = answer_for_turn(old, new, monkeypatch, tmp_path)
+    answer, text = answer_for_turn(*LATE_BUG, monkeypatch, tmp_path)
     assert answer.code is ExitCode.INCONCLUSIVE
     assert "counterexample to induction for with_question/commits_certain" in text
     assert "turn.question = 19" in text

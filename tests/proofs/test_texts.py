@@ -238,6 +238,7 @@ def test_every_file_of_proofs_holds_one_or_a_part_of_one() -> None:
     used |= {f"{package}.impl.{at}{name}" for at, names in parts.items() for name in names.split()}
     searches = ("raft", "raft_instance", "multi_paxos", "real_raft", "real_paxos")
     searches += ("after_failure", "random_runs", "raft_runs", "paxos_runs", "session_runs")
+    searches += ("run_search", "raft_rules", "paxos_rules")
     used |= {f"{package}.impl.searches.{name}" for name in searches}
     assert {f"{package}.{name}" for name in shipped_modules(package)} <= used
 

@@ -72,7 +72,8 @@ def format_core_run(run: CoreRun, handlers: Sequence[str], *, details: bool) -> 
         yield head + text + change
     if len(shown) < len(numbered):
         yield f"  --details shows all {len(numbered)} steps"
-    yield from _wrap(f"{run.violated}: {run.reason}", "  ")
+    what = "the last step breaks this rule" if run.violated == "rule" else run.violated
+    yield from _wrap(f"{what}: {run.reason}", "  ")
     if run.raised_at is not None:
         yield from _format_line("it is raised at", *run.raised_at)
     if marked:

@@ -28,8 +28,8 @@ __all__ = ["CoreRun", "CoreSearch", "CoreStep", "is_shipped_core"]
 
 CORES = "ballotproof.proofs.impl."
 BRIEF_STEPS, RANDOM_STEPS = 60_000, 500_000
-"""The steps of all random runs: about a second before the solver's costly strategies, which a
-violation makes needless, and about ten seconds after them."""
+"""The steps of all random runs: two seconds before the solver's costly strategies, which a
+violation makes needless, and about fifteen after them."""
 SEARCH_S = 20.0
 """The time for the search of node code."""
 INSTANCE_STATES = 20_000
@@ -62,13 +62,14 @@ def is_shipped_core(proof: Proof) -> bool:
 
 
 class CoreSearch:
-    """The searches for one proof. ``run`` is what they have found, and ``tried`` says in words
-    where they have found nothing."""
+    """The searches for one proof. ``run`` is the violation that they have found, and ``tried`` says
+    in words where they have found none. ``rule_run`` breaks only a rule of the protocol."""
 
     def __init__(self, proof: Proof, deadline: Deadline, threads: int = 1) -> None:
         self.resources = Resources(threads=threads)
         self.proof, self.deadline, self.name = proof, deadline, proof.of.__name__
         self.run: CoreRun | None = None
+        self.rule_run: CoreRun | None = None
         self.tried: list[str] = []
 
     @property
@@ -97,7 +98,10 @@ class CoreSearch:
         if self.run is None and self.has_random_runs:
             if (found := self.searches.find_random_run(self.name, focus, steps)) is not None:
                 fields = found._asdict() | {"steps": [CoreStep(*x) for x in found.steps]}
-                self.run = CoreRun(**fields)
+                if found.violated == self.searches.RULE:
+                    self.rule_run = CoreRun(**fields)
+                else:
+                    self.run = CoreRun(**fields)
 
     def _search_model(self, model: Model | None) -> None:
         from ...checking.check import check  # noqa: PLC0415  # only after a failure

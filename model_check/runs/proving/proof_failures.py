@@ -44,6 +44,7 @@ def format_open_obligations(
 ) -> Iterator[str]:
     """Explain why proof obligations are open, with a counterexample to induction for one."""
     p, cti = answer.result, answer.cti
+    run = p.run or p.rule_run
     refused: dict[str, list[str]] = {}
     for r in p.unproved:
         if r.status is ProofStatus.UNSUPPORTED:
@@ -58,13 +59,15 @@ def format_open_obligations(
     shown = groups if details else groups[:MOST_OBLIGATIONS]
     for (first, *others), reason in shown:
         said = NOT_INDUCTIVE if cti and reason.startswith(NOT_INDUCTIVE) and not details else reason
-        if p.run is not None and not details and not others:  # the run is the reason
+        if run is not None and not details and not others:  # the run is the reason
             said = "open" + "".join(reason.partition("\n")[1:])
         yield f"  {paint('open', first)}{f' and {len(others)} more' * bool(others)}: {said}"
     if rest := sum(len(names) for names, _ in groups[len(shown) :]):
         yield f"  and {rest} more; --details lists them"
-    if p.run is not None:
-        yield from _format_run(answer, p.run, details=details)
+    if run is not None:
+        yield from _format_run(answer, run, details=details)
+        if details and answer.candidate is not None:
+            yield from format_candidate_model(answer.candidate, details=True)
     elif cti is not None and (details or not refused):
         yield from _format_cti(answer, cti, paint, details=details)
     elif asked:
@@ -239,7 +242,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     elif answer.code is ExitCode.INTERRUPTED and answer.inference is None:
         yield "  next: run this again, and let it finish"
     elif answer.searched and not answer.timed_out and not _is_goal_broken(answer):
-        said = f"No violation was found in {' or '.join(answer.searched)}."
+        said = f"No violation of the theorem was found in {' or '.join(answer.searched)}."
         yield from _fit([f"{said} The change may be safe."], None, "  ")
         yield f"  next: {CORE_ADVICE}"
     elif answer.code is ExitCode.SAFETY:

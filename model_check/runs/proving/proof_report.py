@@ -46,7 +46,7 @@ def format_proof_report(
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false
-    if p.run is None and (p.results or is_refuted or not (inference or is_stopped)):
+    if not (p.run or p.rule_run) and (p.results or is_refuted or not (inference or is_stopped)):
         yield from format_vacuity_check(p, paint, details=details)
     if inference is not None and inference.reason and not is_refuted:
         yield paint("open", f"  inference stopped: {inference.reason}")

@@ -142,7 +142,8 @@ class ProofRun:
         if failing and self.deadline.left_s != 0:
             with self.progress.during("looking for a run of the code"):
                 search.search(failing)
-        return replace(result, run=search.run)
+        rule_run = search.rule_run if failing and search.run is None else None
+        return replace(result, run=search.run, rule_run=rule_run)
 
     def _explain_error(
         self, error: SpecError, search: CoreSearch, settings: ProverSettings

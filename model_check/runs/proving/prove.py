@@ -89,6 +89,8 @@ class ProofResult:
     uses_cache: bool = False
     run: CoreRun | None = None
     """A run of a core's code that breaks the theorem."""
+    rule_run: CoreRun | None = None
+    """Without one, a run that breaks a rule of the protocol. The theorem may still hold."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:

@@ -76,6 +76,8 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """A counterexample to induction for an open obligation, as an ITF document."""
     run: CoreRun | None = None
     """For a core, a run of its code that breaks the theorem."""
+    rule_run: CoreRun | None = None
+    """Without one, a run that breaks the protocol's rule ``reason``. The theorem may still hold."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -123,6 +125,7 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         import_not_cross_checked=one.import_not_cross_checked,
         seconds=p.seconds,
         run=p.run,
+        rule_run=p.rule_run,
     )
 
 

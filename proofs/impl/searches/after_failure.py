@@ -12,10 +12,11 @@ from ....spec.lang import Model
 from . import real_paxos, real_raft
 from .paxos_runs import MultiPaxosWorld, SingleDecreeWorld
 from .raft_runs import FEATURES, RaftWorld
-from .random_runs import Run, World, search
+from .random_runs import World
+from .run_search import RULE, Run, search
 from .session_runs import SessionWorld
 
-__all__ = ["WORLDS", "choose_model", "find_random_run"]
+__all__ = ["RULE", "WORLDS", "choose_model", "find_random_run"]
 
 WORLDS: dict[str, Callable[[str, Random, int], World]] = {
     "RaftCore": RaftWorld,

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from random import Random
 from typing import Any
 
-from ....impl.core import TimerExpired
+from ....impl.core import Send, TimerExpired
 from ....impl.paxos import single_decree
-from ....impl.paxos.multi import server, step
+from ....impl.paxos.ballot import Ballot
+from ....impl.paxos.multi import messages, server, step
 from ....impl.paxos.multi.messages import Execute, Noop, Reconfigure
+from .paxos_rules import PaxosRules
 from .random_runs import RESTART, Violation, World, show
 
 __all__ = ["MultiPaxosWorld", "SingleDecreeWorld"]
@@ -26,6 +28,7 @@ class SingleDecreeWorld(World):
         self.restarts = chance.choice((0.2, 0.6) if "restart" in focus else (0.0, 0.2, 0.6))
         self.proposed: set[bytes] = set()
         self.chosen: bytes | None = None
+        self.rules = PaxosRules()
 
     def empty_disk(self) -> single_decree.Durable:
         return single_decree.Durable()
@@ -49,6 +52,21 @@ class SingleDecreeWorld(World):
                 "agreement", f"s{a} delivers {value!r} after {self.chosen!r} was chosen"
             )
         self.chosen = value
+
+    def list_broken_rules(
+        self, before: Any, after: single_decree.Server, effects: Sequence[Any]
+    ) -> Iterator[str]:
+        a, rules, disk = after.me, self.rules, self.disks[after.me]
+        for m in {e.message: None for e in effects if type(e) is Send}:
+            if type(m) is single_decree.Promise:
+                yield from rules.promise(a, m.ballot, {1: m.vote.ballot} if m.vote else {}, 0)
+            elif type(m) is single_decree.Accepted:
+                yield from rules.vote(a, 1, m.ballot)
+            elif type(m) is single_decree.Accept:
+                yield from rules.propose(1, m.ballot, m.value, self.nodes)
+        yield from rules.store(a, disk.promised, {1: disk.vote.ballot} if disk.vote else {}, 0)
+        if after.chosen is not None:
+            yield from rules.learn(1, after.chosen, self.nodes)
 
     def begin_round(self, chance: Random, group: list[int]) -> None:
         a = chance.choice(group)
@@ -103,6 +121,7 @@ class MultiPaxosWorld(World):
         self.log: list[Any] = []
         self.proposed: set[Any] = {Noop()}
         self.taken: set[tuple[int, bytes]] = set()
+        self.rules = PaxosRules()
 
     def empty_disk(self) -> server.Durable:
         return server.initial_durable_state(self.founders)
@@ -149,6 +168,38 @@ class MultiPaxosWorld(World):
             said = f"s{after.me} knows slot {after.last_executed_slot}, but has executed {executed}"
             raise Violation("delivery", said)
 
+    def list_broken_rules(
+        self, before: server.Server | None, after: server.Server, effects: Sequence[Any]
+    ) -> Iterator[str]:
+        a, rules, disk = after.me, self.rules, self.disks[after.me]
+        for m in {e.message: None for e in effects if type(e) is Send}:
+            if type(m) is messages.Promise:
+                yield from rules.promise(a, m.ballot, _list_ballots(m.votes), m.through)
+            elif type(m) is messages.Accepted:
+                yield from rules.vote(a, m.slot, m.ballot)
+            elif type(m) is messages.Accept:
+                if m.slot > len(self.log) + self.options.window:
+                    yield "A value is proposed only in a slot whose acceptors are known."
+                yield from rules.propose(m.slot, m.ballot, m.entry, self.group_of(m.slot))
+            if type(m) is messages.Accept or type(m) is messages.Heartbeat:
+                for slot, entry in enumerate(self.log[: m.through], 1):
+                    if rules.proposals.get(slot, {}).get(m.ballot, entry) != entry:
+                        yield "A leader announces a slot only if its proposal was chosen."
+        through = disk.snapshot.through + len(disk.chosen)
+        yield from rules.store(a, disk.promised, _list_ballots(disk.votes), through)
+        if disk.round < after.durable.round:
+            yield "A proposer stores its ballot before it uses it."
+        last = after.last_executed_slot
+        if before is None or before.last_executed_slot != last:
+            if after.acceptors_for_slot(last + 1) != self.group_of(last + 1):
+                yield "The log determines the acceptors of a slot."
+            if last:
+                yield from rules.learn(last, self.log[last - 1], self.group_of(last))
+
+    def group_of(self, slot: int) -> tuple[int, ...]:
+        earlier = reversed(self.log[: max(0, slot - self.options.window)])
+        return next((x.members for x in earlier if type(x) is Reconfigure), self.founders)
+
     def begin_round(self, chance: Random, group: list[int]) -> None:
         leaders = [a for a in group if self.servers[a].is_leader]
         (event,) = chance.choices(list(self.weights), list(self.weights.values()))
@@ -192,3 +243,7 @@ class MultiPaxosWorld(World):
     def describe_setting(self) -> str:
         founders = f", of which {len(self.founders)} are founders" * (self.founders != self.nodes)
         return f"{len(self.nodes)} servers{founders}, {show(self.options)}"
+
+
+def _list_ballots(votes: messages.Votes) -> dict[int, Ballot]:
+    return {slot: vote.ballot for slot, vote in votes}

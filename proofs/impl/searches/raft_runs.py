@@ -5,7 +5,7 @@ All clocks show the same time, and an election timer fires only when it is due.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from random import Random
 from typing import Any
 
@@ -18,6 +18,7 @@ from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE, Entry
 from ....impl.raft.requests import AddLearner, AddVoter, ChangeMembership, Remove
 from ....impl.raft.server import Role, Server, Timer
+from .raft_rules import RaftRules
 from .random_runs import MOST_CHANGES, RESTART, Violation, World, show
 
 __all__ = ["RaftWorld"]
@@ -58,19 +59,7 @@ class RaftWorld(World):
             chunk_bytes=chance.choice((2, 64)) if has["snapshots"] else Config().chunk_bytes,
             keep_entries=chance.choice((0, 0, 1)) if has["snapshots"] else Config().keep_entries,
         )
-        self.weights = {
-            self.elect: chance.choice((2, 4, 8)),
-            self.propose: chance.choice((1, 3)),
-            self.beat: 3,
-            self.compact: 4 * has["snapshots"],
-            self.change: 4 * has["membership"],
-            self.read: 4 * (has["reads"] or has["leases"]),
-            self.transfer: 2 * has["transfers"],
-            self.crash: 2 * has["restarts"],
-            self.disturb: 0.3,
-        }
-        self.crashes = chance.choice((0.05, 0.5)) * has["restarts"]
-        self.ties = chance.choice((0.1, 0.6))
+        self.has = has
         self.now, self.due = 0, dict[int, int]()
         self.machines = dict.fromkeys(self.nodes, 0)
         self.leaders: dict[int, int] = {}
@@ -82,6 +71,7 @@ class RaftWorld(World):
         self.needed: list[int] = []
         """For each read, the highest index that had been applied when it arrived."""
         self.commands = self.exploits = 0
+        self.rules = RaftRules(self.founders)
 
     # ------------------------------------------------------------------------------ the host
     def empty_disk(self) -> records.Durable:
@@ -103,6 +93,8 @@ class RaftWorld(World):
         elif what is COMPACT:
             what = requests.Compact(self.machines[a], b"%d@%03d" % (a, self.machines[a]))
             self.taken.add((what.index, what.data))
+        elif type(what) is requests.Propose:
+            self.commands = max(self.commands, int(what.command))
         elif self.config.lease_ticks and isinstance(what, TimerExpired | Receive):
             if what is ELECTION:
                 self.now = max(self.now, self.due[a])
@@ -183,7 +175,28 @@ class RaftWorld(World):
                 raise Violation("log_matching", said)
             term = entry.term
 
+    def list_broken_rules(
+        self, before: Server | None, after: Server, effects: Sequence[Any]
+    ) -> Iterator[str]:
+        return self.rules.observe(self.given, before, after, self.disks[after.me], effects)
+
     # ----------------------------------------------------------------------------- the rounds
+    def draw_weights(self, chance: Random) -> None:
+        has = self.has
+        self.weights = {
+            self.elect: chance.choice((2, 4, 8)),
+            self.propose: chance.choice((1, 3)),
+            self.beat: 3,
+            self.compact: 4 * has["snapshots"],
+            self.change: 4 * has["membership"],
+            self.read: 4 * (has["reads"] or has["leases"]),
+            self.transfer: 2 * has["transfers"],
+            self.crash: 2 * has["restarts"],
+            self.disturb: 0.3,
+        }
+        self.crashes = chance.choice((0.05, 0.5)) * has["restarts"]
+        self.ties = chance.choice((0.1, 0.6))
+
     def begin_round(self, chance: Random, group: list[int]) -> None:
         leaders = [a for a in group if self.servers[a].role is Role.LEADER]
         (event,) = chance.choices(list(self.weights), list(self.weights.values()))
@@ -250,8 +263,7 @@ class RaftWorld(World):
 
     def propose(self, chance: Random, a: int, _: list[int]) -> None:
         for _count in range(SIZE + 2 if chance.random() < 0.005 else chance.choice((1, 1, 2))):
-            self.commands += 1
-            self.give(a, requests.Propose(b"%d" % self.commands))
+            self.give(a, requests.Propose(b"%d" % (self.commands + 1)))
 
     def beat(self, _: Random, a: int, __: list[int]) -> None:
         self.give(a, HEARTBEAT)

@@ -1,9 +1,8 @@
-"""Search a core as the hosts import it for a short run that breaks its theorem.
+"""Random runs of a core as the hosts import it, in which :mod:`.run_search` looks for a failure.
 
-``prove`` calls this when an obligation stays open. A run consists of *rounds*: some servers are cut
-off, one of the others gets an input, and their messages arrive until something notable happens.
-That reaches in a few rounds what random deliveries seldom do. Each run draws its own features and
-weights, and a failing one is shrunk by delta debugging.
+A run consists of *rounds*: some servers are cut off, one of the others gets an input, and their
+messages arrive until something notable happens. That reaches in a few rounds what random deliveries
+seldom do. Each run draws its own features and weights.
 
 **Source** C. Dragoi et al., "Testing Consensus Implementations Using Communication Closure" (OOPSLA
 2020); A. Groce et al., "Swarm Testing" (ISSTA 2012).
@@ -12,32 +11,24 @@ weights, and a failing one is shrunk by delta debugging.
 from __future__ import annotations
 
 import dataclasses
-import sys
 import traceback
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from enum import Enum
-from functools import partial
-from itertools import count
 from random import Random
-from types import FrameType
 from typing import Any, NamedTuple
 
 from msgspec import Struct, structs
 
 from ....impl.core import Deliver, Persist, Receive, Send, SetTimer
-from ....impl.host.simulator.minimise import minimise
 
-__all__ = ["MOST_CHANGES", "RESTART", "Run", "Violation", "World", "search", "show"]
+__all__ = ["MOST_CHANGES", "RESTART", "Event", "Violation", "World", "show"]
 
 RESTART = "restart"
-DISPATCHERS = ("step", "handle_input", "handle_message", "handle_timer")
-MOST_SERVERS = 5
 MOST_CHANGES, MOST_DELIVERIES = 20, 30
 """The limits of a round, and of the messages between two changes: a broken core may never rest."""
-SHRINKING_TRIES = 600
-SHORT, MOST_SHRUNK, FURTHER_STEPS = 14, 4, 30_000
-"""Unless a failing run is this short, a few more are looked for, among fewer servers."""
+MISREAD = AttributeError, LookupError, TypeError, ValueError
+"""The rules may fail to read an edited core. That is no fault of the core, and ends their use."""
 
 
 class Event(NamedTuple):
@@ -51,26 +42,6 @@ class Violation(Exception):
     def __init__(self, name: str, text: str, raised_at: tuple[str, int] | None = None) -> None:
         super().__init__(text)
         self.name, self.text, self.raised_at = name, text, raised_at
-
-
-class Step(NamedTuple):
-    """``returns`` has the file and line at which each function of the core returned or raised."""
-
-    server: str
-    handler: str
-    given: str
-    change: str
-    returns: dict[str, tuple[str, int]]
-
-
-class Run(NamedTuple):
-    """A run in the cluster ``setting``, after which the property ``violated`` is false."""
-
-    violated: str
-    reason: str
-    setting: str
-    steps: list[Step]
-    raised_at: tuple[str, int] | None
 
 
 class World(ABC):
@@ -91,6 +62,9 @@ class World(ABC):
         self.held: list[Event] = []
         self.events: list[Event] = []
         self.given: Any = None
+        self.has_rules = True
+        self.broken: dict[str, int] = {}
+        """The rules that the run has broken, each with the number of events until then."""
 
     def start(self) -> None:
         for a in self.nodes:
@@ -124,6 +98,13 @@ class World(ABC):
 
     def check(self, before: Any, after: Any) -> None:  # noqa: B027 - an optional hook
         """Check a step. ``before`` is None for a start."""
+
+    def list_broken_rules(self, before: Any, after: Any, effects: Sequence[Any]) -> Iterable[str]:
+        """State the rules that a step breaks. The theorem rests on them, but may still hold."""
+        return ()
+
+    def draw_weights(self, chance: Random) -> None:  # noqa: B027 - an optional hook
+        """Choose how often each kind of round occurs from now on."""
 
     def exploit(self, chance: Random) -> None:  # noqa: B027 - an optional hook
         """After a round, take the steps that would turn a doubtful state into a violation."""
@@ -161,27 +142,49 @@ class World(ABC):
             else:
                 self.set_timer(a, e)
         self.check(before, after)
+        try:
+            for rule in self.list_broken_rules(before, after, effects) if self.has_rules else ():
+                self.broken.setdefault(rule, len(self.events))
+        except MISREAD:
+            self.has_rules = False
 
-    def run(self, chance: Random) -> None:
-        """**Errors** Violation."""
-        self.start()
+    def run(self, chance: Random, rounds: int) -> None:
+        """Go on from the present state. **Errors** Violation."""
+        self.draw_weights(chance)
         stops, late = chance.choice((0.1, 0.3, 0.6)), chance.choice((0.0, 0.2, 0.5))
         faults, group = chance.choice((0.0, 0.0, 0.1)), list(self.nodes)
-        for _ in range(chance.choice(self.rounds)):
+        slow, overlaps = chance.choice((0.0, 0.0, 0.2, 0.5)), chance.choice((0.0, 0.0, 0.3))
+        heals = chance.choice((0.0, 0.1, 0.3))
+        for i in range(rounds):
             if chance.random() < 0.6:
                 group = self.draw_group(chance)
-            self.begin_round(chance, group)
+            if self.held and chance.random() < (heals if i else 0.3):
+                self.flying += [x for x in self.held[-chance.choice((10, 40)) :] if x.node in group]
+            else:
+                self.begin_round(chance, group)
             for _ in range(MOST_CHANGES):
                 if self.held and chance.random() < late:
                     self.release_held(chance)
-                if not self.deliver_until_change(chance, group, faults):
+                unheard = chance.choice(group) if group and chance.random() < slow else None
+                if not self.deliver_until_change(chance, group, faults, unheard):
                     break
                 if chance.random() < stops:
                     if chance.random() < 0.6:
                         break
                     group = self.draw_group(chance)
-            self.hold_messages()
+            if chance.random() >= overlaps:
+                self.hold_messages()
             self.exploit(chance)
+
+    def replay(self, events: Sequence[Event]) -> None:
+        """Start, take those events that are possible, and hold back the other messages.
+        **Errors** Violation."""
+        self.start()
+        for event in events:
+            if (possible := self.resolve(event)) is not None:
+                self.give(*possible)
+        self.flying[:] = [x for x in self.flying if x not in self.events]
+        self.hold_messages()
 
     def draw_group(self, chance: Random) -> list[int]:
         half = len(self.nodes) // 2
@@ -202,16 +205,18 @@ class World(ABC):
             for x in chance.choice(([chance.choice(old)], alike[-3:], alike[:3])):
                 self.give(*x)
 
-    def deliver_until_change(self, chance: Random, group: list[int], faults: float = 0.0) -> bool:
-        """Deliver the messages within a group, and hold back the others. Return whether that has
-        stopped because a server has changed notably."""
+    def deliver_until_change(
+        self, chance: Random, group: list[int], faults: float = 0.0, unheard: int | None = None
+    ) -> bool:
+        """Deliver the messages within a group, and hold back the others and those from ``unheard``.
+        Return whether that has stopped because a server has changed notably."""
         flying = self.flying
         for _ in range(MOST_DELIVERIES):
             if not flying:
                 break
             is_faulty = faults and chance.random() < faults
             a, given = event = flying.pop(chance.randrange(len(flying)) if is_faulty else 0)
-            if is_faulty or a not in group or given.sender not in group:
+            if is_faulty or a not in group or given.sender not in group or given.sender == unheard:
                 self.held.append(event)
                 if not is_faulty or chance.random() < 0.5:
                     continue
@@ -231,112 +236,6 @@ class World(ABC):
         if not sent:
             return None
         return event if what.message in sent else Event(a, Receive(what.sender, sent[-1]))
-
-
-def search(kind: Callable[[str, Random, int], World], focus: str, steps: int) -> Run | None:
-    """Try runs of about this many steps in all, and return a short one that fails.
-
-    ``kind`` makes a world from ``focus``, which has the names of the open obligations, a source of
-    randomness, and the most servers. The result is the same each time.
-    """
-    best: tuple[Callable[[], World], list[Event]] | None = None
-    most, tries = MOST_SERVERS, 0
-    for seed in count():
-        if steps <= 0 or tries == MOST_SHRUNK or (best and len(best[1]) <= SHORT):
-            break
-        world = kind(focus, chance := Random(seed), most)
-        try:
-            world.run(chance)
-        except Violation as found:
-            make = partial(_make_again, kind, focus, seed, most)
-            events = _shrink(make, world.events, found.name)
-            if best is None:
-                steps = FURTHER_STEPS
-            if best is None or len(events) < len(best[1]):
-                best = make, events
-            most, tries = max(3, min(most, len(world.nodes) - 1)), tries + 1
-        steps -= len(world.events) + 1
-    return None if best is None else _describe_run(best[0](), best[1])
-
-
-def _make_again(
-    kind: Callable[[str, Random, int], World], focus: str, seed: int, most: int
-) -> World:
-    return kind(focus, Random(seed), most)
-
-
-def _shrink(make: Callable[[], World], events: list[Event], name: str) -> list[Event]:
-    shortest = events
-
-    def fails(some: Sequence[Event]) -> bool:
-        nonlocal shortest
-        world = make()
-        try:
-            world.start()
-            for event in some:
-                if (possible := world.resolve(event)) is not None:
-                    world.give(*possible)
-        except Violation as found:
-            if found.name == name and len(world.events) <= len(shortest):
-                shortest = world.events
-            return found.name == name
-        return False
-
-    before = len(events) + 1
-    while len(shortest) < before:
-        before = len(shortest)
-        minimise(shortest, fails, SHRINKING_TRIES)
-        for candidate in _without_two_events(shortest) if len(shortest) == before <= 40 else ():
-            if fails(candidate):
-                break
-    return shortest
-
-
-def _without_two_events(events: list[Event]) -> Iterator[list[Event]]:
-    """Removing one election can need another to go too, or the terms no longer fit."""
-    for i in range(len(events)):
-        for j in range(i + 1, len(events)):
-            yield events[:i] + events[i + 1 : j] + events[j + 1 :]
-
-
-def _describe_run(world: World, events: list[Event]) -> Run:
-    steps: list[Step] = []
-    try:
-        world.start()
-        for a, what in events:
-            before, returns = world.summarise(a), dict[str, tuple[str, int]]()
-            calls: list[str] = []
-            profiler = sys.getprofile()
-            sys.setprofile(partial(_note_call, calls, returns))
-            try:
-                world.give(a, what)
-            finally:
-                sys.setprofile(profiler)
-                handler = next((x for x in calls if x not in DISPATCHERS), "step")
-                change = world.describe_change(before, world.summarise(a))
-                steps.append(Step(f"s{a}", handler, _describe_input(world.given), change, returns))
-    except Violation as found:
-        return Run(found.name, found.text, world.describe_setting(), steps, found.raised_at)
-    raise AssertionError("the core is not deterministic: a run that failed does not fail again")
-
-
-def _note_call(
-    calls: list[str], returns: dict[str, tuple[str, int]], frame: FrameType, event: str, _: Any
-) -> None:
-    code, module = frame.f_code, frame.f_globals.get("__name__", "")
-    if module.startswith(("ballotproof.impl.raft", "ballotproof.impl.paxos")):
-        if event == "call" and "." not in code.co_qualname:
-            calls.append(code.co_name)
-        elif event == "return":
-            returns[code.co_name] = code.co_filename, frame.f_lineno
-
-
-def _describe_input(given: Any) -> str:
-    if given is RESTART:
-        return "restarts"
-    if type(given) is Receive:
-        return f"gets {show(given.message)} from s{given.sender}"
-    return f"gets {show(given)}"
 
 
 def show(x: Any) -> str:
