@@ -30,6 +30,8 @@ RESOURCES = 1_000_000
 BOUNDS = (2, 5, 20, None)
 MOST_IMPLICANTS = 12
 PARAMETER = "$given."
+UNEVALUATED = re.compile(r"\b(?:Exists|ForAll)\(")
+"""Z3 leaves a quantifier in a value that depends on one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,7 +224,7 @@ class _Description:
                 self.names.setdefault(value, name.partition(".")[0] if is_whole else name)
             lines += [self.show_application(x)] * (self.show_value(x) != name)
         state = sorted(self.show_application(x) for x in terms if _name(x).startswith("$"))
-        return tuple(dict.fromkeys([*lines, *state]))
+        return tuple(x for x in dict.fromkeys([*lines, *state]) if not UNEVALUATED.search(x))
 
     def show_value(self, x: Any) -> str:
         value = str(self.model.eval(x, model_completion=True))

@@ -5,6 +5,7 @@ import re
 from dataclasses import replace
 
 import pytest
+import z3
 from click.testing import CliRunner
 
 from ballotproof.impl.paxos import single_decree
@@ -14,6 +15,7 @@ from ballotproof.model_check.answers.ansi_colours import PLAIN
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_proofs
+from ballotproof.model_check.induction.candidate_model import _Description
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.runs.options import Options
 from ballotproof.model_check.runs.proving import core_search, proofs, prove
@@ -188,6 +190,16 @@ def test_without_a_run_the_change_may_be_safe(monkeypatch, tmp_path):
     assert "turn.question = 19" in text
     assert "The change may be safe" in text
     assert "sweep" not in text
+
+
+def test_a_value_that_depends_on_a_quantifier_is_not_shown():
+    x, term = z3.Ints("x $term")
+    groups = z3.Function("$groups", z3.IntSort(), z3.IntSort())
+    solver = z3.Solver()
+    solver.add(term == 3, groups(1) == 5, groups(2) == 6)
+    assert solver.check() == z3.sat
+    place = groups(z3.If(z3.Exists([x], x * x == 2), 1, 2))
+    assert _Description(solver.model()).list_values([], [place, term]) == ("term = 3",)
 
 
 @pytest.mark.costly
