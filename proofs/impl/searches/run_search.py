@@ -157,7 +157,8 @@ def _shrink(trail: Trail, name: str) -> Trail:
         nonlocal shortest
         world, failure = _replay(trail.make, some)
         if is_same := name == (failure or (world.broken and RULE)):
-            shortest = world.events
+            events = world.events if failure else world.events[: min(world.broken.values())]
+            shortest = min(events, shortest, key=len)
         return is_same
 
     before = len(shortest) + 1
