@@ -26,7 +26,7 @@ ALLOWED = {
     "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft"},
     "proofs.impl.raft_turn.storms": CORES | {"proofs", "impl.cluster"},  # tests the real host
     "proofs.impl.raft_turn.monitor": CORES | {"proofs", "impl.cluster"},
-    "proofs.impl.searches.run_search": CORES | {"impl.host.simulator.minimise"},
+    "proofs.impl.searches.run_search": CORES | {"proofs", "impl.host.simulator.minimise"},
     "impl": CORES | {"impl.earlier_names"},
     "impl.cluster": CORES | {"impl.address", "impl.cluster"},
     "impl.embedded": CORES | {"impl.address", "impl.cluster", "impl.embedded"},
