@@ -29,6 +29,7 @@ from ..kernels import join_kernel_sources, split_statements
 from .assembly import FunctionBuilder
 from .bounds_violation import BoundsCheckKind
 from .llvm_intrinsics import INSTRUCTIONS
+from .parsing import parse_generated
 
 __all__ = ["clear_translation_cache", "to_llvm"]
 
@@ -187,7 +188,7 @@ def _translate_cached(module: _ModuleTranslator, text: str, line: int) -> Functi
 
 def _parse_function(text: str) -> ast.FunctionDef:
     try:
-        (definition,) = ast.parse(text).body
+        (definition,) = parse_generated(text).body
     except SyntaxError as error:  # Python's parser allows at most 200 nested parentheses
         raise Unsupported(
             f"an expression nests too deeply ({error}); "

@@ -12,6 +12,7 @@ from types import CodeType
 from typing import Any
 
 from ..kernels import address_intrinsics, intrinsics
+from .parsing import parse_generated
 
 __all__ = ["InterpretedProgram"]
 
@@ -76,11 +77,11 @@ UNINDENTED = re.compile(r"\n\w")
 @lru_cache(maxsize=512)
 def _compile_to_bytecode(part: str) -> CodeType:
     """Compile a piece of a program for CPython. Cached, because programs share the kernels."""
-    tree = ast.parse(part)
+    tree = parse_generated(part)
     for s in tree.body:
         if isinstance(s, ast.FunctionDef):  # as in native code, every local starts at 0
             own = {*_assigned_names(s.body)} - {a.arg for a in s.args.args}
-            s.body[:0] = ast.parse(" = ".join([*own, "0"])).body
+            s.body[:0] = parse_generated(" = ".join([*own, "0"])).body
     return compile(tree, "<native>", "exec")  # which inherits this module's lazy annotations
 
 

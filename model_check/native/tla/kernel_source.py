@@ -9,6 +9,7 @@ from pathlib import Path
 
 from ..kernels import read_kernel_sources
 from ..machine.emit import to_llvm
+from ..machine.parsing import parse_generated
 from .kernel import layout
 from .kernel_parts import COLD, CORE, NOT_INLINED, Part
 
@@ -45,7 +46,7 @@ def _assemble_program(exported: Iterable[str]) -> str:
 
 
 def _parse_function(name: str) -> ast.FunctionDef:
-    (definition,) = ast.parse(read_functions()[name]).body
+    (definition,) = parse_generated(read_functions()[name]).body
     assert isinstance(definition, ast.FunctionDef)
     return definition
 
