@@ -9,7 +9,7 @@ __all__ = ["parse_generated"]
 
 _PARSING = RLock()
 """Early releases of CPython 3.11 raise SystemError if a garbage collection lets another thread
-parse meanwhile: https://github.com/python/cpython/issues/106905."""
+start a parse during one: https://github.com/python/cpython/issues/106905."""
 
 
 def parse_generated(text: str) -> ast.Module:
