@@ -95,19 +95,28 @@ class Playground(SphinxDirective):
         return wrap_code("ballotproof-playground", source, menu)
 
 
-def write_examples(folder: Path, selected: str) -> str:
-    """Write a file for each shipped module that has models, and return the menu of them."""
-    (folder / "examples").mkdir(parents=True, exist_ok=True)
+def build_examples() -> dict[str, Source]:
+    """Return each shipped module that has models and no proofs, in the order of the menu."""
     shipped = dict.fromkeys(found.module for found in shipped_models())
     names = [*example_modules(), *sorted(shipped, key=lambda name: name.startswith("broken."))]
-    parts = []
-    for group, members in groupby(names, key=lambda name: name.rpartition(".")[0]):
+    sources = {name: build_example(name) for name in names}
+    return {
+        name: source
+        for name, source in sources.items()
+        if "\nMODELS = " in source["text"] and "\nPROOFS = " not in source["text"]
+    }
+
+
+def write_examples(folder: Path, selected: str) -> str:
+    """Write a file for each example, and return the menu of them."""
+    (folder / "examples").mkdir(parents=True, exist_ok=True)
+    examples, parts = build_examples(), []
+    for group, members in groupby(examples, key=lambda name: name.rpartition(".")[0]):
         parts.append(f'<optgroup label="{group or "abstract"}">')
         for name in members:
-            source = build_example(name)
-            if "\nMODELS = " in source["text"] and "\nPROOFS = " not in source["text"]:
-                (folder / "examples" / f"{name}.json").write_text(json.dumps(source), "utf-8")
-                parts.append(f"<option{' selected' * (name == selected)}>{escape(name)}</option>")
+            (folder / "examples" / f"{name}.json").write_text(json.dumps(examples[name]), "utf-8")
+            mark = " selected" if name == selected else ""
+            parts.append(f"<option{mark}>{escape(name)}</option>")
         parts.append("</optgroup>")
     return f'<select autocomplete="off" hidden>{"".join(parts)}</select>'
 

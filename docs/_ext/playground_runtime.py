@@ -6,6 +6,7 @@ so it is kept in ``docs/_build/playground`` until one of its inputs changes.
 
 from __future__ import annotations
 
+import ast
 import contextlib
 import hashlib
 import shutil
@@ -14,6 +15,8 @@ import sys
 import tempfile
 import zipfile
 from collections.abc import Iterator
+from functools import cache
+from importlib.util import resolve_name
 from pathlib import Path
 
 from sphinx.errors import ExtensionError
@@ -24,18 +27,21 @@ SOURCES = Path(__file__).resolve().parents[1] / "_playground"
 WHEELS = SOURCES / "node_modules" / ".wheels"
 CACHE = SOURCES.parent / "_build" / "playground"
 
-LEFT_OUT = (
+ONLY_IF_IMPORTED = (
     *(f"model_check/{name}" for name in ("native", "tla", "induction", "convert", "commands")),
     *(f"impl/host/{name}" for name in ("cluster", "embedded", "live", "transport")),
     *("model_check/backends/fol", "model_check/backends/circuit", "model_check/observed"),
-    *("impl/cluster", "impl/embedded", "impl/refine"),
+    *("model_check/runs", "impl/cluster", "impl/embedded", "impl/refine"),
+    *("model_check/build_kernels.py", "raft.py", "histories.py"),
 )
-"""These packages need native code, a solver, sockets or a command line."""
-KEPT = (
-    *(f"model_check/native/{name}" for name in ("__init__.py", "kernels")),
-    *(f"model_check/native/machine/{name}" for name in ("__init__.py", "interpreted.py")),
-)
-"""CPython runs the kernel of the search of node code."""
+"""Most of this code needs native code, a solver, sockets or a command line. The browser gets
+all other modules that it can load, and whatever they import from here."""
+
+READ_AS_TEXT = "model_check/native/kernels"
+"""The search of node code assembles its kernel from these files, without importing them."""
+
+ABSENT_LIBRARIES = frozenset({"llvmlite", "z3", "click", "tree_sitter", "ssl"})
+"""A module that needs one of these cannot be loaded in the browser."""
 
 
 def is_installed() -> bool:
@@ -56,14 +62,54 @@ def write_python_files(folder: Path) -> None:
         (folder / name).write_bytes(content)
 
 
+@cache
+def select_files(package: Path) -> list[Path]:
+    """Return the files of a package that the browser gets, with all that loading them imports."""
+    paths = [*package.glob("*.py"), *(f for x in package.iterdir() for f in x.rglob("*.py"))]
+    files = {_dotted(x.with_suffix(""), package).removesuffix(".__init__"): x for x in paths}
+
+    @cache
+    def imports(module: str) -> set[str]:
+        parent = module.rpartition(".")[0]
+        if module not in files:
+            return {parent}
+        statements = ast.parse(files[module].read_bytes()).body
+        return {parent, *_list_imports(statements, _dotted(files[module].parent, package))}
+
+    selected: set[str] = set()
+    for module, file in files.items():
+        is_in = file.relative_to(package).is_relative_to
+        if any(map(is_in, ONLY_IF_IMPORTED)) and not is_in(READ_AS_TEXT):
+            continue
+        needed, pending = {module}, [module]
+        while pending and needed.isdisjoint(ABSENT_LIBRARIES):
+            new = imports(pending.pop()) - needed - selected
+            needed |= new
+            pending += new
+        if needed.isdisjoint(ABSENT_LIBRARIES):
+            selected |= needed
+    return sorted(files[module] for module in selected & files.keys())
+
+
+def _dotted(path: Path, package: Path) -> str:
+    return ".".join(path.relative_to(package.parent).parts)
+
+
+def _list_imports(statements: list[ast.stmt], package: str) -> Iterator[str]:
+    """Yield the full names that these statements import unconditionally."""
+    for statement in statements:
+        if isinstance(statement, ast.Import):
+            yield from (x.name for x in statement.names)
+        elif isinstance(statement, ast.ImportFrom):
+            module = resolve_name("." * statement.level + (statement.module or ""), package)
+            yield from (f"{module}.{x.name}" for x in statement.names)
+
+
 def _read_python_files() -> Iterator[tuple[str, bytes]]:
     """Yield the path in ``site-packages`` and the content of each file that the browser gets."""
     package = Path(ballotproof.__file__).parent
-    files = [*package.glob("*.py"), *(f for x in package.iterdir() for f in x.rglob("*.py"))]
-    for file in sorted(files):
-        name = file.relative_to(package)
-        if not any(map(name.is_relative_to, LEFT_OUT)) or any(map(name.is_relative_to, KEPT)):
-            yield f"ballotproof/{name.as_posix()}", file.read_bytes()
+    for file in select_files(package):
+        yield file.relative_to(package.parent).as_posix(), file.read_bytes()
     for file in sorted(SOURCES.glob("python/*.py")):
         yield file.name, file.read_bytes()
     for wheel in sorted(WHEELS.glob("*.whl")):

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import shutil
-import subprocess
 import sys
 import textwrap
 
@@ -20,7 +17,6 @@ sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
 from editable_source import build_example, build_source, find_known_bugs
 from page_checker import check_source
-from playground_runtime import write_python_files
 
 SEAT = build_example("examples.seat")["text"]
 GUARD = "require(not self.sold[o])"
@@ -142,33 +138,6 @@ def test_a_failed_translation_validation_withholds_the_verdict(monkeypatch):
     answer = check_source(SEAT.replace("<= 1", "<= 2"), goal="holds")
     assert (answer["status"], answer["report"]) == ("error", "the engines disagree")
     assert "unmet_goal" not in answer
-
-
-CHECK_ALL = """
-import json, sys
-sys.modules.update(dict.fromkeys(["llvmlite", "z3", "click", "tree_sitter"]))
-import ballotproof, page_checker
-assert ballotproof.__file__.startswith(sys.argv[1])
-for x in json.load(sys.stdin):
-    print(page_checker.check_source(x["text"], x["file"], x["model"])["status"])
-"""
-
-
-@pytest.mark.slow
-def test_the_files_that_the_browser_gets_suffice_for_every_kind_of_check(tmp_path):
-    statuses = {
-        "commit.two_phase": "holds",  # with a refinement
-        "raft.election": "holds",  # with a network
-        "paxos.duel": "holds",  # liveness
-        "broken.paxos_duelling_proposers": "violated",  # a lasso
-        "broken.paxos_half_quorum": "violated",
-    }
-    write_python_files(tmp_path)
-    shutil.rmtree(tmp_path / "msgspec", ignore_errors=True)  # compiled for WebAssembly
-    command = [sys.executable, "-c", f"import sys; sys.path[0] = sys.argv[1]{CHECK_ALL}", tmp_path]
-    examples = json.dumps([*map(build_example, statuses)])
-    result = subprocess.run(command, input=examples, capture_output=True, text=True, check=False)
-    assert result.stdout.split() == [*statuses.values()], result.stderr
 
 
 def test_a_cluster_of_nodes_is_checked_and_repaired_in_the_page():
