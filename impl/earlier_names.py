@@ -29,6 +29,17 @@ MOVED = {
     "host.storage.promises": "host.storage.mount_warnings",
     "paxos.multi.answers": "paxos.multi.acceptor_reply_handlers",
     "paxos.multi.promises": "paxos.multi.lower_ballot_rules",
+    "refine.nodes": "host.nodes",
+    "refine.nodes.clock": "host.nodes.clock",
+    "refine.nodes.diagnosis": "host.nodes.diagnosis",
+    "refine.nodes.host": "host.nodes.host",
+    "refine.nodes.node_class": "host.nodes.node_class",
+    "refine.nodes.patches": "host.nodes.patches",
+    "refine.nodes.schema": "host.nodes.schema",
+    "refine.nodes.stored_fields": "host.nodes.stored_fields",
+    "refine.nodes.trace": "host.nodes.trace",
+    "refine.nodes.tracked": "host.nodes.tracked",
+    "refine.nodes.transactions": "host.nodes.transactions",
 }
 """The current path of each module, below ``impl``."""
 

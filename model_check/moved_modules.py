@@ -3,12 +3,9 @@
 An old path gives the very module of the new path, so classes and patches are shared.
 """
 
-import sys
-from importlib import import_module
-from importlib.machinery import ModuleSpec
-from types import ModuleType
+from ..spec.lang.moved_modules import MovedModuleFinder
 
-__all__ = ["MOVED", "MovedModuleFinder", "current_path"]
+__all__ = ["FINDER", "MOVED", "MovedModuleFinder", "current_path"]
 
 MOVED = {
     "backends.z3": "backends.circuit",
@@ -171,42 +168,5 @@ MOVED = {
 }
 """The new path of each module or package, below ``model_check``. The longest match applies."""
 
-_PREFIX = f"{__package__}."
-
-
-def current_path(name: str) -> str | None:
-    """Return the path of a module that has moved, or None for any other."""
-    if not name.startswith(_PREFIX):
-        return None
-    old = path = name.removeprefix(_PREFIX)
-    while old and old not in MOVED:
-        old = old.rpartition(".")[0]
-    return _PREFIX + MOVED[old] + path.removeprefix(old) if old else None
-
-
-class MovedModuleFinder:
-    """The finder and loader of old paths, for ``sys.meta_path``."""
-
-    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
-        new = current_path(name)
-        if new is None:
-            return None
-        from importlib.util import find_spec  # noqa: PLC0415  # only for an old path
-
-        # Deriving from importlib.abc.Loader would slow down the start of every command.
-        return ModuleSpec(name, self) if find_spec(new) else None  # type: ignore[arg-type]
-
-    def create_module(self, spec: ModuleSpec) -> None:
-        """Let Python create the placeholder that :meth:`exec_module` replaces."""
-
-    def exec_module(self, module: ModuleType) -> None:
-        new = current_path(module.__name__)
-        assert new is not None
-        sys.modules[module.__name__] = import_module(new)
-        parent, _, last = module.__name__.rpartition(".")
-        sibling = sys.modules.get(f"{sys.modules[parent].__name__}.{last}")
-        if sibling is not None and new.startswith(f"{sibling.__name__}."):
-            # Python binds the result in the parent, where a package now has this name.
-            for key in sys.modules[new].__all__:
-                setattr(sibling, key, getattr(sys.modules[new], key))
-            sys.modules[module.__name__] = sibling
+FINDER = MovedModuleFinder(f"{__package__}.", MOVED)
+current_path = FINDER.current_path

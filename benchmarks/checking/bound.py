@@ -27,6 +27,7 @@ from ballotproof.model_check.checking.bound import check_bounded
 from ballotproof.model_check.explore.search import SearchProgress
 from ballotproof.model_check.frontend.read import read
 from ballotproof.spec.lang import Model, Violated
+from ballotproof.spec.lang.nodes.description import is_cluster
 from ballotproof.spec.lang.protocol import methods_of
 
 from .zoo import mistakes
@@ -42,7 +43,7 @@ def safety_bugs() -> dict[str, tuple[Model, int]]:
     return {
         found.module.removeprefix("broken."): (found.model, expect.steps or 0)
         for found in mistakes()
-        if not hasattr(found.model.protocol, "node_class")  # a node has too many values
+        if not is_cluster(found.model.protocol)  # a node has too many values
         for kind in ("invariant", "step_invariant")
         if isinstance(expect := found.model.expect, Violated)
         and expect.property in methods_of(found.model.protocol, kind)

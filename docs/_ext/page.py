@@ -19,6 +19,7 @@ from spec_text import (
 
 from ballotproof.model_check.discovery.discover import PROOFS, shipped_modules
 from ballotproof.spec.lang import Holds, Model
+from ballotproof.spec.lang.nodes.description import roles_of
 
 
 class Page:
@@ -62,7 +63,7 @@ class Page:
 
     def node_code(self, protocol: ProtocolText) -> Iterator[str]:
         """The class of a cluster's nodes, if this file defines it."""
-        cls = getattr(protocol.cls, "node_class", None)
+        cls = next(iter(roles_of(protocol.cls)), None)
         if cls is not None and cls.__module__ == protocol.cls.__module__:
             yield code(inspect.getsource(cls).rstrip())
 

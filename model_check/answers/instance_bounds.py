@@ -10,8 +10,8 @@ from collections.abc import Iterable, Sequence
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
-from ...spec.lang.network import SetNetwork
-from ...spec.lang.protocol import can_restart, fields_of, methods_of
+from ...spec.lang.network import SetNetwork, has_network_field
+from ...spec.lang.protocol import can_restart, methods_of
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import TemporalOperator
@@ -97,8 +97,7 @@ def instance_bounds_of(
             quorums.append((sort.__name__, _describe_quorum_system(members, base)))
         else:
             sizes.append((sort.__name__, len(members)))
-    declared = fields_of(model.protocol).values()
-    has_network = any("Network" in str(annotation) for annotation in declared)
+    has_network = has_network_field(model.protocol)
     fixed, conditions = restrictions_of(model.protocol)
     return InstanceBounds(
         sizes=tuple(sizes),

@@ -44,7 +44,7 @@ from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
-from ..discovery.cluster_overrides import apply_faults_to_cluster
+from ..discovery.cluster_overrides import apply_faults_to_cluster, restart_limit_of
 from ..discovery.model_overrides import format_network, parse_network
 from ..support.json_keys import ConflictingKeyError, check_document_keys
 from ..support.text_files import read_text, refuse_oversized_trace_files, write_text
@@ -235,7 +235,7 @@ class ItfCodec:
             quorums=quorums,
             constants=constants,
             network=format_network(model.network),
-            restarts=getattr(self.protocol, "max_crashes", model.restarts),
+            restarts=restart_limit_of(replace(model, protocol=self.protocol)),
             fairness=[_encode_fairness(f) for f in model.fairness],
             engine=engine,
             seed=seed,

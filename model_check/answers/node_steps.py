@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ...spec.lang.network import Network
+from ...spec.lang.node import Node
+from ...spec.lang.nodes.description import is_node_class, roles_of
 from ...spec.lang.values import Map
 from .value_formatting import element_multiplicities, is_record, record_fields, render
 
@@ -36,7 +38,7 @@ def is_cluster_state(state: Mapping[str, Any]) -> bool:
 
 def is_map_of_nodes(value: Any) -> bool:
     """Whether this is the field ``nodes`` of a cluster, or that of one of its roles."""
-    return isinstance(value, Map) and hasattr(next(value.values(), None), "__node__")
+    return isinstance(value, Map) and is_node_class(type(next(value.values(), None)))
 
 
 def list_nodes(state: Mapping[str, Any]) -> dict[Any, Any]:
@@ -46,9 +48,9 @@ def list_nodes(state: Mapping[str, Any]) -> dict[Any, Any]:
 
 def find_handler(protocol: type[Any], action: str) -> Any:
     """Return the user's handler that an action of a cluster calls; None unless there is one."""
-    if len(getattr(protocol, "node_classes", ())) != 1 or action not in HANDLERS:
+    if len(roles_of(protocol)) != 1 or action not in HANDLERS:
         return None
-    classes = (x for x in protocol.node_class.__mro__ if "__node__" not in vars(x))
+    classes = (x for x in roles_of(protocol)[0].__mro__ if x is not Node)
     return next((vars(x)[HANDLERS[action]] for x in classes if HANDLERS[action] in vars(x)), None)
 
 

@@ -13,9 +13,9 @@ from functools import partial
 from typing import Any
 
 from ...spec.lang import quorum
-from ...spec.lang.cluster import is_in_cluster_model
 from ...spec.lang.errors import Span, SpecError, Unsupported
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_in_cluster_model
 from ...spec.lang.values import SubsetOf
 from ..answers.value_formatting import render_call
 from ..backends.interpret import Interpreter

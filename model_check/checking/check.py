@@ -16,6 +16,7 @@ from ...spec.lang.errors import Unsupported, UsageError
 from ...spec.lang.model import Deadlocks, Model
 from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Violated as ExpectViolated
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.reflection_cache import caching_reflection
 from ...spec.lang.stack import with_deep_stack
@@ -283,7 +284,7 @@ def _load_model(model: AnyModel, plan: Plan) -> Loaded:
         from .languages.tla import LoadedModule  # noqa: PLC0415  # loads one front end only
 
         return LoadedModule(model, plan)
-    if hasattr(model.protocol, "node_class"):
+    if is_cluster(model.protocol):
         from .languages.node_code import LoadedCluster  # noqa: PLC0415  # only for node code
 
         return LoadedCluster(model, plan)

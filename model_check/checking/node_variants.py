@@ -11,7 +11,8 @@ from typing import Any
 
 from ...spec.lang.cluster import Cluster
 from ...spec.lang.model import Model
-from ...spec.lang.roles import node_fields
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.roles import node_fields
 from ...spec.lang.values import Map
 from ..answers.counterexample import Behaviour
 
@@ -21,9 +22,7 @@ __all__ = ["with_node_type_of", "with_nodes_of"]
 def with_node_type_of(base: Model, mine: Model) -> Model:
     """Return ``base`` with its node class under the name of the other's, if both are clusters. The
     IR tells records apart by their names and fields."""
-    theirs, ours = (
-        tuple(cls.__name__ for cls in getattr(x.protocol, "node_classes", ())) for x in (base, mine)
-    )
+    theirs, ours = (tuple(cls.__name__ for cls in roles_of(x.protocol)) for x in (base, mine))
     if len(theirs) != len(ours) or theirs == ours:
         return base
     protocol: Any = base.protocol
@@ -32,7 +31,7 @@ def with_node_type_of(base: Model, mine: Model) -> Model:
 
 def with_nodes_of(model: Model, run: Behaviour) -> Behaviour:
     """Return a run in which each node is of the model's node class, which has the same fields."""
-    if not (classes := getattr(model.protocol, "node_classes", ())):
+    if not (classes := roles_of(model.protocol)):
         return run
     fields = dict(zip(node_fields(classes).values(), classes, strict=True))
 
@@ -51,7 +50,7 @@ def _rename_nodes(cluster: Any, names: tuple[str, ...]) -> Any:
     """Subclass a cluster and its node class, with source text for the front end to read."""
     module = ModuleType(f"{cluster.__module__}_{id(cluster)}_{'_'.join(names)}")
     module.__file__ = file = f"<{module.__name__}>"
-    roles = dict(zip(names, cluster.node_classes, strict=True))
+    roles = dict(zip(names, roles_of(cluster), strict=True))
     lines = [f"class {x}(_Roles[{x!r}]): ...\n" for x, cls in roles.items() if x != cls.__name__]
     lines.append(f"class {cluster.__name__}(_Base, _Of[{', '.join(names)}]): ...\n")
     linecache.cache[file] = (sum(map(len, lines)), None, lines, file)

@@ -20,6 +20,7 @@ from ...spec.lang.cluster import Cluster
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Holds, Model
 from ...spec.lang.node import HANDLERS, Node
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..discovery.discover import find_models
@@ -215,7 +216,7 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
         return 0
     protocol = resolve_base_protocol(base)
     core = describe_core(protocol)
-    if hasattr(protocol, "node_class"):
+    if is_cluster(protocol):
         try:
             source, changed, methods = generate_node_variant(own, protocol, change)
         except UsageError as error:
@@ -345,7 +346,7 @@ def generate_node_variant(
     """Generate a subclass of a cluster's node class with a copy of one method, and its cluster.
     Return the text, the name of that method, and the names of all. **Errors** UsageError."""
     wanted, _, change = (change or "").rpartition(".")
-    roles = cluster.node_classes
+    roles = roles_of(cluster)
     fitting = (x for x in roles if wanted in ("", x.__name__) and _is_own_method(x, change))
     node = next(fitting, next((x for x in roles if x.__name__ == wanted), roles[0]))
     classes = (c for c in reversed(node.__mro__) if Node in c.__mro__[1:])

@@ -20,8 +20,15 @@ from ...spec.lang import quorum
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
 from ...spec.lang.model import Model, constants_of, is_class, sorts_of
-from ...spec.lang.network import BagNetwork, FifoNetwork, NetworkModel, SetNetwork
-from ...spec.lang.protocol import Protocol, can_restart, fields_of, methods_of
+from ...spec.lang.network import (
+    BagNetwork,
+    FifoNetwork,
+    NetworkModel,
+    SetNetwork,
+    has_network_field,
+)
+from ...spec.lang.nodes.description import is_cluster
+from ...spec.lang.protocol import Protocol, can_restart, methods_of
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Map, Sort, SubsetOf
 
@@ -113,17 +120,17 @@ def refuse_faults_without_effect(protocol: type[Protocol], overrides: Overrides)
 
     **Errors** UsageError.
     """
-    name, is_cluster = protocol.__name__, hasattr(protocol, "node_class")
-    has_network = any("Network" in str(x) for x in fields_of(protocol).values())
+    name, is_node_code = protocol.__name__, is_cluster(protocol)
+    has_network = has_network_field(protocol)
     network = None if overrides.network is None else parse_network(overrides.network)
-    if is_cluster and (
+    if is_node_code and (
         overrides.restarts is not None or not isinstance(network, SetNetwork | None)
     ):
         raise UsageError(
             f"{name} is node code, for which this command covers every restart and a set network; "
             "leave out --restarts and --network, or use `ballotproof check`"
         )
-    if network is not None and not has_network and not is_cluster:
+    if network is not None and not has_network and not is_node_code:
         raise UsageError(f"--network does not apply to {name}, without a Network field; omit it")
     if overrides.restarts is not None:
         own = [x for x in methods_of(protocol, "action") if "restart" in x or "crash" in x]

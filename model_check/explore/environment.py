@@ -18,6 +18,7 @@ from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.fault_assumptions import FaultAssumption, Kind
 from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.network import Network, SetNetwork
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import fields_of, methods_of, persistence
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import QuorumOf, Sort
@@ -57,7 +58,7 @@ class Environment:
 
     def __init__(self, model: Model) -> None:
         self.model, protocol = model, model.protocol
-        self.is_cluster = hasattr(protocol, "node_class")
+        self.is_cluster = is_cluster(protocol)
         self.fairness = [x for x in model.fairness if not isinstance(x, FaultAssumption)]
         self._given = {x.kind: x for x in model.fairness if isinstance(x, FaultAssumption)}
         for x in model.fairness:

@@ -15,6 +15,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.network import Network
+from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.source import (
     class_ast,
     class_span,
@@ -151,7 +152,7 @@ class AnnotationTranslator:
                 return self.translate_sort_class(annotation)
             if issubclass(annotation, Enum):
                 return self.translate_enum_class(annotation)
-            if hasattr(annotation, "__node__"):  # in a variant's cluster, it stands for the variant
+            if is_node_class(annotation):  # in a variant's cluster, it stands for the variant
                 annotation = next((x for x in self.records if annotation in x.__mro__), annotation)
             if adopt_record_class(annotation):
                 return self.translate_record_class(annotation, fail)
@@ -293,7 +294,7 @@ def _refuse_class_with_behaviour(cls: type[Any], *, own_sorts: bool = False) -> 
             span = name_span(file, statement)
             raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(span, cls=cls.__name__, what=found)
     bases = [b for b in cls.__mro__[1:] if getattr(b, "__record__", False)]
-    if bases and not own_sorts and not hasattr(cls, "__node__"):
+    if bases and not own_sorts and not is_node_class(cls):
         found = f"the base class {bases[0].__name__}"
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=found)
         raise error.advised(RECORD_BASE_ADVICE)

@@ -14,6 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.resolution import (
     Missing,
@@ -237,7 +238,7 @@ class MethodContext:
         """Whether this is a method of a node class."""
         receiver = self.callee.receiver
         cls = receiver and self.declared.annotations.python_class_of_sort(receiver)
-        return hasattr(cls, "__node__")
+        return is_node_class(cls)
 
     def assignable_locals(self, scope: Scope) -> set[str]:
         """Return the IR names of the locals whose value may change."""

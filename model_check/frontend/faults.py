@@ -11,6 +11,7 @@ from functools import partial
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.execute import node_sort
 from ...spec.lang.network import BagNetwork, FifoNetwork
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import methods_of, restart_hook
 from ...spec.lang.source import member_span, span_of
 from ..ir import nodes as n
@@ -84,7 +85,7 @@ def make_restart_action(
     if any(a.name == "restart" for a in actions):
         error = taken(span_of(methods_of(d.protocol, "action")["restart"]), what="action restart")
         advice = "leave out restarts: the nodes of a cluster restart any number of times"
-        raise error.advised(advice if hasattr(d.protocol, "node_class") else None)
+        raise error.advised(advice if is_cluster(d.protocol) else None)
     if "restarts" in d.fields:
         error = taken(member_span(d.protocol, "restarts"), what="field restarts")
         raise error.advised("rename the field, or remove restarts from the model")

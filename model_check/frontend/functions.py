@@ -14,6 +14,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
+from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
@@ -269,7 +270,7 @@ def resolve_super_method(m: MethodContext, name: str, at: Span) -> Function:
     """Return the function that ``super().name`` refers to."""
     record = m.callee.receiver and m.declared.annotations.python_class_of_sort(m.callee.receiver)
     try:
-        cls = record if record and hasattr(record, "__node__") else m.declared.protocol
+        cls = record if record and is_node_class(record) else m.declared.protocol
         found: Function = find_super_method(cls, m.method, name)
     except SpecError as error:
         error.span = at

@@ -15,12 +15,13 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from ...spec.lang.cluster import Cluster, check_requests, is_in_cluster_model
+from ...spec.lang.cluster import check_requests
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
+from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import class_span
@@ -65,7 +66,7 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     try:
         spec = _translate_cached(protocol, model)
     except SpecError as error:
-        if hasattr(protocol, "node_class"):
+        if is_cluster(protocol):
             _move_type_errors_to_node_class(error, protocol)
         raise
     except RecursionError:
@@ -82,7 +83,7 @@ def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
     """The cluster model has only the types that a node class gives it."""
     for error in (errors, *errors.each):
         if error.code == Diagnostic.FIELD_TYPE.code and is_in_cluster_model(error.span):
-            error.span, error.again = class_span(cluster.node_classes[-1]), ()
+            error.span, error.again = class_span(roles_of(cluster)[-1]), ()
 
 
 def translate_single_helper(
@@ -176,7 +177,7 @@ def _translate_with_inference(
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:
     protocol, at = d.protocol, class_span(d.protocol)
-    if issubclass(protocol, Cluster) and hasattr(protocol, "node_class"):
+    if is_cluster(protocol):
         check_requests(protocol)
     check_methods(d)
     if not d.errors:

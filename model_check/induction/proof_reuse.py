@@ -18,6 +18,7 @@ from types import ModuleType
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol
 from ..answers.variant_comparison import ProofReuseResult
@@ -74,7 +75,7 @@ def _list_modules_that_may_prove(protocol: type[Protocol]) -> Iterator[str]:
     """Leave out the proofs of cores and of node code unless they may apply: they load slowly."""
     applies = {
         "impl": protocol.__module__.startswith(f"{PROOFS}.impl."),
-        "nodes": hasattr(protocol, "node_class"),
+        "nodes": is_cluster(protocol),
     }
     return (x for x in shipped_modules(PROOFS) if applies.get(x.partition(".")[0], True))
 

@@ -20,6 +20,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.restriction import contracts_of
 from ..answers.counterexample import Behaviour, behaviour_from_path
 from ..backends.interpret import Interpreter
@@ -146,7 +147,7 @@ def find_unmet_premises(conditions: VerificationConditions) -> tuple[list[str], 
 def _three_node_instances(conditions: VerificationConditions, model: Model) -> Iterator[Model]:
     """Yield an instance of a cluster with three nodes, if it meets the assumptions. Nodes have too
     many states to encode a counterexample to induction, so only a run can explain a failure."""
-    for node_class in getattr(model.protocol, "node_classes", ()):
+    for node_class in roles_of(model.protocol):
         three = replace(model, name="3 nodes", sizes={**model.sizes, node_types(node_class).id: 3})
         with suppress(SpecError):  # a constant may need the original size
             if all(conditions.proof.evaluate_assumptions(three).values()):
@@ -356,7 +357,7 @@ class _PremiseSearch(_WitnessSearch):
     def run_until_met(self) -> bool:
         """Return whether the answer is certain: all premises were met, or all states searched."""
         system = self.system
-        if hasattr(self.model.protocol, "node_class"):  # uniform walks restart too often
+        if is_cluster(self.model.protocol):  # uniform walks restart too often
             self.search_by_swarm()
         for _ in range(FEW_WALKS if system.initial() else 0):
             self.random_walk(self.chance)

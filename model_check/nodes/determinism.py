@@ -20,8 +20,9 @@ from typing import Any
 
 from ...spec.lang.callees import is_user_function, named_objects, names_in
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.draws import delay_calls
 from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.draws import delay_calls
 from ...spec.lang.source import class_span, method_ast, span_of
 from .effects import Call, Effects, Fields
 from .iteration_orders import Orders
@@ -144,8 +145,8 @@ class PythonChecks(DeterminismChecks):
     are_properties_pure = False
 
     def __init__(self, cluster: type[Any], values: Values) -> None:
-        super().__init__(cluster.node_class, values)
-        self._functions = find_functions(*cluster.node_classes, cluster)
+        super().__init__(roles_of(cluster)[0], values)
+        self._functions = find_functions(*roles_of(cluster), cluster)
         self._orders = Orders(permutes_dicts=not values.ordered_dicts)
         self._unordered = Values()
         self._calls = 0
@@ -154,7 +155,7 @@ class PythonChecks(DeterminismChecks):
         self._global_parts: dict[int, object] = {}
         self._unordered.visit = lambda part: self._global_parts.update({id(part): part})
         self._globals: dict[int, tuple[Any, Any, FunctionType]] = {}
-        classes = [x for x in _find_code(*cluster.node_classes, cluster) if isinstance(x, type)]
+        classes = [x for x in _find_code(*roles_of(cluster), cluster) if isinstance(x, type)]
         variables = {(c, x) for c in classes for x in _list_class_variables(c)}
         self._attributes: dict[tuple[type, str], tuple[Any, FunctionType]] = {}
         for function in self._functions:

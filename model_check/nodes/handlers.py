@@ -16,8 +16,8 @@ from ...spec.lang.errors import BallotproofError, SpecError
 from ...spec.lang.mistakes import explained, innermost_span
 from ...spec.lang.mutable_values import current_host
 from ...spec.lang.node import node_types
+from ...spec.lang.nodes.roles import takes
 from ...spec.lang.protocol import Disabled
-from ...spec.lang.roles import takes
 from ...spec.lang.values import Sort
 from .determinism import DeterminismChecks
 from .effects import Effects, Fields, Input

@@ -6,11 +6,9 @@ import itertools
 import math
 from collections.abc import Callable
 from functools import cache
-from inspect import getattr_static
 from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.callees import names_in
-from ...spec.lang.cluster import MODEL_FILES, cluster_of
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import parameter_names
@@ -18,15 +16,15 @@ from ...spec.lang.instrumentation import instrument_class
 from ...spec.lang.model import Model
 from ...spec.lang.mutable_values import freeze_value
 from ...spec.lang.node import node_types
+from ...spec.lang.nodes.description import description_of, roles_of
 from ...spec.lang.none_check import make_none_check
-from ...spec.lang.protocol import field_names, methods_of, persistence
-from ...spec.lang.roles import cluster_types, node_fields
+from ...spec.lang.protocol import methods_of, persistence
 from ...spec.lang.source import class_span, written_hints_of
 from ...spec.lang.stored_types import stored_type
 from ...spec.lang.values import Sort, Universe
 from .determinism import DeterminismChecks, PythonChecks, find_functions
 from .effects import Effects
-from .local_graph import LOCAL_FIELDS, LocalGraph, Permutation
+from .local_graph import LocalGraph, Permutation
 from .predicates import Requests
 from .system import TabulatedSystem
 from .values import Values
@@ -36,8 +34,6 @@ if TYPE_CHECKING:
 
 __all__ = ["list_permutations", "tabulate", "why_not_tabulated"]
 
-FIELDS = {"nodes", "sent", *LOCAL_FIELDS, "crashes", "undrawn", "outcomes_left"}
-ACTIONS = {"start", "restart", "receive", "timeout", "request", "tick"}
 MOST_PERMUTATIONS = 48
 """Each state is compared with all its images, so a larger group is replaced by a subgroup."""
 
@@ -45,20 +41,15 @@ MOST_PERMUTATIONS = 48
 def why_not_tabulated(model: Model) -> str | None:
     """Say what a cluster has that is not a step of one node; None if it has nothing."""
     cluster: Any = model.protocol
-    known = {*FIELDS, *node_fields(cluster.node_classes).values()}
-    if own := [x for x in field_names(cluster) if x not in known]:
-        return f"the cluster has the field `{own[0]}`"
-    plain = cluster_of(*cluster.node_classes)
-    if own := [x for x in methods_of(cluster, "action") if x not in methods_of(plain, "action")]:
-        return f"the cluster has the action `{own[0]}`"
-    if own := [x for x in field_names(cluster) if x not in field_names(plain)]:
-        if own != ["crashes"] or not hasattr(cluster, "max_crashes"):
-            return f"the cluster has the field `{own[0]}`"
-    for name in dir(plain):
-        if name not in ("init", "requests") and _is_in_model(getattr_static(plain, name)):
-            method = getattr_static(cluster, name)
-            if not _is_in_model(method) and not (method is None and name in ACTIONS):
-                return f"the cluster overrides `{name}`"
+    description = description_of(cluster)
+    if description.has_network:
+        return "the cluster has the field `network`"
+    if description.own_fields:
+        return f"the cluster has the field `{description.own_fields[0]}`"
+    if description.own_actions:
+        return f"the cluster has the action `{description.own_actions[0]}`"
+    if own := [x for x in description.overrides if x not in ("init", "requests")]:
+        return f"the cluster overrides `{own[0]}`"
     if parameter_names(cluster.init):
         return "init() has parameters"
     if methods_of(cluster, "refines"):
@@ -66,11 +57,6 @@ def why_not_tabulated(model: Model) -> str | None:
     if model.lengths is not None or model.integers is not None:
         return "the model has `lengths` or `integers`"
     return None
-
-
-def _is_in_model(method: Any) -> bool:
-    code = getattr(method, "__code__", None)
-    return code is not None and code.co_filename in MODEL_FILES
 
 
 def list_permutations(group: SymmetryGroup, universe: Universe) -> list[Permutation]:
@@ -119,26 +105,26 @@ def tabulate(
     values = Values(ordered_dicts=ordered_dicts)
     if is_translated:
         instrument_class(cluster)
-        checks, eager = DeterminismChecks(cluster.node_class, values), False
+        checks, eager = DeterminismChecks(roles_of(cluster)[0], values), False
     else:
         checks = PythonChecks(cluster, values)
         names = {
-            x for f in find_functions(*cluster.node_classes, cluster) for x in names_in(f.__code__)
+            x for f in find_functions(*roles_of(cluster), cluster) for x in names_in(f.__code__)
         }
         eager = not names.isdisjoint({"vars", "__dict__", "__getstate__", "pickle", "delattr"})
     with universe:
         graph = LocalGraph(cluster, values, checks, eager=eager, permutations=permutations or [{}])
-    if getattr(cluster, "request", None) is not None:
+    if "request" in graph.description.actions:
         graph.requests = Requests(graph)
     if is_translated:
-        tests = {cls: _make_type_check(graph, cls) for cls in cluster.node_classes}
+        tests = {cls: _make_type_check(graph, cls) for cls in roles_of(cluster)}
         graph.handlers.validate = lambda cls, effects: tests[cls](effects)
     return TabulatedSystem(graph, universe)
 
 
 def _make_type_check(graph: LocalGraph, cls: type[Any]) -> Callable[[Effects], SpecError | None]:
     """Return what finds a None where the type has none, which the other engines report."""
-    types, hints = cluster_types(graph.cluster.node_classes), written_hints_of(cls)
+    types, hints = graph.description.types, written_hints_of(cls)
     kinds = [persistence(hints.get(name))[0] for name in graph.nodes.names[1:]]
     kinds = [node_types(cls).id, *kinds, types.timer, types.output, types.message]
     tests = [make_none_check(stored_type(x)) for x in kinds]

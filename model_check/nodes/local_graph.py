@@ -1,7 +1,7 @@
 """The steps of single nodes, as tables over numbered local states and messages.
 
 A *local state* is all that the cluster model keeps of one node: its fields, its timers, whether it
-has started, and what it has given as outputs. This module follows :mod:`...spec.lang.cluster_model`
+has started, and what it has given as outputs. This module follows the cluster model
 step by step, and ``tests/model_check/nodes`` compares the two.
 """
 
@@ -13,8 +13,9 @@ from typing import Any, NamedTuple
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.node import durable_fields, hosted_by, node_types, overrides
+from ...spec.lang.nodes.description import description_of
+from ...spec.lang.nodes.roles import Timing, node_fields, split_nodes
 from ...spec.lang.protocol import field_names
-from ...spec.lang.roles import Timing, cluster_types, node_fields, split_nodes, timing_of
 from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
@@ -87,10 +88,11 @@ class LocalGraph:
     ) -> None:
         self.cluster, self.values, self.checks = cluster, values, checks
         self.permutations = permutations
-        self.classes: tuple[type[Any], ...] = cluster.node_classes
+        self.description = description = description_of(cluster)
+        self.classes: tuple[type[Any], ...] = description.roles
         self.ids: list[Sort] = [me for sort in node_fields(self.classes) for me in sort]
         self.nodes = LazyNodes(self.classes, values, eager=eager)
-        self.timing = timing_of(self.classes)
+        self.timing = description.timing
         self.handlers = Handlers(self.nodes, values, self.ids, checks, is_timed=bool(self.timing))
         count = len(self.nodes.names)
         self.timers, self.outputs, self.sent = range(count, count + 3)
@@ -99,9 +101,9 @@ class LocalGraph:
         self.observed: tuple[type, ...] = ()
         """The classes of the messages that the slot ``sent`` remembers, each with its recipient."""
         self._observed_sends: dict[frozenset[tuple[int, int, int]], frozenset[Any]] = {}
-        self.max_crashes: int | None = getattr(cluster, "max_crashes", None)
+        self.max_crashes = description.max_restarts or None
         self.max_calls: int | None = None
-        if (caller := cluster_types(self.classes).caller) is not None:
+        if (caller := description.types.caller) is not None:
             self.max_calls = self.cluster.max_calls
         self._callers = () if caller is None else tuple(node_types(caller).id)
 
@@ -126,12 +128,12 @@ class LocalGraph:
         self._images: dict[int, tuple[int, ...]] = {}
         self._none, self._true = values.number(None), values.number(True)
         self._empty = values.number(frozenset())
-        self._receives = getattr(cluster, "receive", None) is not None
-        self._has_start = "started" in field_names(cluster)
-        self.stays_down = "deadlines" in field_names(cluster)
+        self._receives = "receive" in description.actions
+        self._has_start = description.has_start
+        self.stays_down = description.has_deadlines
         self._running = values.number_of_packed(RUNNING)
         self.ticks_ms: list[int] = []
-        if self.timing and cluster.tick is not None:
+        if "tick" in description.actions:
             self.ticks_ms = sorted(x for x in cluster.ticks_ms if x > 0)
         self._defaults = [self._list_defaults(me) for me in self.ids]
         self.initial = self._find_initial_states()
@@ -295,7 +297,7 @@ class LocalGraph:
 
     def spontaneous(self, local: int) -> Iterator[tuple[Label, Edge]]:
         """Yield the steps of a node that need no message."""
-        state, cluster = self.states[local], self.cluster
+        state, actions = self.states[local], self.description.actions
         if state[self.stage] != self._running:
             yield Label(BARRIER), (self.pass_barrier(local), 0)
             return
@@ -303,11 +305,11 @@ class LocalGraph:
             edges = [(x, 0) for x in self.advance(local, ms).values()]
             yield from self._labelled(Label("tick", ms), edges)
         if state[self.started] != self._true:
-            if getattr(cluster, "start", None) is not None:
+            if "start" in actions:
                 started = self._replaced(state, [(self.started, self._true)])
                 yield from self._labelled(Label("start"), self._run(local, started, START))
             return
-        for timer in self.members(state[self.timers]) if getattr(cluster, "timeout", None) else ():
+        for timer in self.members(state[self.timers]) if "timeout" in actions else ():
             if self.timing and self.values.packed[timer] in dict(self._countdowns(state).waits):
                 continue
             expired = self._apply(state, Effects(timers=frozenset({(timer, False)})))
@@ -318,7 +320,7 @@ class LocalGraph:
             for called in self._with_event(state, History.after_call, request):
                 edges = self._run(local, called, Input("on_request", value=request))
                 yield from self._labelled(Label("request", request), edges)
-        if getattr(cluster, "restart", None) is not None:
+        if "restart" in actions:
             yield from self._labelled(Label("restart"), self._restart(local))
 
     def _restart(self, local: int) -> list[Edge]:
@@ -472,7 +474,7 @@ class LocalGraph:
         state, values, found = self.states[local], self.values, dict[bool, int]()
         cls = self.nodes.classes[state[0]]
         clock = self.nodes.slots[cls].get("now")
-        if "now" in self.nodes.names:
+        if self.description.clocks:
             if (time_ms := values.packed[state[self.time_ms]] + ms) > self.cluster.max_time_ms:
                 return {}
             state = self._replaced(state, [(self.time_ms, values.number(time_ms))])

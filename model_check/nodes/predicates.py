@@ -16,8 +16,8 @@ from ...spec.lang.callees import names_in
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.mistakes import innermost_span
+from ...spec.lang.nodes.roles import split_nodes
 from ...spec.lang.protocol import Disabled, field_names, methods_of
-from ...spec.lang.roles import split_nodes
 from ...spec.lang.values import Map
 from .handlers import as_spec_error
 from .local_graph import LOCAL_FIELDS, LocalGraph, NotLocal

@@ -10,7 +10,7 @@ from ...spec.lang.errors import InternalError
 from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mutable_values import freeze_field
 from ...spec.lang.node import hosted_by, overrides, recovered
-from ...spec.lang.roles import has_clock
+from ...spec.lang.nodes.roles import has_clock
 from ...spec.lang.values import Set
 from ..explore.search import Path
 from ..explore.system import Transition

@@ -7,8 +7,8 @@ from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Se
 from typing import Any, NamedTuple, cast
 
 from ...spec.lang.execute import enumerate_type, parameter_names
+from ...spec.lang.nodes.roles import split_nodes
 from ...spec.lang.protocol import field_names, methods_of
-from ...spec.lang.roles import split_nodes
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Set, Universe
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition

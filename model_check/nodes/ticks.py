@@ -1,4 +1,4 @@
-"""A tick of the cluster model (:mod:`...spec.lang.cluster_time`), as steps of single nodes.
+"""A tick of the cluster model, as steps of single nodes.
 
 A tick changes every node, and the reduced search changes one at a time. So the nodes pass a barrier
 together: each advances its own time, then each sees that all have, and then each resumes. A node
@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ...spec.lang.roles import Timing
+from ...spec.lang.nodes.roles import Timing
 
 __all__ = ["RUNNING", "Countdowns", "Stage", "is_next", "may_enter"]
 

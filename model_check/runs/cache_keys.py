@@ -14,6 +14,7 @@ from dataclasses import fields, replace
 
 from ...spec.lang.errors import SpecError, shown_path
 from ...spec.lang.model import Model, constants_of
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, can_restart
 from ...spec.lang.restriction import contracts_of, dropped_properties, restrictions_of
@@ -63,7 +64,7 @@ class VerdictCacheKeys:
 
     def is_untranslated_cluster(self, model: Model) -> bool:
         """Whether a model is node code without an IR. Its check may still run it as Python."""
-        if not hasattr(model.protocol, "node_class"):
+        if not is_cluster(model.protocol):
             return False
         try:
             self._protocol_digest(model)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, TypeVar, overload
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ..checking.check import override_model_check_options
 from ..discovery.cluster_overrides import apply_faults_to_cluster
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel
@@ -66,7 +67,7 @@ def apply_instance_options(model: Model, options: Options) -> Model:
         restarts=options.restarts,
     )
     changed = model_overrides.apply_overrides(model, overrides)
-    if overrides and not hasattr(model.protocol, "node_class"):
+    if overrides and not is_cluster(model.protocol):
         model_overrides.refuse_faults_without_effect(model.protocol, overrides)
     return apply_faults_to_cluster(changed, options.restarts)
 

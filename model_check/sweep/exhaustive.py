@@ -13,6 +13,7 @@ from itertools import islice
 from ...spec.lang import model as expected
 from ...spec.lang.errors import Unsupported
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.values import TotalOrder
 from ..answers.expectation import outcome_of
 from ..answers.verdict import ExitCode, Holds, Unknown, Verdict
@@ -257,7 +258,7 @@ def _check_instance_choosing_engine(model: Model, seconds: float, least: int) ->
     limits, orbits = Limits(seconds=seconds), model.symmetry is not False
     free = (size for sort, size in model.sizes.items() if not issubclass(sort, TotalOrder))
     few = math.prod(map(math.factorial, free)) <= MOST_PERMUTATIONS
-    if least >= INTERPRETER_STATE_LIMIT and hasattr(model.protocol, "node_class"):
+    if least >= INTERPRETER_STATE_LIMIT and is_cluster(model.protocol):
         return check(model, limits=limits)  # with its reductions and its small network
     if least >= INTERPRETER_STATE_LIMIT:
         try:

@@ -5,8 +5,11 @@
 
 from __future__ import annotations
 
+import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
+
+from . import moved_modules
 
 if TYPE_CHECKING:
     from .choices import all_values, functions, sequences, subsets, the
@@ -96,6 +99,8 @@ __all__ = [
     "random_timing",
     "weighted",
 ]
+
+sys.meta_path.append(moved_modules.MovedModuleFinder(f"{__name__}.", moved_modules.MOVED))
 
 if not TYPE_CHECKING:  # otherwise type checkers would accept any name
     _HOMES = (

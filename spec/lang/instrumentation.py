@@ -23,10 +23,10 @@ from weakref import WeakSet
 from .bytecode import compiled_functions
 from .callees import reachable_functions
 from .diagnostics import Diagnostic
-from .draws import count_options, draws_in, is_draw, prepare_draw
 from .errors import SpecError
 from .logging_calls import LEVELS, silence_in_model
 from .mistakes import NegativeBound
+from .nodes.draws import count_options, draws_in, is_draw, prepare_draw
 from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name

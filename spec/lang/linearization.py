@@ -13,10 +13,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from .cluster import is_in_cluster_model
+from .nodes.description import is_layer
 from .property import invariant
 from .protocol import Protocol
-from .source import span_of
 from .values import Set
 
 __all__ = ["LinearizationPoints", "follows_linearization_points"]
@@ -88,7 +87,7 @@ def follows_linearization_points(proof: type[Any], cluster: type[Any]) -> bool:
     """Return whether a proof states a cluster's own ``linearizable`` by the unchanged witness."""
     own = [name for name, x in vars(LinearizationPoints).items() if callable(x)]
     layers = (x for x in cluster.__mro__ if "_applied" in vars(x))
-    layer = next((x for x in layers if is_in_cluster_model(span_of(vars(x)["_applied"]))), None)
+    layer = next((x for x in layers if is_layer(x)), None)
     meaning = ("_new_object", "_applied", "_is_linearization")
     return (
         layer is not None

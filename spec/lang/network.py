@@ -8,11 +8,11 @@ ways (``m in self.sent``, ``self.sent.of(Promise)``) keeps them in a :class:`~.v
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, TypeVar, get_origin
 
 from .classes import dataclass
 from .diagnostics import Diagnostic
-from .protocol import Disabled
+from .protocol import Disabled, Protocol, fields_of, persistence
 from .source import called_from
 from .values import current_universe
 
@@ -145,6 +145,11 @@ class Network(Generic[T]):
             )
         shown = sorted((repr(x), n) for x, n in self._bag.items())
         return "{" + ", ".join(x if n == 1 else f"{x} x{n}" for x, n in shown) + "}"
+
+
+def has_network_field(protocol: type[Protocol]) -> bool:
+    """Return whether a protocol keeps messages in a :class:`Network`."""
+    return any(get_origin(persistence(x)[0]) is Network for x in fields_of(protocol).values())
 
 
 def _channel_of(m: Any) -> tuple[Any, Any]:

@@ -10,6 +10,7 @@ import ast
 import copy
 import inspect
 import linecache
+import os
 import sys
 import typing
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -445,9 +446,9 @@ def suggest_import(name: str) -> str | None:
 
 
 # --------------------------------------------------------------------------- calls and steps
-_LANGUAGE = __file__.rsplit("/", 1)[0]
-_PACKAGE = _LANGUAGE.removesuffix("spec/lang")
-_SHIPPED = (_PACKAGE + "spec/", _PACKAGE + "proofs/")
+_LANGUAGE = str(Path(__file__).parent)
+_PACKAGE = str(Path(__file__).parents[2]) + os.sep
+_SHIPPED = (_PACKAGE + "spec" + os.sep, _PACKAGE + "proofs" + os.sep)
 _MACHINE = (_LANGUAGE, _PACKAGE + "model_check", _PACKAGE + "asking")
 
 

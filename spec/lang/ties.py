@@ -21,6 +21,7 @@ from typing import Any, NamedTuple, cast, get_args, get_origin
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
+from .nodes.description import is_node_class
 from .protocol import Disabled, Protocol, persistence
 from .resolution import local_names, resolve_expression
 from .source import called_from, hints_of, method_ast, written_hints_of
@@ -148,7 +149,7 @@ def only_best(
     is_unordered = isinstance(source, set | frozenset | dict) or (
         is_sort and not issubclass(cast("Any", source), TotalOrder)
     )
-    if not (is_unordered and hasattr(owner, "__node__") and extremum in (max, min)):
+    if not (is_unordered and is_node_class(type(owner)) and extremum in (max, min)):
         return extremum(values, **keywords)
     first, *others = best_elements(extremum, values, keywords["key"], "default" in keywords)
     if tied := [x for x in others if x != first]:

@@ -12,6 +12,7 @@ from types import UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin
 from weakref import WeakKeyDictionary
 
+from .nodes.description import is_node_class
 from .stored_types import adopt_record_class
 
 __all__ = ["awaits_arguments", "resolve_hints", "resolve_type"]
@@ -52,7 +53,7 @@ def resolve_hints(annotated: Any, hints: Mapping[str, Any]) -> dict[str, Any]:
     if isinstance(annotated, type) and annotated in _arguments:
         parameters = getattr(annotated, "__parameters__", ())
         bound.update(zip(parameters, _arguments[annotated], strict=False))
-    if hasattr(annotated, "__node__"):
+    if is_node_class(annotated):
         hints = {k: get_args(x)[0] if get_origin(x) is Annotated else x for k, x in hints.items()}
         for base in (x for cls in annotated.__mro__ for x in vars(cls).get("__orig_bases__", ())):
             parameters = getattr(get_origin(base), "__parameters__", ())

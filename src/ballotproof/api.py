@@ -15,6 +15,7 @@ from warnings import warn
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
 from .spec.lang.model import Model, constants_of, is_class, sorts_of
+from .spec.lang.nodes.description import is_cluster
 from .spec.lang.proof import Proof
 from .spec.lang.protocol import Protocol
 from .spec.lang.source import called_from
@@ -294,7 +295,7 @@ def _apply_fault_arguments(
 ) -> Model:
     from .model_check.discovery import cluster_overrides, model_overrides  # noqa: PLC0415  # loads the checker
 
-    if hasattr(model.protocol, "node_class"):
+    if is_cluster(model.protocol):
         return cluster_overrides.apply_faults_to_cluster(model, restarts)
     model_overrides.refuse_fault_arguments(model.protocol, network, restarts)
     return model

@@ -31,7 +31,8 @@ ALLOWED = {
     "impl.cluster": CORES | {"impl.address", "impl.cluster"},
     "impl.embedded": CORES | {"impl.address", "impl.cluster", "impl.embedded"},
     "impl.host": HOSTS,
-    "impl.host.live": HOSTS | {"impl.refine"},  # for node classes and traces
+    "impl.host.live": HOSTS | {"impl.refine"},  # for traces
+    "impl.host.nodes": HOSTS | {"model_check", "spec"},
     "impl.host.transport": {"impl.address", "impl.core", "impl.host.transport"},
     "impl.refine": {"impl", "model_check", "spec"},
 }

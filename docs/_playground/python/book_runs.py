@@ -30,6 +30,7 @@ from ballotproof.model_check.answers.player.trace_data import (
 )
 from ballotproof.spec.lang import Map, Model, Sort
 from ballotproof.spec.lang.node import hosted_by
+from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.lang.protocol import methods_of
 
 DISPATCHERS = {"step", "handle_input", "handle_message", "handle_timer"}
@@ -48,7 +49,7 @@ class Run:
         self.rules: dict[str, ActionSource] = {}
         self.universe = self.build_model().universe()
         with self.universe, hosted_by(self):  # type: ignore[arg-type]  # they only send
-            self.hosts: list[Any] = [scenario.cluster.node_class(me) for me in Id]
+            self.hosts: list[Any] = [roles_of(scenario.cluster)[0](me) for me in Id]
             for host in self.hosts:
                 host.start(tuple(range(1, len(self.hosts) + 1)), scenario.settings)
         self._record("initial state", "", None, [], [])

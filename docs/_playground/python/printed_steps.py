@@ -11,6 +11,7 @@ from ballotproof.model_check.answers.value_formatting import render_call
 from ballotproof.spec.lang import Model
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.execute import Step as Taken
+from ballotproof.spec.lang.nodes.description import is_cluster
 
 STEP = re.compile(r"(?m)^ {0,4}(\d+)[ .] ((\w+)(?:\(|: | -> | ms pass).*)$")
 
@@ -22,7 +23,7 @@ class NoSuchStep(Exception):
 def taken(model: Model, text: str) -> Behaviour:
     """The behaviour whose steps are printed. Plain Python takes them: it needs no compiling."""
     execution = Execution(model)
-    is_node_code = hasattr(model.protocol, "node_class")
+    is_node_code = is_cluster(model.protocol)
     codec = ItfCodec(model.protocol, execution.universe)
 
     def state(step: Taken) -> dict[str, Any]:

@@ -45,7 +45,7 @@ def load_program(
         return single_decree_program()
     if name == "raft":
         return raft_program(servers or 3)
-    from ...refine.nodes.host import node_program  # noqa: PLC0415  # slow to load
+    from ..nodes.host import node_program  # noqa: PLC0415  # slow to load
 
     return node_program(
         target, servers, diagnoses=diagnoses, constants=constants, quorums=quorums, sizes=sizes

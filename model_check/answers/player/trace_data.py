@@ -12,10 +12,11 @@ import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
-from typing import Any, TypedDict, cast
+from typing import Any, TypedDict
 
 from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
+from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import span_of
 from ....spec.lang.values import Bag, Map, Set, Sort
@@ -270,9 +271,7 @@ def action_sources(
         if name in actions:
             handler = find_handler(protocol, name)
             owner, method = (
-                (protocol, action)
-                if handler is None
-                else (cast("Any", protocol).node_class, handler)
+                (protocol, action) if handler is None else (roles_of(protocol)[0], handler)
             )
             try:
                 text = _action_source_with_overridden_helpers(

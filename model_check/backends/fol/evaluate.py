@@ -17,8 +17,8 @@ from functools import cache, cached_property, partial
 from typing import NoReturn, TypeVar, assert_never, cast
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.nodes.description import is_in_cluster_model
 from ...ir import nodes as n
 from ...ir.sorts import (
     INT,

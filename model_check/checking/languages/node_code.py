@@ -18,7 +18,7 @@ from ....spec.lang.execute import Execution
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model
 from ....spec.lang.model import Violated as ExpectViolated
-from ....spec.lang.roles import timing_of
+from ....spec.lang.nodes.description import description_of
 from ...answers.evidence import DeadAction, Evidence
 from ...answers.phrases import pluralise
 from ...discovery.system_loading import Engine
@@ -179,7 +179,7 @@ class LoadedCluster(LoadedProtocol):
 
     def _describe_time(self) -> Iterator[str]:
         cluster: Any = self.model.protocol
-        if timing := timing_of(cluster.node_classes):
+        if timing := description_of(cluster).timing:
             ticks = sorted(self.universe.constants["ticks_ms"])
             fast = [x + x * timing.drift_percent // 100 for x in ticks]
             slow, quick = (" or ".join(map(str, x)) for x in (ticks, fast))

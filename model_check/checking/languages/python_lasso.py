@@ -11,8 +11,8 @@ from typing import Any, get_args
 from ....spec.lang.errors import InternalError, SpecError
 from ....spec.lang.execute import Execution
 from ....spec.lang.network import BagNetwork, FifoNetwork
+from ....spec.lang.nodes.description import description_of
 from ....spec.lang.protocol import methods_of
-from ....spec.lang.roles import cluster_types
 from ....spec.lang.source import hints_of
 from ....spec.lang.values import TotalOrder
 from ...answers.counterexample import ViolatedProperty, behaviour_from_path
@@ -220,7 +220,7 @@ class _Explainer:
 
     def _describe_nodes(self, states: Sequence[State], events: Sequence[Event]) -> Iterator[str]:
         """Name the classes of messages that never arrive, and the fields that never change."""
-        message = cluster_types(self.model.protocol.node_classes).message  # type: ignore[attr-defined]  # a cluster
+        message = description_of(self.model.protocol).types.message
         arriving = {type(m[2]).__name__ for x in events for m in x.received}
         names = [getattr(x, "__name__", "") for x in get_args(message)]
         if (missing := [x for x in names if x not in arriving]) and arriving <= set(names):

@@ -6,7 +6,7 @@ import ast
 from typing import Any
 
 from ....spec.lang.errors import SpecError
-from ....spec.lang.roles import alternatives
+from ....spec.lang.nodes.roles import alternatives
 from ....spec.lang.values import Sort, SubsetOf
 from ...ir import sorts as ir
 from ..coercion import NOTHING, Facts, merge_narrowings, strip_optional, union_of_records

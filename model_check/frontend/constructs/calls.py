@@ -19,6 +19,7 @@ from ....spec.lang.choices import all_values
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.network import Network
 from ....spec.lang.node import CopyOf, recovered
+from ....spec.lang.nodes.description import is_node_class
 from ....spec.lang.protocol import implies, require
 from ....spec.lang.source import class_span, member_span
 from ....spec.lang.stored_types import FrozenDict
@@ -235,7 +236,7 @@ def _default_field_values(
             yield f.name, m.wrap_ir_in_ast_node(value, node)
         elif default is not inspect.Parameter.empty:
             advice = f"give the value in the call: `{cls.__name__}({f.name}=...)`"
-            if is_node := hasattr(cls, "__node__"):  # only the cluster model calls the class
+            if is_node := is_node_class(cls):  # only the cluster model calls the class
                 advice = "write an empty or constant value of its type, and fill it in on_start()"
             with suppress(Exception):  # of the user's factory
                 if callable(made) and isinstance(made(), defaultdict):

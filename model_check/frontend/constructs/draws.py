@@ -1,11 +1,12 @@
-"""Translate calls of ``random`` in node code; see :mod:`ballotproof.spec.lang.draws`."""
+"""Translate calls of ``random`` in node code; see :mod:`ballotproof.spec.lang.nodes.draws`."""
 
 from __future__ import annotations
 
 import ast
 import random
 
-from ....spec.lang.draws import DRAWS, count_options, delay_calls, is_draw
+from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.nodes.draws import DRAWS, count_options, delay_calls, is_draw
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import make_int_literal, make_let_expression, tuple_items
@@ -27,7 +28,7 @@ ADVICE = (
 def is_random_function(m: MethodContext, function: object) -> bool:
     """Return whether this is a function of ``random``, called in a cluster."""
     is_random = isinstance(getattr(function, "__self__", None), random.Random)
-    return is_random and hasattr(m.declared.protocol, "node_class")
+    return is_random and is_cluster(m.declared.protocol)
 
 
 def translate_draw(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr:

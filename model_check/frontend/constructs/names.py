@@ -11,8 +11,9 @@ from typing import Any
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
+from ....spec.lang.nodes.description import is_node_class
+from ....spec.lang.nodes.roles import NodesOfRoles
 from ....spec.lang.protocol import Protocol
-from ....spec.lang.roles import NodesOfRoles
 from ....spec.lang.source import methods_in_class_body, suggest_close_name, text_of
 from ....spec.lang.values import Const
 from ...ir import nodes as n
@@ -170,7 +171,7 @@ def translate_attribute(
 def _translate_constant_of_node(m: MethodContext, of: n.Expr, node: ast.Attribute) -> n.Expr | None:
     """Translate an attribute of a node class that is no field: a ``Const``, or a fixed value."""
     cls = m.declared.annotations.python_class_of_sort(of.sort)
-    if cls is None or not hasattr(cls, "__node__") or not isinstance(of.sort, ir.RecordSort):
+    if cls is None or not is_node_class(cls) or not isinstance(of.sort, ir.RecordSort):
         return None
     if of.sort.field(node.attr) is not None:
         return None

@@ -8,6 +8,7 @@ from typing import Any
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.node import EFFECTS, HANDLERS, Node, durable_fields, node_types
+from ....spec.lang.nodes.description import is_cluster, roles_of
 from ...ir import nodes as n
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import translate_expression
@@ -36,7 +37,7 @@ def translate_node_method(
     me = ast.copy_location(ast.Attribute(receiver, "me", ast.Load()), receiver)
     arguments = [me, *(given[x] for x in names[1:])]
     target = getattr_static(protocol, name)
-    if len(classes := getattr(protocol, "node_classes", ())) > 1:
+    if len(classes := roles_of(protocol)) > 1:
         sort = translate_expression(m, receiver, scope).sort
         role: Any = m.declared.annotations.python_class_of_sort(sort)
         if name == "output" and node_types(role).output is None:
@@ -53,7 +54,7 @@ def translate_node_method(
         values = [translate_expression(m, x, scope) for x in arguments]
         return [n.Let(scope.names.fresh("ignored"), x, span=x.span) for x in values]
     if not inspect.isfunction(target):
-        is_cluster = hasattr(protocol, "node_class")
+        is_node_code = is_cluster(protocol)
         needed = "define `on_timeout(self, timer: ...)`"
         if name == "reply":
             needed = "write `linearizable_as = ...`"
@@ -62,7 +63,9 @@ def translate_node_method(
             call,
             cls=protocol.__name__,
             problem=f"cannot carry out {name}()",
-            advice=f"{needed} in the node class" if is_cluster else "derive it from `Cluster[...]`",
+            advice=f"{needed} in the node class"
+            if is_node_code
+            else "derive it from `Cluster[...]`",
         )
     m.check_may_write(call)
     return Callee(target), ast.copy_location(ast.Call(call.func, arguments, []), call)

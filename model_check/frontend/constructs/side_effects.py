@@ -12,8 +12,8 @@ import inspect
 
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.draws import DRAWS, count_options, draws_in
 from ....spec.lang.errors import SpecError
+from ....spec.lang.nodes.draws import DRAWS, count_options, draws_in
 from ....spec.lang.source import span_of
 from ...ir import nodes as n
 from ...ir.wellformed import always_returns

@@ -8,10 +8,10 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
-from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector, Span
 from ....spec.lang.linearization import LinearizationPoints
+from ....spec.lang.nodes.description import is_model_method
 from ....spec.lang.protocol import Protocol, field_names
 from ....spec.lang.source import class_ast, name_span, span_in, span_of, tree_of
 from ....spec.lang.values import Const
@@ -144,7 +144,8 @@ def _check_shadowing_by_bases(protocol: type[Protocol], errors: ErrorCollector) 
                 continue
             if used is LinearizationPoints.linearizable:
                 continue  # it is meant to replace the cluster's
-            if is_in_cluster_model(at := span_of(method)) and is_in_cluster_model(span_of(used)):
+            at = span_of(method)
+            if is_model_method(method) and is_model_method(used):
                 continue  # a variant's instance of the cluster model replaces that of its base
             errors.add(
                 Diagnostic.HIDDEN_BY_BASE.error(

@@ -15,6 +15,7 @@ from typing import Any, get_origin
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
+from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
@@ -57,9 +58,9 @@ def _warn_of_nodes_without_cluster(
     protocol: type[Protocol], module: ModuleType
 ) -> Iterator[UnusedCodeWarning]:
     """Warn of variants of a cluster's node class that ``run`` would take, and nothing checks."""
-    roles = getattr(protocol, "node_classes", ())
+    roles = roles_of(protocol)
     classes = [x for x in vars(module).values() if isinstance(x, type)]
-    checked = {c for x in classes for y in getattr(x, "node_classes", roles) for c in y.__mro__}
+    checked = {c for x in classes for y in roles_of(x) or roles for c in y.__mro__}
     for x in classes:
         if {*roles} & {*x.__mro__} and x not in checked and x.__module__ == module.__name__:
             name = x.__name__

@@ -14,11 +14,11 @@ from difflib import SequenceMatcher
 from pathlib import Path
 from typing import Any
 
-from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import EFFECTS
+from ....spec.lang.nodes.description import is_cluster, is_model_method, roles_of
+from ....spec.lang.nodes.roles import node_fields
 from ....spec.lang.protocol import RESTART_HOOK, Protocol, field_names
-from ....spec.lang.roles import node_fields
 from ....spec.lang.source import (
     annotated_names,
     class_ast,
@@ -138,7 +138,7 @@ def _warn_of_unread_fields(
     """Warn of fields and constants that are never read."""
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
-    read.update(node_fields(getattr(protocol, "node_classes", ())).values())
+    read.update(node_fields(roles_of(protocol)).values())
     for name in [*field_names(protocol), *constants_of(protocol)]:
         owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
         if name not in read and not _is_attribute_used_in_sibling_file(
@@ -168,8 +168,8 @@ def _warn_of_uncalled_helpers(
             seen.add(name)
             if name in named or _is_attribute_used_in_sibling_file(name, Path(class_ast(cls)[0])):
                 continue
-            if is_in_cluster_model(span_of(method)) or (
-                hasattr(protocol, "node_class")
+            if is_model_method(method) or (
+                is_cluster(protocol)
                 and name in (*EFFECTS, "draw_below", "inbox", "requests", "_crash")
             ):
                 continue  # parts of the cluster model, which a node class need not use

@@ -14,7 +14,8 @@ from dataclasses import replace
 from itertools import product
 from typing import Any, NamedTuple
 
-from ....spec.lang.roles import timing_of
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.roles import timing_of
 from ...ir import nodes as n
 from ...ir import sorts as s
 from ...ir import walk
@@ -116,7 +117,7 @@ class Clocks:
 
 def find_clocks(cluster: type[Any], spec: n.Spec, kinds: IntKinds) -> Clocks | None:
     """Return None unless the protocol is a cluster in which time passes."""
-    timing = timing_of(getattr(cluster, "node_classes", ()))
+    timing = timing_of(roles_of(cluster))
     has_ticks = any(a.name == "tick" for a in spec.actions)
     return Clocks(spec, kinds, timing.drift_percent) if timing and has_ticks else None
 

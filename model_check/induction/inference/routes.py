@@ -10,7 +10,8 @@ from itertools import product
 from typing import Any
 
 from ....spec.lang.node import node_types, overrides
-from ....spec.lang.roles import accepted_by, alternatives
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.roles import accepted_by, alternatives
 from ...ir import nodes as n
 from ...ir import sorts as s
 
@@ -22,7 +23,7 @@ Routes = dict[s.Sort, list[tuple[s.RecordSort, s.RecordSort, s.RecordSort]]]
 
 def find_routes(cluster: type[Any], spec: n.Spec) -> Routes:
     """Return no routes unless a cluster has several roles, and records as its messages."""
-    classes = getattr(cluster, "node_classes", ())
+    classes = roles_of(cluster)
     match next((f.sort for f in spec.fields if f.name == "sent"), None):
         case s.SetSort(s.TupleSort([nodes, _, messages]) as envelope) if classes[1:]:
             parts = map(s.record_alternatives, (nodes, nodes, messages))

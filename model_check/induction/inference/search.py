@@ -32,6 +32,7 @@ from itertools import combinations, product
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import Unsupported
+from ....spec.lang.nodes.description import is_cluster
 from ...backends.circuit.circuit import Circuit
 from ..obligations.proof_obligations import VerificationConditions
 from .bit_parallel import SampledStates
@@ -145,8 +146,8 @@ class LemmaSearch:
         protocol = self.vocabulary.protocol
         has_quorums = bool(protocol.subsets or protocol.weighted)
         self._languages = TIERS if has_quorums == other_order else QUORUM_TIERS
-        is_cluster = hasattr(conditions.proof.of, "node_class")
-        if has_quorums and not other_order and is_cluster and protocol.clocks is None:
+        is_node_code = is_cluster(conditions.proof.of)
+        if has_quorums and not other_order and is_node_code and protocol.clocks is None:
             self._languages = CLUSTER_TIERS
         self._tiers: list[list[SeparatingLemmaFinder]] = []
         self._local: set[Claim] = set()

@@ -14,6 +14,7 @@ from ....spec.lang import Const, invariant
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.source import hints_of
 from ...frontend.read import read
 from ...ir import nodes as n
@@ -88,7 +89,7 @@ class PredicateVocabulary:
         mined = MinedPredicates(erased, claims, lemmas, concepts, variables)
         places = [*filter(is_one_place, fields.facts)]
         timed = protocol.clocks.make_predicates(places) if protocol.clocks else []
-        envelopes = [p for p in relations if hasattr(proof.of, "node_class")]
+        envelopes = [p for p in relations if is_cluster(proof.of)]
         self.quantifier_free = [
             *relations,
             *timed,

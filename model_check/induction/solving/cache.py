@@ -20,8 +20,8 @@ from typing import Generic, TypeVar, assert_never
 import msgspec
 
 from ....spec.lang import classes
-from ....spec.lang.cluster import is_in_cluster_model
 from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import is_in_cluster_model
 from ....spec.lang.proof import Proof
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.solver import z3_version

@@ -9,7 +9,8 @@ from typing import Any
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import sorts_of
 from ....spec.lang.node import node_types, operation_types
-from ....spec.lang.roles import cluster_types
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.roles import cluster_types
 from ....spec.lang.values import SubsetOf, Universe
 from ...discovery.discover import find_models
 from ..logs.typed_json import TypedJson
@@ -29,7 +30,7 @@ def object_of_nodes(target: str) -> SharedObject:
     **Errors** UsageError, also from the object's step if the history has no such request.
     """
     clusters = (x.model.protocol for x in find_models(target))
-    callers = [(x, cluster_types(getattr(x, "node_classes", ())).caller) for x in clusters]
+    callers = [(x, cluster_types(roles_of(x)).caller) for x in clusters]
     cluster, node = next((x for x in callers if x[1] is not None), callers[0])
     if node is None or (types := operation_types(node)) is None:
         raise UsageError(f"{target} has no Node class that sets `linearizable_as`")

@@ -10,8 +10,8 @@ from dataclasses import replace
 from typing import Any
 
 from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import description_of, is_cluster, is_layer
 from ....spec.lang.protocol import methods_of
-from ....spec.lang.roles import cluster_types, timing_of
 from ....spec.lang.source import hints_of
 from .read import LogLine
 from .typed_json import TypedJson
@@ -22,9 +22,9 @@ __all__ = ["admit_logged_requests"]
 def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     """Return the model of a cluster with these requests added; any other model as it is."""
     cluster: Any = model.protocol
-    if not hasattr(cluster, "node_class"):
+    if not is_cluster(cluster):
         return model
-    if timing_of(cluster.node_classes):
+    if description_of(cluster).timing:
         cluster = (model := _with_local_time(model, lines)).protocol
     if not getattr(cluster, "request", None):
         return model
@@ -43,7 +43,7 @@ def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
     members = {"__module__": cluster.__module__, "__qualname__": cluster.__qualname__}
     variant: Any = type(cluster.__name__, (cluster,), members)
     variant.requests = requests
-    if cluster_types(cluster.node_classes).caller is not None:
+    if description_of(cluster).types.caller is not None:
         variant.linearizable = None  # the logs do not order the calls in real time
         constants = {**model.constants, "max_calls": len(lines)}
         model = replace(model, constants=constants, properties=None)
@@ -56,7 +56,7 @@ def _with_local_time(model: Model, lines: Sequence[LogLine]) -> Model:
     cluster: Any = model.protocol
     given = (x.arguments.get("ms") for x in lines if x.step == "tick")
     ticks = [ms for ms in given if type(ms) is int and ms > 0]
-    layer = next(x for x in cluster.__mro__ if "ticks_ms" in vars(x))
+    layer = next(x for x in cluster.__mro__ if is_layer(x) and "tick" in vars(x))
     names = (*methods_of(cluster, "invariant"), *methods_of(cluster, "step_invariant"))
     members = {"__module__": cluster.__module__, "__qualname__": cluster.__qualname__}
     bases = sys.modules[layer.__module__].LocalTicks, cluster

@@ -17,6 +17,7 @@ from functools import partial
 from itertools import islice
 
 from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
+from ....spec.lang.nodes.description import is_cluster
 from ...answers.verdict import ExitCode
 from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.concrete_replay import (
@@ -219,8 +220,8 @@ class _InferenceRun:
 
     def run(self) -> InferenceResult:
         try:
-            is_cluster = hasattr(self.start.proof.of, "node_class")
-            if is_cluster and (refused := self.obligations_without_first_order_form()):
+            is_node_code = is_cluster(self.start.proof.of)
+            if is_node_code and (refused := self.obligations_without_first_order_form()):
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
                 return self.build_incomplete_result("no lemma can help until the prover reads this")
             if (adapted := adapt_to_new_quorums(self.start, self.prove_some)) is not self.start:
@@ -343,8 +344,8 @@ class _InferenceRun:
             names = (x.name.partition("/") for x in reversed(result.unproved))
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
             is_nearly_proved = len(result.unproved) <= FEW_OPEN
-        is_cluster = hasattr(self.start.proof.of, "node_class")
-        if self.start.inherited and is_cluster and is_nearly_proved:
+        is_node_code = is_cluster(self.start.proof.of)
+        if self.start.inherited and is_node_code and is_nearly_proved:
             # A handler is a large step, whose hardest obligations need more than the quick pass.
             if not self.prove(source, self.settings).unproved:
                 return self.build_incomplete_result("")
@@ -379,7 +380,7 @@ class _InferenceRun:
         """Search the generalised protocol, and if that gives no verdict, the exact one."""
         given = self.conditions, self.optional, self.limits, self.report
         # A base's lemmas have the argument about quorums, so plain lemmas come first.
-        is_repair = bool(self.start.inherited) and not hasattr(self.start.proof.of, "node_class")
+        is_repair = bool(self.start.inherited) and not is_cluster(self.start.proof.of)
         search = LemmaSearch(*given, other_order=is_repair, earlier=self.lemma_cache.read())
         if not search.vocabulary.protocol.is_exact:
             if not self.start.proof.instances:

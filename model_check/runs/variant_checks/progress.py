@@ -17,6 +17,7 @@ from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model, constants_of, sorts_of
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.protocol import field_names
 from ....spec.lang.values import SubsetOf
 from ...answers.expectation import outcome_of
@@ -152,6 +153,6 @@ class ProgressCheck:
         try:
             return raise_if_interrupted(check(model, engine=Engine.INTERPRET, limits=limits))
         except SpecError:  # node code that only the tables can run
-            if not hasattr(model.protocol, "node_class"):
+            if not is_cluster(model.protocol):
                 raise
             return raise_if_interrupted(check(model, limits=limits))

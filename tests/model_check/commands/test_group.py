@@ -114,6 +114,7 @@ def test_help_imports_nothing_that_a_command_needs() -> None:
         "ballotproof.spec",
         "ballotproof.spec.lang",
         "ballotproof.spec.lang.classes",
+        "ballotproof.spec.lang.moved_modules",
         "ballotproof.spec.lang.stack",
         ".moved_modules",
         *(".runs", ".runs.options", ".support", ".support.search_options", ".support.shell"),

@@ -18,9 +18,9 @@ from ballotproof.model_check.explore.search import RuntimeErrorFound, SearchCont
 from ballotproof.model_check.nodes import search as reduced
 from ballotproof.model_check.nodes.decoupled import load_kernel
 from ballotproof.model_check.nodes.loading import tabulate
-from ballotproof.spec.lang.cluster_options import with_faults
 from ballotproof.spec.lang.errors import InternalError, SpecError
 from ballotproof.spec.lang.model import constants_of
+from ballotproof.spec.lang.nodes.options import with_faults
 
 from .generated_nodes import LAYERED, load_generated
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.impl.refine.nodes.host import node_program
+from ballotproof.impl.host.nodes.host import node_program
 from ballotproof.model_check.frontend.read import read
 from ballotproof.running import InvalidUsage, LocalCluster
 from ballotproof.spec.lang.errors import SpecError, UsageError

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import pytest
 
-from ballotproof.impl.refine.nodes.node_class import NodeClass
+from ballotproof.impl.host.nodes.node_class import NodeClass
 from ballotproof.running import InvalidUsage, LocalCluster, NoAnswer
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.nodes import lease, paxos, raft

@@ -21,11 +21,11 @@ from ballotproof.impl.host.live.stored_state import open_or_create_server_store
 from ballotproof.impl.host.live.targets import load_program
 from ballotproof.impl.host.live.trace_file_writer import TraceFileWriter
 from ballotproof.impl.host.live.wire import Call
+from ballotproof.impl.host.nodes import host as node_host
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
 from ballotproof.impl.host.transport.frames import MalformedFrame
 from ballotproof.impl.paxos.ballot import Ballot
 from ballotproof.impl.paxos.multi.messages import Accept, Execute
-from ballotproof.impl.refine.nodes import host as node_host
 from ballotproof.model_check.commands.group import main
 
 NODES = Path(__file__).with_name("nodes.py")

@@ -1,7 +1,7 @@
 """Calls of ``random`` in node code, as a nondeterministic choice.
 
 A host calls the real function. In the cluster model, each statement first draws a number for each
-of its calls (:class:`~.cluster_model.Choices`), and the call returns the option with that number.
+of its calls (:class:`~.layers.model.Choices`), and the call returns the option with that number.
 The instrumented Python and the front end both find the calls here, so they draw in the same order.
 """
 
@@ -12,9 +12,9 @@ import random
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from .diagnostics import Diagnostic
-from .mutable_values import current_host
-from .source import called_from
+from ..diagnostics import Diagnostic
+from ..mutable_values import current_host
+from ..source import called_from
 
 __all__ = [
     "COMPUTED_OPTIONS",

@@ -15,11 +15,11 @@ from __future__ import annotations
 from copy import deepcopy
 from typing import Any, TypeAlias
 
-from .choices import all_values, sequences, the
-from .node import recovered
-from .property import invariant
-from .protocol import Protocol, action, require
-from .values import Const, Map, Set, Sort, fill
+from ...choices import all_values, sequences, the
+from ...node import recovered
+from ...property import invariant
+from ...protocol import Protocol, action, require
+from ...values import Const, Map, Set, Sort, fill
 
 # The parameters of the module.
 Id: TypeAlias = Sort
@@ -108,7 +108,7 @@ class Timers(Nodes):
         self._on_timeout(node, timer)
 
     def _may_expire(self, node: Id, timer: Timer) -> bool:
-        """Without the layers of :mod:`.cluster_time`, delays are ignored."""
+        """Without the layers of :mod:`.time`, delays are ignored."""
         return True
 
     def _on_timeout(self, node: Id, timer: Timer) -> None:

@@ -17,13 +17,13 @@ from ballotproof.impl.host.live.core_host import Environment
 from ballotproof.impl.host.live.program import HandlerError
 from ballotproof.impl.host.live.trace_file_writer import TraceFileWriter
 from ballotproof.impl.host.live.wire import Call
+from ballotproof.impl.host.nodes import node_class, transactions
+from ballotproof.impl.host.nodes.host import NodeHost
+from ballotproof.impl.host.nodes.node_class import NodeClass
+from ballotproof.impl.host.nodes.stored_fields import FORM
 from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
-from ballotproof.impl.refine.nodes import node_class, transactions
-from ballotproof.impl.refine.nodes.host import NodeHost
-from ballotproof.impl.refine.nodes.node_class import NodeClass
-from ballotproof.impl.refine.nodes.stored_fields import FORM
 from ballotproof.spec.lang.mutable_values import call_with_mutable_values, freeze_value
 from ballotproof.spec.lang.protocol import Disabled
 

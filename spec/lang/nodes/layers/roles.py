@@ -1,6 +1,6 @@
 """The layers of the cluster model for a cluster of several node classes, its *roles*.
 
-:mod:`.cluster` instantiates this module once for each role, and gives the field ``own_nodes`` the
+:mod:`..build` instantiates this module once for each role, and gives the field ``own_nodes`` the
 name of the role. ``Id`` is then the union of the roles' sorts. Each method acts on a node of its
 own role, and passes any other on to the next.
 """
@@ -13,9 +13,9 @@ from __future__ import annotations
 
 from typing import Any, TypeAlias
 
-from .node import recovered
-from .protocol import Protocol, require
-from .values import Map, Set, Sort
+from ...node import recovered
+from ...protocol import Protocol, require
+from ...values import Map, Set, Sort
 
 # The types of the cluster.
 Id: TypeAlias = Sort
@@ -148,7 +148,7 @@ class SetOfStarted(Protocol):
 
 
 class RoleClocks(Protocol):
-    """The layer :class:`~.cluster_time.Clocks` for one role."""
+    """The layer :class:`~.time.Clocks` for one role."""
 
     def _advance(self, slow: int, quick: int, fast: frozenset[Id]) -> None:
         for node in Own:

@@ -9,9 +9,9 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from ballotproof.impl.refine.nodes.patches import Differ, replay_patches
-from ballotproof.impl.refine.nodes.schema import has_own_equality, reachable_types
-from ballotproof.impl.refine.nodes.transactions import NodeFields
+from ballotproof.impl.host.nodes.patches import Differ, replay_patches
+from ballotproof.impl.host.nodes.schema import has_own_equality, reachable_types
+from ballotproof.impl.host.nodes.transactions import NodeFields
 from ballotproof.model_check.observed.logs.typed_json import TypedJson
 
 KINDS, CODEC = {"x": dict[str, list[int]]}, TypedJson({})

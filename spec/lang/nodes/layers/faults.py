@@ -1,7 +1,6 @@
 """Two further layers of the cluster model: a limit on restarts, and another network.
 
-:func:`.cluster_options.with_faults` instantiates them and puts them before a user's cluster. Each
-excludes behaviours that a host allows, so they serve searches and not proofs.
+Each excludes behaviours that a host allows, so they serve searches and not proofs.
 """
 
 # The base of these layers is known only when they are applied.
@@ -12,9 +11,9 @@ from __future__ import annotations
 
 from typing import Any, TypeAlias
 
-from .network import Network
-from .protocol import Protocol, action, require
-from .values import Sort, record
+from ...network import Network
+from ...protocol import Protocol, require
+from ...values import Sort, record
 
 # The parameters of the module.
 Id: TypeAlias = Sort
@@ -65,10 +64,6 @@ class Channels(Protocol):
         for to in Id:
             self.network.send(Envelope(node, to, message))
 
-    @action
-    def receive(self, node: Id, sender: Id, message: Message) -> None:
-        """A message arrives, and leaves the network."""
-        require(message in self.inbox(node, sender))
+    def _on_message(self, node: Id, sender: Id, message: Message) -> None:
         self.network.receive(Envelope(sender, node, message))
-        self._enter(node)
-        self.nodes[node].on_message(sender, message)
+        super()._on_message(node, sender, message)

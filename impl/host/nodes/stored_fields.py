@@ -11,8 +11,8 @@ from typing import Any
 
 from msgspec import Struct
 
-from ...host.live.trace_file_writer import TimestampedTraceLines
-from ...host.storage.kept import Format
+from ..live.trace_file_writer import TimestampedTraceLines
+from ..storage.kept import Format
 from .node_class import NodeClass
 from .patches import replay_patches
 

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....spec.lang.errors import UsageError
+from ....spec.lang.nodes.roles import node_fields
 from ....spec.lang.protocol import field_names
-from ....spec.lang.roles import node_fields
 from ...core import Deliver, Receive, Send, TimerExpired
-from ...host.observed import Observed
+from ..observed import Observed
 from .node_class import NodeClass
 
 __all__ = ["AfterTime", "NodeTraceFormat", "Replied", "Request"]

@@ -17,7 +17,8 @@ from ....model_check.observed.logs.typed_json import TypedJson, describe_type, f
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types, operation_types
-from ....spec.lang.roles import cluster_types, node_fields, timing_of
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.roles import cluster_types, node_fields, timing_of
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
@@ -58,7 +59,7 @@ class NodeClass:
         place, _, name = target.partition("::")
         module = import_target_module(place)
         self.classes = classes = _find_node_classes(module, place, name)
-        clusters = [k for k, x in vars(module).items() if _roles_of(x) == classes]
+        clusters = [k for k, x in vars(module).items() if roles_of(x) == classes]
         self.cluster = f"{place}::{name if name in clusters else clusters[0]}" if clusters else ""
         self.cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
         used = sorts_of(self.cluster_class) if self.cluster_class else ()
@@ -241,14 +242,10 @@ def _subclasses(cls: type[Sort]) -> list[type[Sort]]:
     return [y for x in cls.__subclasses__() for y in (x, *_subclasses(x))]
 
 
-def _roles_of(value: Any) -> tuple[Any, ...]:
-    return getattr(value, "node_classes", ()) if isinstance(value, type) else ()
-
-
 def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[Any, ...]:
     """Return the named class, the classes of a named cluster, or those of the file's last variant.
     A role stands for its cluster."""
-    found = {key: roles for key, x in vars(module).items() if (roles := _roles_of(x))}
+    found = {key: roles for key, x in vars(module).items() if (roles := roles_of(x))}
     for key, x in vars(module).items():
         if is_class(x, Node) and x is not Node:
             own = [roles for roles in found.values() if x in roles]

@@ -5,15 +5,18 @@ from __future__ import annotations
 import operator
 import re
 from collections.abc import Iterable, Sequence
+from enum import Enum
 from functools import cache, reduce
 from types import UnionType
 from typing import Any, NamedTuple, Union, get_args, get_origin
 
-from .diagnostics import Diagnostic
-from .errors import SpecError
-from .node import durable_fields, node_types, operation_types, overrides
-from .source import class_span, member_span, show_type, written_hints_of
-from .values import Map, Sort
+from ..diagnostics import Diagnostic
+from ..errors import SpecError
+from ..node import HANDLERS, durable_fields, node_types, operation_types, overrides
+from ..source import class_span, member_span, show_type, written_hints_of
+from ..values import Map, Sort
+from .description import ClusterDescription, roles_of
+from .random_outcomes import count_outcomes, draws_of, refuse_random_delays
 
 __all__ = [
     "ClusterTypes",
@@ -22,7 +25,9 @@ __all__ = [
     "accepted_by",
     "alternatives",
     "cluster_types",
+    "describe_roles",
     "has_clock",
+    "is_enumerated",
     "node_fields",
     "role_classes",
     "split_nodes",
@@ -38,6 +43,29 @@ _types_of = cache(node_types)
 def _error(cls: type[Any], problem: str, advice: str, member: str = "") -> SpecError:
     at = member_span(cls, member) or class_span(cls)
     return Diagnostic.NODE_CLASS.error(at, cls=cls.__name__, problem=problem, advice=advice)
+
+
+@cache
+def describe_roles(classes: Classes) -> ClusterDescription:
+    """Describe ``Cluster[classes]``. **Errors** BP150."""
+    types, timing = cluster_types(classes), timing_of(classes)
+    if timing is not None:
+        for cls in classes:
+            refuse_random_delays(cls)
+    return ClusterDescription(
+        roles=classes,
+        types=types,
+        timing=timing,
+        clocks=tuple(x for x in classes if timing is not None and has_clock(x)),
+        handlers=frozenset(x for x in HANDLERS for cls in classes if overrides(cls, x)),
+        draws=frozenset(x for x in HANDLERS for cls in classes if draws_of(cls, x)),
+        outcome_count=max(map(count_outcomes, classes)),
+    )
+
+
+def is_enumerated(annotation: Any) -> bool:
+    """Return whether a type is a sort or an enumeration."""
+    return isinstance(annotation, type) and issubclass(annotation, Sort | Enum)
 
 
 def alternatives(kind: Any) -> tuple[Any, ...]:
@@ -126,7 +154,7 @@ def role_classes(cls: type[Any], own: Any, whole: Any) -> Any:
 
 
 def takes(cls: Any, classes: Classes, handler: str, *arguments: Any) -> bool:
-    """Return whether the nodes of a role take an input, as :mod:`.cluster_roles` defines it."""
+    """Return whether the nodes of a role take an input, as :mod:`.layers.roles` defines it."""
     if not classes[1:] or not arguments:
         return True
     own, whole = _types_of(cls), cluster_types(classes)
@@ -166,7 +194,7 @@ class NodesOfRoles:
     def __get__(self, cluster: Any, owner: type[Any] | None = None) -> Any:
         if cluster is None:
             return self
-        fields = (getattr(cluster, x) for x in node_fields(cluster.node_classes).values())
+        fields = (getattr(cluster, x) for x in node_fields(roles_of(type(cluster))).values())
         return _AllNodes({me: x for nodes in fields for me, x in nodes.items()})
 
 

@@ -14,17 +14,17 @@ from typing import Any
 
 from ....spec.lang.errors import shown_path
 from ....spec.lang.node import Node, durable_fields, hosted_by
+from ....spec.lang.nodes.roles import has_clock, takes
 from ....spec.lang.protocol import Disabled
-from ....spec.lang.roles import has_clock, takes
 from ...address import format_server_name
 from ...core import Deliver, Persist, Receive, Send, TimerExpired
-from ...host.live.core_host import Environment, Reply
-from ...host.live.program import HandlerError, HostedProgram
-from ...host.live.request_host import RequestHost, RequestRefused
-from ...host.live.trace_file_writer import TimestampedTraceLines
-from ...host.live.wire import Answer, Call, Envelope, Packet, open_envelope
-from ...host.observed import Observed
-from ...host.transport.frames import MalformedFrame
+from ..live.core_host import Environment, Reply
+from ..live.program import HandlerError, HostedProgram
+from ..live.request_host import RequestHost, RequestRefused
+from ..live.trace_file_writer import TimestampedTraceLines
+from ..live.wire import Answer, Call, Envelope, Packet, open_envelope
+from ..observed import Observed
+from ..transport.frames import MalformedFrame
 from .clock import Clock
 from .node_class import NodeClass
 from .patches import Differ

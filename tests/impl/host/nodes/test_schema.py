@@ -12,8 +12,8 @@ from msgspec import Struct
 
 from ballotproof import Map, QuorumOf, Set, Sort, TotalOrder
 from ballotproof.impl.host.live.targets import load_program
-from ballotproof.impl.refine.nodes.patches import Differ, replay_patches
-from ballotproof.impl.refine.nodes.schema import explain_lost_meaning
+from ballotproof.impl.host.nodes.patches import Differ, replay_patches
+from ballotproof.impl.host.nodes.schema import explain_lost_meaning
 from ballotproof.model_check.frontend.annotations import AnnotationTranslator, error_factory
 from ballotproof.model_check.observed.logs.typed_json import TypedJson, describe_type
 from ballotproof.spec.lang.errors import SpecError, UsageError

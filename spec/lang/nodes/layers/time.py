@@ -9,10 +9,10 @@ Really Simple" (2005).
 
 from __future__ import annotations
 
-from .choices import all_values, subsets
-from .cluster_model import Id, Startup, Timer, Timers
-from .protocol import Protocol, action, require
-from .values import Const, Set
+from ...choices import all_values, subsets
+from ...protocol import Protocol, action, require
+from ...values import Const, Set
+from .model import Id, Startup, Timer, Timers
 
 # The parameters of the module.
 drift_percent = 0

@@ -1,0 +1,1 @@
+"""The text of the cluster model: templates that :mod:`..build` instantiates and combines."""
