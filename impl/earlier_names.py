@@ -5,8 +5,8 @@ cores contain only current names. To override a method in a subclass, use its cu
 """
 
 import sys
-from collections.abc import Sequence
-from functools import wraps
+from collections.abc import Callable, Sequence
+from functools import cache, wraps
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from inspect import getattr_static
@@ -210,11 +210,14 @@ SPLIT_OFF = {
 }
 """For a module that has moved, the current path of each name that went elsewhere."""
 
+_STEPS = ("paxos.multi.step", "raft.step")
+"""The modules whose ``finish_step`` also has the form of 0.2.0."""
+
 _PREFIX = f"{__package__}."
 
 
 class EarlierNameFinder:
-    """The finder of the modules in both tables, for ``sys.meta_path``."""
+    """The finder of the modules in these tables, for ``sys.meta_path``."""
 
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: object = None
@@ -223,7 +226,7 @@ class EarlierNameFinder:
             return None
         if name.removeprefix(_PREFIX) in MOVED:
             return ModuleSpec(name, _MovedLoader(name, __file__))
-        if name.removeprefix(_PREFIX) in RENAMED:
+        if name.removeprefix(_PREFIX) in (*RENAMED, *_STEPS):
             spec = PathFinder.find_spec(name, path)
             if spec is not None and isinstance(spec.loader, SourceFileLoader):
                 spec.loader = _AliasingLoader(name, spec.loader.path)
@@ -243,7 +246,10 @@ class _MovedLoader(SourceFileLoader):
 class _AliasingLoader(SourceFileLoader):
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
-        for earlier, current in RENAMED[self.name.removeprefix(_PREFIX)].items():
+        path = self.name.removeprefix(_PREFIX)
+        if path in _STEPS:
+            module.__class__ = _StepModule
+        for earlier, current in RENAMED.get(path, {}).items():
             class_name, _, name = earlier.rpartition(".")
             owner = getattr(module, class_name) if class_name else module
             if name in vars(owner):
@@ -266,3 +272,32 @@ def _alias_field(cls: Any, earlier: str, current: str) -> None:
 
     cls.__init__ = initialise_by_either_name
     setattr(cls, earlier, property(attrgetter(current), lambda x, new: setattr(x, current, new)))
+
+
+class _StepModule(ModuleType):
+    """A module whose ``finish_step`` takes both forms when it is called from outside. The core's
+    ``step`` reads the module's globals, so it calls the function that is proved, at no cost."""
+
+    @property
+    def finish_step(self) -> Callable[..., Any]:
+        return _accept_effects(vars(self)["finish_step"])
+
+    @finish_step.setter
+    def finish_step(self, function: Callable[..., Any]) -> None:
+        is_restored = getattr(function, "__code__", None) is self.finish_step.__code__
+        vars(self)["finish_step"] = vars(function)["__wrapped__"] if is_restored else function
+
+
+@cache
+def _accept_effects(finish_step: Callable[..., Any]) -> Callable[..., Any]:
+    """Add the form of 0.2.0, which takes the handler's effects and returns all effects in order."""
+
+    @wraps(finish_step)
+    def finish(*states: Any, **named: Any) -> Any:
+        if len(states) + len(named) < 3:
+            return finish_step(*states, **named)
+        effects = named.pop("effects") if "effects" in named else states[2]
+        after, first, *later = finish_step(*states[:2], **named)
+        return after, (*first, *effects, *(effect for part in later for effect in part))
+
+    return finish
