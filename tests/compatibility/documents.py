@@ -59,6 +59,8 @@ COMMANDS["version_4"] = (
     "linearize histories/stale.ndjson",
 )
 
+COMMANDS["version_5"] = COMMANDS["version_4"]
+
 AS_THEY_ARE = {"constants", "fired", "lemmas", "quorums", "sizes", "tool", "trace", "versions"}
 """Objects whose keys are names, or that have a format of their own."""
 

@@ -82,17 +82,18 @@ def documented_imports(checkout: Path) -> defaultdict[str, set[str]]:
 
 
 def modules(first: ModuleType) -> Iterator[ModuleType]:
-    """A module, and every one in it, however deep."""
+    """A module, and every one in it, however deep, whose name starts with no underscore."""
     yield first
-    for found in pkgutil.walk_packages(getattr(first, "__path__", ()), f"{first.__name__}."):
-        yield importlib.import_module(found.name)
+    for found in pkgutil.iter_modules(getattr(first, "__path__", ()), f"{first.__name__}."):
+        if "._" not in found.name:
+            yield from modules(importlib.import_module(found.name))
 
 
 def public(module: ModuleType) -> list[str]:
     """What `import *` gives; without `__all__`, what the module itself defines."""
     said = getattr(module, "__all__", None)
     if said is not None:
-        return sorted(said)
+        return sorted(name for name in said if not name.startswith("_"))
     return sorted(
         name
         for name, value in vars(module).items()

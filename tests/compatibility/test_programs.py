@@ -1,0 +1,20 @@
+"""Programs that were written for a release give the results that they gave there, unedited."""
+
+import pytest
+
+from .programs import recorded, result_of
+
+
+def cases():
+    for version in ("version_5",):
+        for command in recorded(version):
+            marks = [] if command == "python hosts.py" else [pytest.mark.costly]
+            if command.startswith("prove raft"):
+                marks = [pytest.mark.slow, pytest.mark.nightly]
+            yield pytest.param(version, command, marks=marks, id=f"{version} {command}")
+    yield "version_4", "python hosts.py"
+
+
+@pytest.mark.parametrize(("version", "command"), list(cases()))
+def test_a_program_gives_its_recorded_result(version, command, tmp_path):
+    assert result_of(command, version, tmp_path) == recorded(version)[command]
