@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from ...spec.lang.errors import (
     BallotproofError,
     CheckpointError,
@@ -9,6 +11,7 @@ from ...spec.lang.errors import (
     Unsupported,
     UsageError,
 )
+from .saved_proofs import advise_renewal
 from .verdict import (
     ExitCode,
     FailsWithOtherConstantsError,
@@ -23,7 +26,8 @@ def error_message_and_exit_code(error: BallotproofError) -> tuple[str, ExitCode]
     """Return the message and exit code of an error."""
     match error:
         case SpecError():
-            return str(error), ExitCode.SPEC
+            renewal = error.span and advise_renewal(Path(error.span.file))
+            return f"{error}\n{renewal}" if renewal else str(error), ExitCode.SPEC
         case CheckpointError():
             return f"error: {error}", ExitCode.SPEC
         case FalseAssumptionError():

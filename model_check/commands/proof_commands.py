@@ -49,6 +49,7 @@ if TYPE_CHECKING:
     "--write",
     "With --auto: write the proof as a new Python file, which is checked without a search.",
 )
+@click.option("--force", is_flag=True, help="Let --write replace a proof that it wrote before.")
 @click.option(
     "--bounded", is_flag=True, help="Check the proof's finite instances, with counterexamples."
 )
@@ -91,6 +92,7 @@ if TYPE_CHECKING:
     "exclude. May be repeated.",
 )
 @click.option(
+    "--max-states",
     "--states",
     "max_states",
     type=POSITIVE,
@@ -256,7 +258,7 @@ FINITE = {
     "ctis": "--ctis applies only to finite instances; add --bounded",
     "candidates": "--candidate applies only to finite instances; add --bounded, or list the "
     "invariant in candidates of the Proof",
-    "max_states": "--states applies only to finite instances; add --bounded",
+    "max_states": "--max-states applies only to finite instances; add --bounded",
     "steps": "--depth applies only to finite instances; add --bounded",
 }
 """The options of ``prove`` that need ``--bounded``, each with its error message."""
@@ -264,6 +266,7 @@ FINITE = {
 EVERY_SIZE = {
     "auto": "--auto is for proofs for every size; leave out --bounded",
     "write": "--write is for --auto; leave it out, or leave out --bounded",
+    "force": "--force is for --write; leave it out, or leave out --bounded",
     "seeds": "--seeds is for proofs for every size; leave out --bounded",
     "smtlib": "--smtlib is for proofs for every size; leave out --bounded",
     "certify": "--certify is for proofs for every size; leave out --bounded",
@@ -286,7 +289,9 @@ EVERY_SIZE = {
 )
 @click.option("--limit", type=POSITIVE, metavar="N", help="Only the first N mutants.")
 @click.option(
+    "--max-states",
     "--states",
+    "states",
     type=POSITIVE,
     metavar="N",
     help="Search at most N states of each instance. [default: 5000; then 300000 in native "
@@ -333,7 +338,9 @@ def mutate(**given: Any) -> int:
 @main.command(short_help="Propose lemmas for a proof whose induction fails.")
 @target_argument("targets", nargs=-1, required=True, metavar="TARGET...")
 @click.option(
+    "--max-states",
     "--states",
+    "states",
     type=POSITIVE,
     metavar="N",
     help="Test the candidates on about N reachable states of each instance. [default: 24000]",
@@ -357,7 +364,7 @@ def suggest(**given: Any) -> int:
     \b
     Examples:
       ballotproof suggest mine.py::MyProof
-      ballotproof suggest mine.py --states 100000
+      ballotproof suggest mine.py --max-states 100000
     """
     from .suggest import SuggestOptions, run_suggest  # noqa: PLC0415  # keeps --help quick
 

@@ -82,6 +82,7 @@ class Options(SearchOptions):
     graph: str | None = None
     certify: str | None = None
     auto: bool = False
+    force: bool = False
     write: str | None = None
     # output
     details: bool = False

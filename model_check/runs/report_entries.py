@@ -54,7 +54,8 @@ def check_and_build_report_entry(
         else:
             entry = _prove_as_report_entry(found, at, options)
     except BallotproofError as error:
-        entry = changed(make_error_entries(name, at, error)[0], text=str(error))
+        text = error_message_and_exit_code(error)[0] if isinstance(error, SpecError) else str(error)
+        entry = changed(make_error_entries(name, at, error)[0], text=text)
     return changed(entry, seconds=time.monotonic() - start_s)
 
 
@@ -69,7 +70,7 @@ def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -
             name=name,
             code=ExitCode.SPEC,
             headline=f"{one.message}; {one.advice}",
-            text=str(one),
+            text=error_message_and_exit_code(one)[0],
             at=_span_to_project_location(one.span, at),
             rule=one.code,
         )

@@ -25,6 +25,7 @@ from ....spec.lang.restriction import (
     restrictions_of,
 )
 from ....spec.lang.values import Sort
+from ...answers.saved_proofs import MARK
 from ..bounded.finite_instance import adapt_model_to_proof
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .lemma_source import LemmaSource, format_helper_method
@@ -140,7 +141,7 @@ class ProofSource:
             added = "".join(f"{line}\n" for line in imports)
             return "\n".join([text.replace(future, future + added, 1), "", *body, ""])
         doc = (
-            f'"""Why {of.__name__} is safe: lemmas that `ballotproof prove --auto` inferred.\n\n'
+            f'"""Why {of.__name__} is safe: {MARK}\n\n'
             '`ballotproof prove` checks this file without searching.\n"""'
         )
         note = MYPY_NOTE if self.history or any(map(_tests_entry_for_none, self.lemmas)) else []

@@ -14,6 +14,7 @@ from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.restriction import IMPORTED_FROM
+from ...answers.saved_proofs import is_inferred_proof
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof, NoProofsError, find_models
 from ...discovery.tla_model import is_tla_target
@@ -111,7 +112,9 @@ def validate_inference_options(
             "leave out --auto"
         )
     if options.write is not None:
-        _check_safe_to_overwrite(Path(options.write), found)
+        _check_safe_to_overwrite(Path(options.write), found, force=options.force)
+    elif options.force:
+        raise UsageError("--force is for --write; leave it out")
 
 
 def write_inferred_proof(made: InferenceResult, path: Path) -> str:
@@ -129,14 +132,23 @@ def write_inferred_proof(made: InferenceResult, path: Path) -> str:
     return f"wrote {file}; `ballotproof prove {file}` checks it without searching"
 
 
-def _check_safe_to_overwrite(file: Path, found: Sequence[FoundProof]) -> None:
+def _extends(found: FoundProof, file: Path) -> bool:
+    """Return whether a proof that starts from this one would import the file."""
+    modules = (sys.modules.get(x.__module__) for x in found.proof.protocol.__mro__)
+    return file.resolve() in (Path(getattr(x, "__file__", None) or "").resolve() for x in modules)
+
+
+def _check_safe_to_overwrite(file: Path, found: Sequence[FoundProof], *, force: bool) -> None:
     """**Errors** UsageError unless ``--write`` names a Python file that holds no one's work."""
     if len(found) > 1:
         names = ", ".join(f.identity for f in found)
         raise UsageError(f"--write takes one proof; name one of {names}")
     if file.suffix != ".py":
         raise UsageError(f"--write needs the name of a Python file, such as {file.stem}.py")
-    if file.exists():
+    is_renewable = is_inferred_proof(file) and not any(_extends(x, file) for x in found)
+    if is_renewable and not force:
+        raise UsageError(f"{file} exists; add --force to replace it, or give --write another name")
+    if file.exists() and not is_renewable:
         raise UsageError(f"{file} exists; delete it, or give --write another name")
     if not file.parent.is_dir():
         raise UsageError(f"{file} cannot be written: there is no folder {file.parent}")

@@ -18,6 +18,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 import ballotproof
+from ballotproof.examples import lease
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.induction.bounded.finite_instance import fastest_installed_sat_solver
@@ -95,7 +96,27 @@ def test_the_written_proof_is_minimal_and_needs_no_search(
     assert answer_of(run)["not_needed"] == []
     again = prove(tmp_path / "leases_by_epoch.py", "--write", file)
     assert again.exit_code == 64
-    assert "exists; delete it" in again.output
+    assert "exists; add --force" in again.output
+
+
+@pytest.mark.costly
+def test_an_outdated_proof_names_the_command_that_renews_it(tmp_path: Path) -> None:
+    def run(line: str) -> tuple[int, str]:
+        words = [sys.executable, "-m", *line.split(), "--jobs=1"]
+        done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
+        return done.returncode, done.stdout + done.stderr
+
+    text = Path(lease.__file__).read_text().replace("+ 3", "+ 2")
+    (tmp_path / "lock.py").write_text(text)
+    assert run("ballotproof prove lock.py --strict --write lock_proof.py")[0] == 0
+    (tmp_path / "lock.py").write_text(text.replace("free_at", "expiry"))
+    renew = "ballotproof prove lock.py --auto --write lock_proof.py --force"
+    assert renew in run("ballotproof ci lock_proof.py")[1]
+    assert run(renew)[0] == 0
+    assert run("ballotproof ci lock_proof.py")[0] == 0
+    for file in ("lock.py", "lock_proof.py"):  # the new proof would import what it replaces
+        code, said = run(f"ballotproof prove {file} --auto --write {file} --force")
+        assert (code, "exists; delete it" in said) == (64, True)
 
 
 @pytest.mark.costly

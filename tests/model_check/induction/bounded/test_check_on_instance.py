@@ -300,7 +300,7 @@ def test_what_bounded_does_not_do_is_refused(given: list[str], said: str) -> Non
     [
         (["--ctis", "3"], "--ctis applies only to finite instances; add --bounded"),
         (["--candidate", "holder_asked"], "candidates of the Proof"),
-        (["--states", "10"], "--states applies only to finite instances; add --bounded"),
+        (["--states", "10"], "--max-states applies only to finite instances; add --bounded"),
         (["--depth", "10"], "--depth applies only to finite instances; add --bounded"),
         (["--solver", "cadical"], "--solver cadical is for --bounded"),
     ],
