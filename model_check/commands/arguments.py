@@ -290,6 +290,8 @@ LIMITS = combine_option_decorators(
 MACHINE = combine_option_decorators(
     click.option(
         "--threads",
+        "--jobs",
+        "-j",
         type=click.IntRange(1, 256),
         metavar="N",
         help="Threads of the native engine. [default: one at first, then one per processor]",

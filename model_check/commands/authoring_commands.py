@@ -163,12 +163,15 @@ def sweep(
     return run_sweep(options, time, network, restarts, strategy, seed)
 
 
-@main.command("list", short_help="List the available models.")
+@main.command("list", short_help="Say which Raft and which Paxos to use, or list models.")
 @TARGETS
+@click.option("--all", "everything", is_flag=True, help="List the implementations too.")
 @JSON
 @DEBUG
-def list_(**given: Any) -> int:
+def list_(*, everything: bool, **given: Any) -> int:
     """List the available models, with their bounds and expected verdicts.
+
+    On a terminal, without a target or --all, say instead which Raft and which Paxos to use.
 
     \b
     Examples:
@@ -178,7 +181,7 @@ def list_(**given: Any) -> int:
     """
     from .list_and_show import run_list  # noqa: PLC0415  # keeps --help quick
 
-    return run_list(Options(**given))
+    return run_list(Options(**given), everything=everything)
 
 
 @main.command(short_help="Show a specification, its IR or its generated code.")

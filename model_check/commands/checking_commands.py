@@ -284,7 +284,10 @@ def survey(**given: Any) -> int:
     "--seed", type=click.IntRange(min=0), help="The random seed. [default: random, and printed]"
 )
 @click.option(
-    "--walks", type=POSITIVE, help="The number of walks. [default: 100; with --time, unlimited]"
+    "--walks",
+    "--runs",
+    type=POSITIVE,
+    help="The number of walks. [default: 100; with --time, unlimited]",
 )
 @click.option(
     "--steps",

@@ -14,27 +14,41 @@ from ..answers.expectation import format_expectation
 from ..answers.instance_bounds import instance_bounds_of
 from ..answers.verdict import ExitCode
 from ..checking.check import SearchOrder
-from ..discovery.discover import SPEC, FoundModel, find_models, shipped_models
+from ..discovery.discover import (
+    CORES,
+    PROOFS,
+    REAL_CORES,
+    SPEC,
+    FoundModel,
+    find_models,
+    shipped_models,
+)
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import is_tla_target
 from ..runs.options import Options
 from ..runs.settings import apply_options_to_model
-from .common import default_to_project, echo_json, echo_lines
+from .common import default_to_project, echo_json, echo_lines, echo_wrapped
+from .overview import format_overview
 
 __all__ = ["run_list", "run_show"]
 
 
-def run_list(options: Options) -> int:
+def run_list(options: Options, *, everything: bool = False) -> int:
     """``ballotproof list``."""
     modules: list[str] = []
     if not options.targets:
         options = default_to_project(options)
         modules = list(filter(is_tla_target, options.targets))
+    if sys.stdout.isatty() and not (options.targets or options.json or everything):
+        echo_wrapped(format_overview())
+        return int(ExitCode.HOLDS)
     found = (
         [f for t in options.targets if t not in modules for f in find_models(t)]
         if options.targets
         else shipped_models()
     )
+    if everything and not options.targets:
+        found = [*(f for core in REAL_CORES for f in find_models(core)), *found]
     if options.json:
         from ..answers.json_output import encode_model_list  # noqa: PLC0415  # slow to load
 
@@ -58,7 +72,8 @@ def run_list(options: Options) -> int:
 
 def module_title(found: FoundModel) -> str:
     """Return the first line of the module's docstring."""
-    module = sys.modules.get(f"{SPEC}.{found.module}")
+    name = found.module
+    module = sys.modules.get(f"{PROOFS}.{CORES[name]}" if name in CORES else f"{SPEC}.{name}")
     text = None if module is None else module.__doc__
     return (text or "").strip().split("\n")[0]
 

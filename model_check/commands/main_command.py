@@ -15,7 +15,7 @@ from ... import __version__
 from ...spec.lang.stack import with_deep_stack
 from .envelope import INVOCATION
 
-__all__ = ["EXIT_CODES", "SECTIONS", "CommandGroup", "main"]
+__all__ = ["EXIT_CODES", "FULL_HELP", "SECTIONS", "CommandGroup", "main"]
 
 USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
 STDOUT = 1
@@ -24,17 +24,19 @@ YOUNG = 500_000
 """The number of allocations after which Python collects cycles. Modules, programs and states live
 until the process ends, and collecting after every 700 allocations costs a fifth of a short run."""
 
+CENTRAL_COMMANDS = ("list", "new", "check", "prove", "run", "serve", "ci", "example")
+
 SECTIONS = {
-    "Start here": ("new", "check", "prove", "sweep", "ci", "example"),
-    "Read and convert specifications": ("list", "show", "import", "export"),
-    "More model checking": ("simulate", "bound", "compare", "resume", "explore", "replay"),
-    "More on proofs": ("suggest", "mutate"),
-    "Whole projects and editors": ("survey", "lsp", "guide"),
-    "Test an implementation": ("conform", "linearize", "impl"),
-    "Run node code": ("run", "request"),
-    "Run Raft": ("serve", "cluster", "live"),
+    "Start here": CENTRAL_COMMANDS,
+    "Find bugs": ("sweep", "simulate", "bound", "compare", "explore", "replay", "resume", "mutate"),
+    "Convert": ("show", "import", "export"),
+    "Test a system": ("conform", "linearize", "impl"),
+    "Call servers": ("request", "cluster"),
+    "Editors": ("lsp", "guide"),
+    "Seldom needed": ("suggest", "survey", "live"),
 }
-"""The commands by task, in the order of ``--help``."""
+"""The commands by task, in the order of ``--help``. A terminal gets only the names of those in the
+middle sections, and not the last section."""
 
 TLC_OPTIONS = {
     "-config": "--config FILE",
@@ -59,6 +61,9 @@ OPTION_SECTIONS = {
 
 FEW_OPTIONS = 20
 
+FULL_HELP = "ballotproof.full_help"
+"""With this key in its context's ``meta``, the help is complete on a terminal too."""
+
 
 def _handle_unraisable(failure: Any) -> None:
     """Ctrl-C often meets one of Z3's finalisers, where Python would print it and carry on."""
@@ -69,6 +74,25 @@ def _handle_unraisable(failure: Any) -> None:
         Timer(0.01, interrupt_main).start()  # at once, it would meet this hook
     elif not getattr(failure.object, "__module__", "").startswith("z3"):  # one that is half built
         sys.__unraisablehook__(failure)
+
+
+def _wants_short_help(ctx: click.Context) -> bool:
+    return sys.stdout.isatty() and FULL_HELP not in ctx.meta
+
+
+def _format_summary(
+    command: click.Command, ctx: click.Context, formatter: click.HelpFormatter
+) -> None:
+    command.format_usage(ctx, formatter)
+    formatter.write_paragraph()
+    formatter.write_text(" ".join((command.help or "").partition("\n\n")[0].split()))
+
+
+def _show_full_help(ctx: click.Context, _: click.Parameter, is_given: bool) -> None:
+    if is_given and not ctx.resilient_parsing:
+        ctx.meta[FULL_HELP] = True
+        click.echo(ctx.get_help())
+        ctx.exit()
 
 
 class SectionedCommand(click.Command):
@@ -185,6 +209,19 @@ class CommandGroup(click.Group):
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         return self._declared.get(cmd_name) or super().get_command(ctx, cmd_name)
 
+    def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """On a terminal, fit a screen of 24 lines."""
+        if not _wants_short_help(ctx):
+            super().format_help(ctx, formatter)
+            return
+        _format_summary(self, ctx, formatter)
+        with formatter.section("Start here"):
+            formatter.write_dl([(x, self.commands[x].short_help or "") for x in CENTRAL_COMMANDS])
+        formatter.write_paragraph()
+        formatter.write_dl([(f"{k}:", " ".join(x)) for k, x in [*SECTIONS.items()][1:-1]])
+        formatter.write_paragraph()
+        formatter.write_text("COMMAND --help explains a command. --help-all lists everything.")
+
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         self.format_commands(ctx, formatter)
         click.Command.format_options(self, ctx, formatter)
@@ -252,9 +289,17 @@ Exit codes; with several models the worst decides, in this order:
     epilog=EXIT_CODES,
 )
 @click.version_option(__version__, prog_name="ballotproof")
+@click.option(
+    "--help-all",
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_show_full_help,
+    help="Show all commands and the exit codes, also on a terminal.",
+)
 def main() -> None:
-    """A model checker and prover for distributed protocols written in typed Python or TLA+. It
-    explores every interleaving of a finite instance, and shows the shortest counterexample.
+    """Paxos and Raft in typed Python, with a model checker and a prover for them, for your
+    variants, and for your own protocols in Python or TLA+.
 
     A TARGET is a model, a module, a protocol class, a folder such as broken, a pattern with * in
     it, or a file with or without ::Class.

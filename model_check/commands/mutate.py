@@ -202,7 +202,7 @@ def _format_mutation_report(
     yield f"  {format_duration(r.seconds)} of processor time"
     if counted[MutantOutcome.UNDECIDED]:
         said = pluralise(counted[MutantOutcome.UNDECIDED], "mutant")
-        yield f"  {said} undecided; raise --states or --resources"
+        yield f"  {said} undecided; raise --max-states or --resources"
 
 
 def _format_outcome_counts(classified: Iterable[MutantResult]) -> str:

@@ -57,6 +57,7 @@ from .specification_files import find_specifications, local_imports
 __all__ = [
     "EXAMPLES",
     "PROOFS",
+    "CORES",
     "REAL_CORES",
     "SPEC",
     "FoundModel",

@@ -1,4 +1,4 @@
-"""Raft as ``ballotproof serve`` runs it: all features, and the liberties that a fast server takes.
+"""Raft as ``ballotproof serve`` runs it: ``raft.production`` with three optimisations.
 
 **Problem** A server that is to be fast does things that :class:`.production.Production` does not
 allow. To validate its runs against a specification, these have to be written down and checked.

@@ -1,4 +1,4 @@
-"""Raft with all its features at once: what a product would run.
+"""Raft with all its extensions combined, each as the dissertation describes it.
 
 **Problem** Each of Raft's extensions is right by itself. A product has all of them, and most of the
 bugs that were reported for Raft sit where two of them meet.

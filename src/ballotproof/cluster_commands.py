@@ -10,6 +10,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable
 from functools import wraps
+from inspect import signature
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -108,7 +109,9 @@ def make_local_client(folder: str) -> Client:
 
 @click.command(short_help="Run a replicated key-value store that speaks etcd's JSON API.")
 @click.option("--nodes", type=click.IntRange(1, 9), metavar="N", help="A cluster on this machine.")
-@click.option("--dir", "folder", metavar="FOLDER", help=f"Its files.  [default: {FOLDER}]")
+@click.option(
+    "--data", "--dir", "folder", metavar="FOLDER", help=f"Its files.  [default: {FOLDER}]"
+)
 @click.option(
     "--port", type=click.IntRange(1, 65500), metavar="N", help=f"Its first port.  [default: {PORT}]"
 )
@@ -143,7 +146,7 @@ def serve(
         serve_local_cluster(nodes, folder or FOLDER, port, trace=trace)
     else:
         raise click.UsageError(
-            "give --nodes 3 (with --dir, --port, --trace) or --config FILE (with --new)"
+            "give --nodes 3 (with --data, --port, --trace) or --config FILE (with --new)"
         )
 
 
@@ -169,10 +172,10 @@ def serve_local_cluster(nodes: int, folder: str, port: int | None, *, trace: boo
         made = f"--nodes {len(first.founders)} --port {first.clients.port}"
         made += " --trace" if first.trace else ""
         raise click.ClickException(
-            f"{folder} was made with {made}; use those options, or another --dir"
+            f"{folder} was made with {made}; use those options, or another --data"
         )
     authority = quote_word(os.path.join(folder, "certs", "ca.pem"))
-    where = "" if folder == FOLDER else f" --dir {quote_word(folder)}"
+    where = "" if folder == FOLDER else f" --data {quote_word(folder)}"
 
     def format_ready_message(url: str) -> str:
         return (
@@ -199,9 +202,11 @@ def cluster() -> None:
 
 
 def add_options_and_inject_client(command: Command) -> Command:
-    """Add the connection options to a command, and pass it a ``client``; None with ``--data``."""
+    """Add the connection options to a command, and pass it a ``client``; None with ``data``."""
+    # `backup --data` names the folders of stopped servers.
+    names = ["--dir"] if "data" in signature(command).parameters else ["--data", "--dir"]
 
-    @click.option("--dir", "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
+    @click.option(*names, "folder", default=FOLDER, metavar="FOLDER", help="A local cluster.")
     @click.option("--url", multiple=True, metavar="URL", help="A server's URL; may be repeated.")
     @click.option("--ca", type=FILE, help="The authority of the servers' certificates.")
     @click.option("--cert", type=FILE, help="A client's certificate.")

@@ -81,7 +81,7 @@ def create_local_configs_and_stores(folder: Path, nodes: int, port: int, *, trac
     """Create the configurations and stores of a new cluster. **Errors** Misconfigured,
     StorageFailure, OSError."""
     if folder.exists() and any(folder.iterdir()):
-        raise InvalidConfiguration(f"--dir: {folder} is not empty; name a new or empty folder")
+        raise InvalidConfiguration(f"--data: {folder} is not empty; name a new or empty folder")
     ports = range(port, port + 2 * (nodes + SPARE), 2)
     addresses = [(Address(HOST, n), Address(HOST, n + 1)) for n in ports]
     for at in (x for pair in addresses[:nodes] for x in pair):

@@ -33,7 +33,14 @@ from .options import (
     resolve_cluster_option,
 )
 
-DEADLINE = click.option("--deadline-s", type=click.FloatRange(0.1), default=30.0, show_default=True)
+DEADLINE = click.option(
+    "--time",
+    "--deadline-s",
+    "deadline_s",
+    type=click.FloatRange(0.1),
+    default=30.0,
+    show_default=True,
+)
 
 
 @click.group(cls=OneLineErrorGroup)
@@ -161,7 +168,9 @@ def run_client_request(ask: Callable[[], Any]) -> None:
 
 @main.command()
 @click.argument("directory", type=DIRECTORY)
-@click.option("--servers", type=click.IntRange(1, 99), default=3, show_default=True)
+@click.option(
+    "--nodes", "--servers", "servers", type=click.IntRange(1, 99), default=3, show_default=True
+)
 @click.option("--cluster", metavar="NAME", help="Restrict the certificates to this cluster.")
 def certificates(directory: Path, servers: int, cluster: str | None) -> None:
     """Create a test CA, and certificates for s1, s2 and so on and for a client. Needs trustme (`pip

@@ -33,11 +33,13 @@ __all__ = ["main"]
 @click.option("--no-wait", is_flag=True, help="Do not wait for an output.")
 @click.option("--outputs", is_flag=True, help="Instead, print the node's outputs since its start.")
 @click.option(
+    "--time",
     "--deadline-s",
+    "deadline_s",
     type=click.FloatRange(0.1),
     default=10.0,
     show_default=True,
-    help="How long to wait.",
+    help="How many seconds to wait.",
 )
 @click.option("--history", type=FILE, help="Append the call and its reply, for `linearize --spec`.")
 @add_optional_connection_options
