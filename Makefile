@@ -74,7 +74,7 @@ venv: $(READY_DEV)  ## the environment with all development tools, in .venv (hal
 kernels: $(READY)  ## compile the kernels that have changed (ten seconds for all)
 	$(BIN)/python -m ballotproof.model_check.build_kernels
 
-check: kernels  ## model-check and prove the shipped protocols (over a minute on two cores)
+check: kernels  ## model-check and prove the shipped protocols, except the slow ones (over a minute on two cores)
 	$(BIN)/ballotproof survey
 
 zoo: $(READY)  ## find every known bug of spec/broken: method, length and time (two minutes; ONLY=zab takes some)

@@ -36,8 +36,14 @@ extensions = [
     "chinese",
 ]
 source_suffix = {".md": "markdown"}
-# Contributors read the decisions in the repository.
-exclude_patterns = ["_build", "_playground", "decisions", "locale"]
+# Contributors read the decisions in the repository. One is a soundness argument, which users need.
+_decisions = {f"decisions/{x.name}" for x in Path(__file__).parent.glob("decisions/*.md")}
+exclude_patterns = [
+    "_build",
+    "_playground",
+    "locale",
+    *sorted(_decisions - {"decisions/node-search.md"}),
+]
 nitpicky = True
 
 # The addresses of removed pages, each with its target relative to that address.
@@ -50,11 +56,13 @@ redirects = {
     "how_to/invariant": "prove.html#find-an-inductive-invariant",
     "how_to/large": "slow.html#search-a-large-model",
     "how_to/live": "cluster.html#the-minimal-servers",
+    "how_to/machine_code": "../reference/cli.html#show",
     "how_to/smaller": "slow.html#make-the-model-smaller",
     "reference/benchmarks": "evidence.html",
     "reference/counts": "testing.html#counts",
     "reference/index": "../index.html",
     "reference/threats": "../themes/security.html#the-cluster-s-threat-model",
+    "themes/life": "../how_to/operate.html",
     "theory/index": "what_a_search_shows.html",
     "theory/proofs": "../how_to/prove.html",
     "theory/the_long_run": "../how_to/progress.html",

@@ -60,6 +60,8 @@ class Table:
         repeats = int(given[1]) if given else DEFAULT_REPEATS
         runs = "One run" if repeats == 1 else f"Median of {repeats} runs"
         rows = re.sub(r" \(([\d.,]+)-\1\)", "", self.markdown)  # a range of one value
+        rows = re.sub(r" \(tuned(?: on a relative)?\)", " †", rows)
+        rows = re.sub(r"(?:TLA\+|Python), ([\w ]+), empty cache:", r"\1:", rows)
         rows = split_columns(re.sub(r"( [\w-]+)\+(?=[\w-]+:)", r"\1/", rows))
         return f"{{.facts}}\n{runs} of `{self.command}` on {self.machine}:\n\n{rows}"
 

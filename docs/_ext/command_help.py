@@ -12,6 +12,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from ballotproof.model_check.commands.group import main
+from ballotproof.model_check.commands.main_command import FULL_HELP
 
 WIDTH = 92
 
@@ -23,7 +24,7 @@ class CommandHelp(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         name = self.arguments[0] if self.arguments else None
-        title = f"ballotproof {name} --help" if name else "ballotproof --help"
+        title = f"ballotproof {name} --help" if name else "ballotproof --help-all"
         text = f"::::{{dropdown}} `{title}`\n```text\n{help_of(name)}\n```\n::::"
         return self.parse_text_to_nodes(text)
 
@@ -48,6 +49,7 @@ class OtherCommands(SphinxDirective):
 def help_of(name: str | None) -> str:
     """**Errors** KeyError when there is no such command."""
     whole = context(main, "ballotproof")
+    whole.meta[FULL_HELP] = True
     if name is None:
         return main.get_help(whole)
     command = main.commands[name]

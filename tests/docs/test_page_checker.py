@@ -121,9 +121,10 @@ def test_a_text_that_is_no_specification_gets_a_diagnostic(source):
 def test_the_example_of_the_readme_is_checked_as_it_stands():
     lease = next(x.text for x in blocks(ROOT / "README.md") if x.language == "python")
     answer = check_source(lease)
-    assert (answer["headline"], answer["bounds"]) == ("one_holder violated in 4 steps", "Client=2")
+    assert answer["headline"] == "one_holder violated in 4 steps"
+    assert answer["bounds"] == "Client=2; within short_run"
     offered = answer["warnings"].partition("add:")[2].replace("Client: 2", "Client: 1")
-    assert check_source(lease + offered)["bounds"] == "Client=1"
+    assert check_source(lease + offered)["bounds"] == "Client=1; within short_run"
 
 
 def test_what_the_code_prints_is_returned():

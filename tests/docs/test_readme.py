@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import subprocess
 import sys
@@ -39,6 +40,18 @@ def test_its_bug_is_found_as_shown(first_example: Path) -> None:
     code, text = run(arguments, first_example)
     assert code == 12
     assert agrees(session.output, text), text
+
+
+@pytest.mark.costly
+def test_its_change_of_raft_is_refuted(tmp_path: Path) -> None:
+    script = next(b.text for b in blocks(README) if b.language == "sh")
+    new, check = (x.split() for x in re.findall(r"(?m)^ballotproof ([^#\n]*)", script))
+    assert run(new, tmp_path)[0] == 0
+    file = tmp_path / "my_raft.py"
+    text, count = re.subn(r"return \(m\.last_log_term.*", "return True", file.read_text("utf-8"))
+    file.write_text(text, "utf-8")
+    code, said = run(check, tmp_path)
+    assert (count, code, "state_machine_safety violated" in said) == (1, 12, True)
 
 
 def test_the_repair_holds_as_said(first_example: Path) -> None:

@@ -27,4 +27,7 @@ def test_a_right_page_is_among_the_first_five_results(tab):
         found = tab.evaluate(FIRST_FIVE, query)
         if not any(re.search(right, page) for page in found):
             missed[query] = found
+    for query in ("Raft", "Paxos"):
+        found = tab.evaluate(FIRST_FIVE, query)
+        assert {page.split("/")[0] for page in found[:4]} == {"tutorial", "book"}
     assert not missed, "\n".join(f"{query}: {found}" for query, found in missed.items())

@@ -26,7 +26,7 @@ STOPPED = (14, 20)
 
 
 @pytest.mark.sampled(1, "conform")
-@pytest.mark.parametrize("page", ["conform", "machine_code", "simulate", "slow", "variant"])
+@pytest.mark.parametrize("page", ["conform", "simulate", "slow", "variant"])
 def test_the_commands_of_a_guide(page, tmp_path):
     found = [b.text for b in blocks(DOCS / "how_to" / f"{page}.md") if b.language == "sh"]
     commands = [x for text in found for x in text.replace("\\\n", "").splitlines()]

@@ -9,8 +9,16 @@ from benchmarks.serving.cost import CASES, cost, table
 from tests.docs.pages import DOCS
 
 
-def test_the_page_has_the_table():
-    assert table(3) in (DOCS / "reference" / "cost.md").read_text()
+@pytest.mark.parametrize("n", [3, 5])
+@pytest.mark.parametrize(
+    ("what", "row"), [("a commit", "a commit in Raft"), ("a read", "a read, for")]
+)
+def test_the_page_has_the_counts_of_the_specification(n, what, row):
+    lines = (DOCS / "themes" / "cost.md").read_text(encoding="utf-8").splitlines()
+    cells = next(x for x in lines if x.startswith(f"| {row}")).split("|")[2:5]
+    values = {"0": 0, "1": 1, "*n*": n, "2(*n* - 1)": 2 * (n - 1)}
+    trips, messages, syncs = (values[x.strip()] for x in cells)
+    assert f"| {what} | {messages} | {trips} | {syncs} |" in table(n)
 
 
 @pytest.mark.parametrize("servers", [3, 5])

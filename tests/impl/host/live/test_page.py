@@ -1,4 +1,4 @@
-"""The commands of the minimal servers in docs/how_to/cluster.md, with other ports."""
+"""The commands of the minimal servers in impl/host/live/README.md, with other ports."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.pages import DOCS, blocks
+from tests.docs.pages import ROOT, blocks
 
 from .cluster import free
 
 
 @pytest.mark.costly
 def test_the_commands_of_the_page(tmp_path: Path) -> None:
-    (script,) = (x.text for x in blocks(DOCS / "how_to" / "cluster.md") if "$live" in x.text)
+    (script,) = (x.text for x in blocks(ROOT / "impl/host/live/README.md") if "$live" in x.text)
     ports = {str(n): str(port) for n, port in enumerate(free(3), 7101)}
     script = re.sub("|".join(ports), lambda found: ports[found[0]], script)
     sh = shutil.which("sh")
