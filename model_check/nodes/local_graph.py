@@ -297,31 +297,43 @@ class LocalGraph:
 
     def spontaneous(self, local: int) -> Iterator[tuple[Label, Edge]]:
         """Yield the steps of a node that need no message."""
-        state, actions = self.states[local], self.description.actions
-        if state[self.stage] != self._running:
+        if self.states[local][self.stage] != self._running:
             yield Label(BARRIER), (self.pass_barrier(local), 0)
             return
         for ms in self.ticks_ms:
             edges = [(x, 0) for x in self.advance(local, ms).values()]
             yield from self._labelled(Label("tick", ms), edges)
+        for label in self.list_stimuli(local):
+            yield from self._labelled(label, self.stimulate(local, label))
+
+    def list_stimuli(self, local: int) -> Iterator[Label]:
+        """Yield the start, timeouts, requests and restart that a node may get."""
+        state, actions = self.states[local], self.description.actions
         if state[self.started] != self._true:
             if "start" in actions:
-                started = self._replaced(state, [(self.started, self._true)])
-                yield from self._labelled(Label("start"), self._run(local, started, START))
+                yield Label("start")
             return
         for timer in self.members(state[self.timers]) if "timeout" in actions else ():
             if self.timing and self.values.packed[timer] in dict(self._countdowns(state).waits):
                 continue
-            expired = self._apply(state, Effects(timers=frozenset({(timer, False)})))
-            edges = self._run(local, expired, Input("on_timeout", value=timer))
-            yield from self._labelled(Label("timeout", timer), edges)
-        is_asked = overrides(self.nodes.classes[state[0]], "on_request")
-        for request in self.requests(local) if is_asked else ():
-            for called in self._with_event(state, History.after_call, request):
-                edges = self._run(local, called, Input("on_request", value=request))
-                yield from self._labelled(Label("request", request), edges)
+            yield Label("timeout", timer)
+        if overrides(self.nodes.classes[state[0]], "on_request"):
+            yield from (Label("request", x) for x in self.requests(local))
         if "restart" in actions:
-            yield from self._labelled(Label("restart"), self._restart(local))
+            yield Label("restart")
+
+    def stimulate(self, local: int, label: Label) -> list[Edge]:
+        """Return the steps of a node on one of its stimuli."""
+        state, (action, value) = self.states[local], label
+        if action == "start":
+            return self._run(local, self._replaced(state, [(self.started, self._true)]), START)
+        if action == "timeout":
+            expired = self._apply(state, Effects(timers=frozenset({(value, False)})))
+            return self._run(local, expired, Input("on_timeout", value=value))
+        if action == "request":
+            called = self._with_event(state, History.after_call, value)
+            return [y for x in called for y in self._run(local, x, Input("on_request", -1, value))]
+        return self._restart(local)
 
     def _restart(self, local: int) -> list[Edge]:
         state, node = self.states[local], self.node_of[local]
