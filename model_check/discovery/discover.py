@@ -140,7 +140,7 @@ def shipped_modules(package: str = SPEC) -> list[str]:
     root = Path(next(iter(importlib.import_module(package).__path__)))
     found: list[tuple[str, ...]] = []
     for at, folders, files in os.walk(root):
-        folders[:] = [x for x in folders if x != "__pycache__"]
+        folders[:] = [x for x in folders if not x.startswith(("__pycache__", "_release_"))]
         above = Path(at).relative_to(root).parts
         found += [(*above, x[:-3]) for x in files if x.endswith(".py") and x != "__init__.py"]
     names = (".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS)

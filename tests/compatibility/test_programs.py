@@ -6,13 +6,12 @@ from .programs import recorded, result_of
 
 
 def cases():
-    for version in ("version_5",):
+    for version in ("version_4", "version_5"):
         for command in recorded(version):
             marks = [] if command == "python hosts.py" else [pytest.mark.costly]
             if command.startswith("prove raft"):
                 marks = [pytest.mark.slow, pytest.mark.nightly]
             yield pytest.param(version, command, marks=marks, id=f"{version} {command}")
-    yield "version_4", "python hosts.py"
 
 
 @pytest.mark.parametrize(("version", "command"), list(cases()))
