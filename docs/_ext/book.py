@@ -3,6 +3,8 @@
 ``{lemma} impl.raft::one_vote`` states a lemma of a proof. ``{experiment} figure-8`` is an edit of a
 core, an editor in which the reader makes it, and the run that it allows. The build only replays
 that run. tests/docs/test_book.py keeps the content of both current.
+
+``{good-run} SCENARIO`` is a run of the unedited core, and ``{logs}`` a figure of logs.
 """
 
 from __future__ import annotations
@@ -134,7 +136,46 @@ class Experiment:
         return "\n" * int(find_function(self.function).__code__.co_firstlineno - 1)
 
 
-class ExperimentDirective(RunDirective):
+class CoreRun(RunDirective):
+    def build_player(self, trace: TraceData) -> list[nodes.Node]:
+        steps = [f"{n}. {moment['call']}" for n, moment in enumerate(trace["moments"])]
+        text = escape("\n".join([*steps[1:], "", *trace["end"]]))
+        element = render_player_html(trace, f"<pre>{text}</pre>", self.key().replace("-", ""))
+        start, *player, end = element.split("\n")
+        return [raw_html(start), unindexed("\n".join(player)), *self.parse_notes(), raw_html(end)]
+
+
+class GoodRun(CoreRun):
+    """Its argument is a scenario, ``:end:`` the last words, and its content steps with notes."""
+
+    option_spec = {"end": directives.unchanged_required}  # noqa: RUF012  # as docutils has it
+
+    def run(self) -> list[nodes.Node]:
+        run = Run(SCENARIOS[self.arguments[0]])
+        try:
+            run.follow(re.findall(r"(?m)^[1-9]\d*\. (.*)$", "\n".join(self.content)))
+        except NoSuchStep as error:
+            raise self.error(str(error)) from None
+        if violated := run.find_violated_property():
+            raise self.error(f"the run violates {violated}")
+        return self.build_player(run.finish(self.options["end"], good=True))
+
+
+class Logs(SphinxDirective):
+    """Each line is a label and the terms of a log's entries, as in ``leader: 1 1 4``."""
+
+    has_content = True
+
+    def run(self) -> list[nodes.Node]:
+        logs = {k: [*map(int, x.split())] for k, x in (line.split(":") for line in self.content)}
+        indices = range(1, max(map(len, logs.values())) + 1)
+        rows = {"index": [f'<th scope="col">{i}</th>' for i in indices]}
+        rows |= {k: [f'<td style="--term:{t}">{t}</td>' for t in x] for k, x in logs.items()}
+        html = (f'<tr><th scope="row">{escape(k)}</th>{"".join(x)}</tr>' for k, x in rows.items())
+        return [unindexed(f'<table class="logs">{"".join(html)}</table>')]
+
+
+class ExperimentDirective(CoreRun):
     """Its argument is a scenario, and ``:function:`` a path below ``impl``. Its content is a diff,
     and then steps with notes, as in a ``{run}``."""
 
@@ -153,17 +194,10 @@ class ExperimentDirective(RunDirective):
         diff = "\n".join(
             [*(f"- {x}" for x in experiment.removed), *(f"+ {x}" for x in experiment.added)]
         )
-        steps = [f"{n}. {call}" for n, call in enumerate(experiment.calls, 1)]
-        text = escape("\n".join([*steps, "", *trace["end"]]))
-        element = render_player_html(trace, f"<pre>{text}</pre>", self.key())
-        start, *player, end = element.split("\n")
         return [
             nodes.literal_block(diff, diff, language="diff"),
             *self.build_editor(experiment),
-            raw_html(start),
-            unindexed("\n".join(player)),
-            *self.parse_notes(),
-            raw_html(end),
+            *self.build_player(trace),
         ]
 
     def build_editor(self, experiment: Experiment) -> list[nodes.Node]:
@@ -181,7 +215,7 @@ class ExperimentDirective(RunDirective):
         data = {"scenario": experiment.scenario, "function": experiment.function}
         scenario = SCENARIOS[experiment.scenario]
         start = f"after step {len(scenario.opening)}" if scenario.opening else "at the beginning"
-        scope = f"The search starts {start} of the run below: {scenario.summary}."
+        scope = f"The first search starts {start} of the run below: {scenario.summary}."
         editor = wrap_code("ballotproof-edit", source, experiment=data, broken=experiment.broken)
         return [unindexed(f'<p class="facts">{escape(scope)}</p>'), *editor]
 
@@ -195,5 +229,7 @@ def add_captions(_: Sphinx, page: str, source: list[str]) -> None:
 def setup(app: Sphinx) -> dict[str, bool]:
     app.add_directive("lemma", Lemma)
     app.add_directive("experiment", ExperimentDirective)
+    app.add_directive("good-run", GoodRun)
+    app.add_directive("logs", Logs)
     app.connect("source-read", add_captions)
     return {"parallel_read_safe": True, "parallel_write_safe": True}

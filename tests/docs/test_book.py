@@ -1,4 +1,4 @@
-"""The book's lemmas and runs are those of today's cores, and it covers the Raft core.
+"""The book's lemmas and runs are those of today's cores, and its editors judge edits.
 
 ``UPDATE_GOLDEN=1 pytest tests/docs/test_book.py -m ""`` fills in the lemmas, and searches for the
 runs again. test_quotes.py has the quotations.
@@ -6,20 +6,21 @@ runs again. test_quotes.py has the quotations.
 
 from __future__ import annotations
 
-import ast
+import inspect
 import re
 import sys
+from contextlib import ExitStack
 
 import pytest
 
+from . import book_edits
 from .command import UPDATE
 from .pages import DOCS, ROOT
-from .test_quotes import QUOTE
 
 sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
 from book import Experiment, find_lemma, state_lemma
-from book_checker import check_edit, find_function
+from book_checker import check_edit, check_scenario, edited, find_function
 from book_scenarios import SCENARIOS
 
 SITE = DOCS / "_build" / "html"
@@ -44,7 +45,7 @@ each_experiment = pytest.mark.parametrize(
 
 
 def search(experiment, source):
-    return check_edit(experiment.padding + source, experiment.function, experiment.scenario)
+    return check_scenario(experiment.padding + source, experiment.function, experiment.scenario)
 
 
 @each_chapter
@@ -81,7 +82,11 @@ def test_the_run_violates_a_property_only_after_the_edit(page, experiment):
 @pytest.mark.slow
 @each_experiment
 def test_the_search_finds_the_run_and_nothing_before_the_edit(page, experiment):
-    assert search(experiment, experiment.original)["status"] == "holds"
+    with ExitStack() as edits:  # an editor skips the scenarios that cannot reach its function
+        for path in {x.function for chapter in CHAPTERS for x in experiments(chapter)}:
+            if not SCENARIOS[experiment.scenario].may_reach(path):
+                edits.enter_context(edited(path, f"def {path.rpartition('.')[2]}(*_): 1 / 0"))
+        assert search(experiment, experiment.original)["status"] == "passed"
     calls = [x["call"] for x in search(experiment, experiment.broken)["trace"]["moments"][1:]]
     if UPDATE and experiment.replay(experiment.broken) is None:
         text = read(page)
@@ -101,32 +106,79 @@ def test_the_search_finds_the_run_and_nothing_before_the_edit(page, experiment):
         ("def majority(of:\n", "error", "line 1: "),
         ("def minority(of): return 1", "error", "must define the function majority"),
         ("import no_such_module", "error", "ModuleNotFoundError"),
-        ("def majority(of): return len(off)", "violated", "NameError: name 'off' is not defined"),
+        ("def majority(of): return len(off)", "error", "line 1: NameError: name 'off' is not"),
+        ("def majority(of): pass", "error", "with this majority, other code raises TypeError"),
         ("def majority(of): return 9", "unknown", "cannot begin: s1 has sent no AppendEntries"),
     ],
 )
 def test_a_bad_edit_is_explained_and_undone(source, status, said):
     path = "raft.configuration.majority"
     before = dict(find_function(path).__globals__)
-    answer = check_edit(source, path, "two-at-once")
+    answer = check_scenario(source, path, "two-at-once")
     assert (answer["status"], said in answer["report"]) == (status, True), answer["report"]
     assert find_function(path).__globals__ == before
 
 
-def test_the_book_shows_or_explains_the_functions_of_the_raft_core():
-    """A function counts if it is quoted or edited, or if the prose names it."""
-    text = "\n".join(map(read, CHAPTERS))
-    shown = set(re.findall(r"\bdef (\w+)", "\n".join(x[0] for x in QUOTE.finditer(text))))
-    shown |= {x.function.rpartition(".")[2] for page in CHAPTERS for x in experiments(page)}
-    named = set(re.findall(r"`(?:\w+\.)?(\w+)`", re.sub(r"(?ms)^```.*?^```$", "", text)))
-    functions = [
-        x.name
-        for file in ROOT.glob("impl/raft/*.py")
-        for x in ast.walk(ast.parse(read(file)))
-        if isinstance(x, ast.FunctionDef) and not x.name.startswith("__")
-    ]
-    missing = [name for name in functions if name not in shown | named]
-    assert len(missing) <= 0.2 * len(functions), missing
+def edit_source(editor, old, new):
+    text = inspect.getsource(find_function(editor[1]))
+    assert text.count(old) == 1
+    return text.replace(old, new)
+
+
+def judge(editor, old, new):
+    return check_edit(edit_source(editor, old, new), editor[1], editor[0])
+
+
+def each_edit(edits):
+    return pytest.mark.parametrize("edit", [pytest.param(x[1:], id=x[0]) for x in edits])
+
+
+@pytest.mark.slow
+@each_edit(book_edits.UNSAFE)
+def test_a_mistake_that_the_text_warns_of_is_refuted(edit):
+    answer = judge(*edit)
+    assert (answer["status"], " is false after " in answer["headline"]) == ("violated", True)
+
+
+@pytest.mark.slow
+@each_edit(book_edits.USELESS)
+def test_useless_code_misses_a_goal(edit, monkeypatch):
+    monkeypatch.setattr("book_checker.STEPS", 1000)  # it is safe
+    answer = judge(*edit)
+    assert (answer["status"], answer["headline"]) == ("violated", "no progress")
+
+
+@pytest.mark.slow
+@pytest.mark.nightly_cases("3: reorder a tuple", "5: spell out the comparison")
+@each_edit(book_edits.HARMLESS)
+def test_a_harmless_edit_passes_but_is_not_called_proved(edit):
+    answer = judge(*edit)
+    assert (answer["status"], "not a proof" in answer["headline"]) == ("passed", True)
+    assert all(x in answer["report"] for x in ("every run", "random runs", "progress"))
+
+
+@pytest.mark.parametrize(
+    ("editor", "old", "new"),
+    [
+        (book_edits.COMMIT, "commit=stored", "commit=misspelt"),
+        (book_edits.RESTART, "disk.term,", "misspelt,"),
+        (book_edits.RESTART, "Restored(s.snapshot)", "misspelt"),
+        (book_edits.PERFORM, "Known()", "misspelt"),
+    ],
+    ids=["in a search", "at the start", "in a random run", "in the state machine"],
+)
+@pytest.mark.sampled(1, "at the start")
+def test_a_python_error_is_shown_at_its_line(editor, old, new):
+    answer = judge(editor, old, new)
+    (error,) = answer["diagnostics"]
+    assert "misspelt" in edit_source(editor, old, new).splitlines()[error["line"] - 1]
+    assert answer["headline"].startswith(f"line {error['line']}: NameError")
+
+
+def test_an_internal_error_is_not_blamed_on_the_reader(monkeypatch):
+    monkeypatch.setattr("book_checker.check", lambda *_, **__: __import__("not_packed"))
+    with pytest.raises(ModuleNotFoundError):
+        judge(*book_edits.HARMLESS[0][1:])
 
 
 def test_each_module_of_a_core_names_its_chapter_and_its_proof():

@@ -87,14 +87,16 @@ def test_every_kind_of_check(call_all):
 
 
 @pytest.mark.slow
-def test_every_unedited_experiment_passes(call_all):
+@pytest.mark.nightly_cases("check_edit")
+@pytest.mark.parametrize("check", ["check_scenario", "check_edit"])
+def test_every_unedited_experiment_passes(call_all, check):
     requests = {
         x.scenario: {"source": x.original, "function": x.function, "scenario": x.scenario}
         for page in CHAPTERS
         for x in experiments(page)
     }
-    answers = call_all("book_checker.check_edit", requests)
-    assert {name: x["report"] for name, x in answers.items() if x["status"] != "holds"} == {}
+    answers = call_all(f"book_checker.{check}", requests)
+    assert {name: x["report"] for name, x in answers.items() if x["status"] != "passed"} == {}
 
 
 @pytest.mark.slow

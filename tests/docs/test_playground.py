@@ -7,6 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from .book_edits import FURTHER_UNSAFE
 from .browser import (
     build_site,
     press,
@@ -18,6 +19,7 @@ from .browser import (
     with_playground,
 )
 from .pages import ROOT
+from .test_book import each_edit, edit_source
 
 pytestmark = with_playground
 
@@ -25,7 +27,7 @@ pytestmark = with_playground
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_recovery.md")
+    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_*,book/13_*")
     with static(folder) as address:
         yield address
 
@@ -51,15 +53,59 @@ def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
     tab.goto(f"{site}/book/08_recovery.html")
     press(tab, "Make the edit and check")
     says(tab, "no_error is false after 8 steps")
-    expect(tab.locator("#experiment")).to_be_hidden()
+    expect(tab.locator("#experiment")).to_be_visible()  # it has the notes
+
+    append(tab, "  # my own")
+    press(tab, "Check")
     own = tab.locator(".result ballotproof-run")
     own.press("End")
+    expect(tab.locator("#experiment")).to_be_hidden()
     expect(own).to_contain_text("replaces entry 1, which is committed")
     expect(own.locator(".rule")).to_contain_text("def on_append_entries")
 
-    press(tab, "Reset", "Check")
-    says(tab, "no violation")
+    press(tab, "Reset")
+    append(tab, " + misspelt")
+    press(tab, "Check")
+    says(tab, "NameError")
+    assert "misspelt" in "".join(tab.locator(".cm-lintRange-error").all_inner_texts())
     assert not too_wide(tab)
+
+
+@pytest.mark.slow
+def test_a_pass_in_the_book_says_what_was_tried(tab, site):
+    tab.goto(f"{site}/book/13_paxos.html")
+    press(tab, "Check")
+    says(tab, "this is not a proof")
+    expect(tab.locator(".result").get_by_text("steps of random runs")).to_be_visible()
+
+
+CALL = """async ([name, keywords]) => {
+  window.python ??= new (await import("./_static/playground/python.js")).Python();
+  return window.python.call(name, keywords);
+}"""
+
+
+@pytest.mark.slow
+def test_the_reduced_search_runs_in_the_page(tab, site):
+    tab.goto(f"{site}/playground.html")
+    source = (ROOT / "spec/nodes/raft.py").read_text().replace("from ..", "from ballotproof.spec.")
+    source = source.replace(" and self.is_up_to_date(m)", "")
+    request = {"source": source, "model": "3 servers, 2 terms"}
+    answer = tab.evaluate(CALL, ["page_checker.check_source", request])
+    assert (answer["status"], "reduced search" in answer["report"]) == ("violated", True)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@each_edit(FURTHER_UNSAFE)
+def test_an_unsafe_edit_is_refuted_in_the_page(tab, site, edit):
+    """With ``--durations 0`` this measures how long a reader waits."""
+    if tab.url != f"{site}/playground.html":
+        tab.goto(f"{site}/playground.html")
+    scenario, function = edit[0]
+    request = {"source": edit_source(*edit), "function": function, "scenario": scenario}
+    answer = tab.evaluate(CALL, ["book_checker.check_edit", request])
+    assert answer["status"] == "violated", answer["headline"]
 
 
 @pytest.mark.costly

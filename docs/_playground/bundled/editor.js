@@ -5,7 +5,7 @@ import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } 
 import { pythonLanguage } from "@codemirror/lang-python";
 import { HighlightStyle, bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";
 import { setDiagnostics } from "@codemirror/lint";
-import { EditorView, keymap, lineNumbers } from "@codemirror/view";
+import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
 const PYGMENTS = HighlightStyle.define([
@@ -17,6 +17,14 @@ const PYGMENTS = HighlightStyle.define([
   { tag: tags.function(tags.definition(tags.variableName)), class: "nf" },
   { tag: tags.definition(tags.className), class: "nc" },
 ]);
+
+/** The rest of a wrapped line starts to the right of its statement. */
+const HANGING_INDENT = EditorView.decorations.compute(["doc"], ({ doc }) =>
+  Decoration.set(Array.from({ length: doc.lines }, (_, i) => {
+    const { from, text } = doc.line(i + 1), columns = text.search(/\S|$/) + 2;
+    const style = `padding-left: calc(6px + ${columns}ch); text-indent: -${columns}ch`;
+    return Decoration.line({ attributes: { style } }).range(from);
+  })));
 
 /** An error or warning. Lines are those of the whole file, from 1; columns count from 0.
  * @typedef {{severity: "error" | "warning", message: string,
@@ -40,6 +48,7 @@ export class Editor {
       syntaxHighlighting(PYGMENTS),
       keymap.of([check, indentWithTab, ...defaultKeymap, ...historyKeymap]),
       EditorView.lineWrapping,
+      HANGING_INDENT,
       EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
       EditorView.updateListener.of((update) => update.docChanged && onChange()),
     ];

@@ -66,21 +66,22 @@ class Host(Node[Id, Any]):
         self.on_request(Receive(sender.index + 1, message))
 
     def on_request(self, request: Any) -> None:
-        if isinstance(request, FailingWrite):
-            self.will_crash = True
-        elif isinstance(request, Restart):
-            self.start_again()
-        else:
+        try:
             self.handle(request)
+        except Exception as error:  # the reader's edit may raise anything
+            self.note_error(error)
         require(self.limits is None or self.fault is not None or self.is_within(self.limits))
 
     def handle(self, given: Any) -> None:
-        try:
-            result = self.step(given)
-        except Exception as error:  # the reader's edit may raise anything
-            self.fault = "no_error", f"{type(error).__name__}: {error}"
+        if isinstance(given, FailingWrite):
+            self.will_crash = True
+        elif isinstance(given, Restart):
+            self.start_again()
         else:
-            self.carry_out(*result)
+            self.carry_out(*self.step(given))
+
+    def note_error(self, error: Exception) -> None:
+        self.fault = "no_error", f"{type(error).__name__}: {error}"
 
     def carry_out(self, server: Any, effects: tuple[Any, ...]) -> None:
         self.server = server

@@ -22,12 +22,14 @@ from ballotproof.impl.raft import sessions
 from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.requests import Propose, Read
+from ballotproof.impl.raft.server import Server
 from ballotproof.model_check.answers.player.trace_data import (
     ActionSource,
     MessageData,
     StateWithIncomingStep,
     TraceData,
 )
+from ballotproof.proofs.impl.searches.random_runs import RESTART
 from ballotproof.spec.lang import Map, Model, Sort
 from ballotproof.spec.lang.node import hosted_by
 from ballotproof.spec.lang.nodes.description import roles_of
@@ -39,20 +41,96 @@ DISPATCHERS = {"step", "handle_input", "handle_message", "handle_timer"}
 Line = tuple[str, str | list[str]]
 
 
-class Run:
+@dataclasses.dataclass(frozen=True)
+class Failure:
+    """A run that goes wrong, how it was found, and what its last step has raised."""
+
+    trace: TraceData
+    where: str
+    error: BaseException | None = None
+    is_certain: bool = True
+    """False if it only breaks a rule on which the proof rests."""
+
+
+class Recording:
+    """Steps as the player shows them. ``own`` has the lines that describe each server."""
+
+    def __init__(self, edited: CodeType | None) -> None:
+        self.edited = edited
+        self.moments: list[StateWithIncomingStep] = []
+        self.rules: dict[str, ActionSource] = {}
+
+    @property
+    def calls(self) -> list[str]:
+        return [moment["call"] for moment in self.moments[1:]]
+
+    def begin(self, own: list[list[Line]]) -> None:
+        self.moments.append(_describe_state(own))
+
+    def add(
+        self,
+        server: int,
+        given: Any,
+        calls: list[CodeType],
+        sent: list[tuple[int, int, Any]],
+        own: list[list[Line]],
+        *,
+        has_crashed: bool = False,
+    ) -> None:
+        given = Restart() if given is RESTART else given
+        shown = [x for x in calls if x.co_name not in DISPATCHERS][:1]
+        shown += [x for x in calls if x is self.edited and x not in shown][:1]
+        action = " ".join(x.co_name for x in shown)
+        if isinstance(given, Restart) or has_crashed:
+            action = "restart" if isinstance(given, Restart) else "crash"
+        if shown:
+            self.rules[action] = _describe_functions(shown)
+        moment = _describe_state(own)
+        moment.update({"call": describe_step(server, given), "action": action, "node": server - 1})
+        moment["sent"] = [_describe_message(*x) for x in sent]
+        if isinstance(given, Receive):
+            moment["received"] = [_describe_message(given.sender, server, given.message)]
+        self.moments.append(moment)
+
+    def finish(self, title: str, *reasons: str, good: bool = False) -> TraceData:
+        return {
+            "title": title,
+            "nodes": [f"s{i + 1}" for i in range(len(self.moments[0]["own"]))],
+            "hub": False,
+            "moments": self.moments,
+            "rules": self.rules,
+            "end": [title, *reasons],
+            "good": good,
+        }
+
+
+def _describe_state(own: list[list[Line]]) -> StateWithIncomingStep:
+    return {
+        "call": "initial state",
+        "action": "",
+        "node": None,
+        "received": [],
+        "sent": [],
+        "lost": False,
+        "state": [(f"s{i}.{k}", _join(x)) for i, lines in enumerate(own, 1) for k, x in lines],
+        "own": own,
+    }
+
+
+class Run(Recording):
     """The hosts of a scenario, all messages that they have sent, and the steps so far."""
 
     def __init__(self, scenario: Scenario, edited: CodeType | None = None) -> None:
-        self.scenario, self.edited = scenario, edited
+        super().__init__(edited)
+        self.scenario = scenario
         self.sent: list[tuple[int, int, Any]] = []
-        self.moments: list[StateWithIncomingStep] = []
-        self.rules: dict[str, ActionSource] = {}
+        self.error: Exception | None = None
         self.universe = self.build_model().universe()
         with self.universe, hosted_by(self):  # type: ignore[arg-type]  # they only send
             self.hosts: list[Any] = [roles_of(scenario.cluster)[0](me) for me in Id]
             for host in self.hosts:
                 host.start(tuple(range(1, len(self.hosts) + 1)), scenario.settings)
-        self._record("initial state", "", None, [], [])
+        self.begin([list(_describe_host(x)) for x in self.hosts])
 
     def send(self, node: Id, to: Id, message: Any) -> None:
         self.sent.append((node.index + 1, to.index + 1, message))
@@ -71,9 +149,11 @@ class Run:
 
     # ------------------------------------------------------------------------------------ steps
     def open(self) -> None:
-        """Take the scenario's opening. **Errors** NoSuchStep."""
+        """Take the scenario's opening, as far as no property is violated. **Errors** NoSuchStep."""
         for move in self.scenario.opening:
             self.take(*self._resolve(move))
+            if self.find_violated_property():
+                break
 
     def _resolve(self, move: Move) -> tuple[int, Any]:
         if len(move) == 2:
@@ -97,46 +177,18 @@ class Run:
     def take(self, server: int, given: Any) -> None:
         host, before = self.hosts[server - 1], len(self.sent)
         was_doomed = host.will_crash
-        with self.universe, hosted_by(self), _recording_calls() as calls:  # type: ignore[arg-type]  # as above
-            host.on_request(given)
-        shown = [x for x in calls if x.co_name not in DISPATCHERS][:1]
-        shown += [x for x in calls if x is self.edited and x not in shown][:1]
-        action = " ".join(x.co_name for x in shown)
-        if isinstance(given, Restart) or (was_doomed and not host.will_crash):
-            action = "restart" if isinstance(given, Restart) else "crash"
-        if shown:
-            self.rules[action] = _describe_functions(shown)
-        received = [(given.sender, server, given.message)] if isinstance(given, Receive) else []
-        self._record(describe_step(server, given), action, server - 1, received, self.sent[before:])
-
-    def _record(
-        self,
-        call: str,
-        action: str,
-        node: int | None,
-        received: list[tuple[int, int, Any]],
-        sent: list[tuple[int, int, Any]],
-    ) -> None:
-        own = [list(_describe_host(host)) for host in self.hosts]
-        state = [(f"s{i}.{k}", _join(x)) for i, lines in enumerate(own, 1) for k, x in lines]
-        self.moments.append(
-            {
-                "call": call,
-                "action": action,
-                "node": node,
-                "received": [_describe_message(*x) for x in received],
-                "sent": [_describe_message(*x) for x in sent],
-                "lost": False,
-                "state": list(state),
-                "own": own,
-            }
-        )
+        calls: list[CodeType] = []
+        with self.universe, hosted_by(self), record_calls(calls):  # type: ignore[arg-type]  # as above
+            try:
+                host.handle(given)
+            except Exception as error:
+                self.error = error
+                host.note_error(error)
+        own = [list(_describe_host(x)) for x in self.hosts]
+        has_crashed = was_doomed and not host.will_crash
+        self.add(server, given, calls, self.sent[before:], own, has_crashed=has_crashed)
 
     # ---------------------------------------------------------------------------------- results
-    @property
-    def calls(self) -> list[str]:
-        return [moment["call"] for moment in self.moments[1:]]
-
     def find_violated_property(self) -> str | None:
         whole = object.__new__(self.scenario.cluster)
         with self.universe:
@@ -148,31 +200,22 @@ class Run:
         title = f"{violated} is false after {len(self.calls)} steps"
         statement = inspect.getdoc(getattr(self.scenario.cluster, violated)) or ""
         faults = [f"s{i}: {x.fault[1]}" for i, x in enumerate(self.hosts, 1) if x.fault]
-        return {
-            "title": title,
-            "nodes": [f"s{i + 1}" for i in range(len(self.hosts))],
-            "hub": False,
-            "moments": self.moments,
-            "rules": self.rules,
-            "end": [title, statement, *faults],
-            "good": False,
-        }
+        return self.finish(title, statement, *faults)
 
 
 @contextmanager
-def _recording_calls() -> Iterator[list[CodeType]]:
-    """Yield a list of the cores' functions that are called inside the block."""
-    calls: list[CodeType] = []
+def record_calls(calls: list[CodeType]) -> Iterator[None]:
+    """Append the cores' functions that are called inside the block."""
 
     def record(frame: FrameType, event: str, _: object) -> None:
-        if event == "call" and frame.f_globals["__name__"].startswith("ballotproof.impl."):
+        if event == "call" and frame.f_globals.get("__name__", "").startswith("ballotproof.impl."):
             if frame.f_code.co_name[0] not in "<_":
                 calls.append(frame.f_code)
 
     earlier = sys.getprofile()
     sys.setprofile(record)
     try:
-        yield calls
+        yield
     finally:
         sys.setprofile(earlier)
 
@@ -193,7 +236,7 @@ def describe_step(server: int, given: Any) -> str:
         case Receive(sender, message):
             return f"s{sender} -> s{server}: {show(message)}"
         case TimerExpired(timer):
-            return f"s{server}: {timer.value} timer expires"
+            return f"s{server}: {getattr(timer, 'value', 'retry')} timer expires"
         case Restart():
             return f"s{server}: restarts"
         case FailingWrite():
@@ -207,9 +250,9 @@ def describe_step(server: int, given: Any) -> str:
 def show(value: Any) -> str:
     """Format a value briefly. An entry is ``1 a``, its term and command; a ballot is ``1.s2``."""
     match value:
-        case Entry(term, bytes(payload)) if not payload.isalpha():
+        case Entry(term, bytes(payload)) if not payload.isalnum():
             return f"{term} {show(getattr(sessions.decode(payload), 'command', b'open'))}"
-        case Propose(command) if not command.isalpha():
+        case Propose(command) if not command.isalnum():
             return show(sessions.decode(command))
         case Entry(term, payload):
             return str(term) if payload is None else f"{term} {show(payload)}"
@@ -218,7 +261,7 @@ def show(value: Any) -> str:
         case Ballot(round_, leader):
             return f"{round_}.s{leader}"
         case bytes():
-            return value.decode() if value.isalpha() else f"<{len(value)} B>"
+            return value.decode() if value.isalnum() else f"<{len(value)} B>"
         case Enum():
             return value.name
         case tuple() | frozenset():
@@ -252,8 +295,17 @@ def _describe_message(source: int, to: int, message: Any) -> MessageData:
 
 
 def _describe_host(host: Any) -> Iterator[Line]:
-    s = host.server
-    if not isinstance(host, RaftHost):
+    if isinstance(host, SessionHost):
+        yield "commands", show(host.commands)
+        yield "responses", show(tuple(n for x in host.table.open for n, _ in x.responses))
+    yield from describe_server(host.server)
+    if isinstance(host, RaftHost):
+        yield "applied", show(tuple(map(term_of, host.applied)))
+
+
+def describe_server(s: Any) -> Iterator[Line]:
+    """Yield the notable fields of a server of any core."""
+    if not isinstance(s, Server):
         votes = getattr(s.durable, "votes", None)
         if votes is not None:
             role = "LEADER" if s.is_leader else "FOLLOWER" if s.leading is None else "CANDIDATE"
@@ -261,11 +313,9 @@ def _describe_host(host: Any) -> Iterator[Line]:
         yield "promised", show(s.durable.promised)
         vote = s.durable.vote if votes is None else dict(votes).get(s.last_executed_slot + 1)
         yield "vote", "None" if vote is None else f"{show(vote.ballot)} {_show_value(vote)}"
-        yield "chosen", [_show_value(x) for x in host.applied]
+        chosen = (s.chosen,) if votes is None else s.durable.chosen
+        yield "chosen", [_show_value(x) for x in chosen if x is not None]
         return
-    if isinstance(host, SessionHost):
-        yield "commands", show(host.commands)
-        yield "responses", show(tuple(n for x in host.table.open for n, _ in x.responses))
     yield "role", s.role.name
     yield "term", str(s.term)
     yield "log", [show(entry) for entry in s.log.entries]
@@ -274,7 +324,6 @@ def _describe_host(host: Any) -> Iterator[Line]:
     yield "votes", show(s.votes)
     yield "voters", show(s.configuration)
     yield "snapshot", str(s.snapshot_index)
-    yield "applied", show(tuple(map(term_of, host.applied)))
     if s.config.lease_ticks:
         yield "lease", "none" if s.reads.lease is None else "valid"
     if s.config.window:

@@ -45,6 +45,30 @@ class Scenario:
     settings: Any = FIGURE_2
     cluster: type[Any] = RaftServers
 
+    def may_reach(self, function: str) -> bool:
+        """Return False only if no run calls the function with this path below ``impl``."""
+        inputs = [*(x[1] for x in self.opening), *(x for each in self.limits for x in each.inputs)]
+        if function in NEEDED_REQUESTS:
+            return any(isinstance(x, NEEDED_REQUESTS[function]) for x in inputs)
+        clusters = (x for start, x in CLUSTERS.items() if function.startswith(start))
+        return issubclass(self.cluster, next(clusters))
+
+
+CLUSTERS: dict[str, type[Any]] = {
+    "raft.sessions.": SessionServers,
+    "raft.": RaftServers,
+    "paxos.single_decree.": PaxosServers,
+    "paxos.multi.": MultiPaxosServers,
+}
+NEEDED_REQUESTS: dict[str, type[Any]] = {
+    "raft.membership.change_membership": ChangeMembership,
+    "raft.membership.changed": ChangeMembership,
+    "raft.reads.is_ready": Read,
+    "raft.reads.read": Read,
+    "raft.snapshots.on_install_snapshot": Compact,
+    "raft.transfer.transfer": Transfer,
+}
+"""Functions that are called only after such a request."""
 
 ELECTION, HEARTBEAT = TimerExpired(Timer.ELECTION), TimerExpired(Timer.HEARTBEAT)
 RESTART = Restart()

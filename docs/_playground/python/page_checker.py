@@ -32,7 +32,7 @@ from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Holds, Model, SubsetOf
-from ballotproof.spec.lang.errors import BallotproofError, Span, SpecError
+from ballotproof.spec.lang.errors import BallotproofError, InternalError, Span, SpecError
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.model import sorts_of
 
@@ -70,7 +70,8 @@ class KnownBug(TypedDict):
 class Answer(TypedDict, total=False):
     """What the page shows after a check."""
 
-    status: Literal["holds", "violated", "unknown", "error"]
+    status: Literal["holds", "passed", "violated", "unknown", "error"]
+    """An edit in the book has ``passed`` if some searches have found nothing."""
     headline: str
     bounds: str
     report: str
@@ -136,6 +137,8 @@ def check_source(
                     break
         except BallotproofError as error:
             answer |= _describe_error(error, path)
+            if isinstance(error, InternalError):
+                answer["headline"] = "This is a bug in ballotproof, not in your code."
         _note_unchecked_proofs(answer, source, file)
     _shorten_paths(answer)
     answer["printed"] = printed.getvalue()[:MAX_PRINTED]

@@ -193,8 +193,10 @@ export class Edit extends HTMLElement {
         ? ["book_checker.check_edit", { source, ...experiment }]
         : ["page_checker.check_source", { source, file, model, properties, goal, known_bugs, editable }];
       /** @type {Answer} */
-      const answer = await python.call(name, request, (states) =>
-        this.say(states > 1 ? WORDS.searching(Number(states)) : WORDS.checking));
+      const answer = await python.call(name, request, (progress) => {
+        if (experiment) this.say(`${WORDS.checking} ${progress}`);
+        else this.say(progress > 1 ? WORDS.searching(Number(progress)) : WORDS.checking);
+      });
       if (answer.diagnostics?.length) await this.openEditor();
       if (running !== this) return;
       const isCurrent = source === this.fileText && model === this.source.model;
@@ -219,15 +221,18 @@ export class Edit extends HTMLElement {
       parts.push(element("p", { className }, unmet_goal ? `${WORDS.unsolved} ${unmet_goal}` : WORDS.solved));
     }
     if (warnings) parts.push(preformatted(warnings));
-    if (trace) {
+    // The recorded run below shows the suggested edit, with notes.
+    const isNarrated = isCurrent && status === "violated" && !!this.editor && this.editor.text === this.source.broken;
+    if (trace && !isNarrated) {
       const player = document.createElement("ballotproof-run");
       player.append(element("script", { type: "application/json" }, JSON.stringify(trace)));
       parts.push(player);
     }
     if (printed) parts.push(folded(WORDS.printed, printed, true));
-    const isExplained = trace || status === "holds" || status === "unknown";
-    parts.push(isExplained ? folded(WORDS.report, report) : preformatted(report));
+    const isExplained = trace || ["holds", "passed", "unknown"].includes(status);
+    parts.push(isExplained ? folded(WORDS.report, report, !!this.source.experiment && !trace) : preformatted(report));
     this.showResult(...parts);
+    if (isNarrated) this.classList.remove("has-result");
     this.say(headline ?? WORDS.invalid, status);
     if (bounds) this.status.append(element("span", {}, ` for ${bounds}`));
     this.editor?.showDiagnostics(isCurrent ? diagnostics ?? [] : []);

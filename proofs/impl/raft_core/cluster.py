@@ -440,8 +440,8 @@ class RaftCore(ReplicatedLog):
 
     @invariant
     def step_composed(self) -> bool:
-        """Whatever its stages return, a step takes actions of this model. It returns their final
-        state, and then the record, the other effects, the entries and the reads, in this order."""
+        """``step`` returns its disk write before any message or delivery, and entries before reads.
+        Each of its stages is an action of this model, and it returns their final state."""
         return is_composed(self.outcomes)
 
     # -------------------------------------------------------------------- snapshots and reads

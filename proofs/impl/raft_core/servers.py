@@ -335,7 +335,8 @@ class ServerLemmas(HistoryLemmas):
 
     @invariant
     def progress_true(self) -> bool:
-        """A follower has acknowledged its match index, and its next index is within reach.
+        """A follower has acknowledged its match index, and its next index is at most one past the
+        leader's last entry.
 
         Holds because the leader raises a match index only on a successful reply, which reports no
         more than the leader has sent. This uses `indices_ordered`, `replies_true`,

@@ -260,8 +260,8 @@ class RaftHost(Protocol):
     # --------------------------------------------------------------------------- properties
     @invariant
     def crash_is_a_restart(self) -> bool:
-        """If a crash loses the record of a step that others have seen, the core's proof allows that
-        loss after the last such step."""
+        """Of the data that other servers have seen, a crash loses only a leader's uncommitted
+        entries."""
         return all(
             may_restart(self.states[self.seen], self.states[k])
             for k in range(self.synced, self.seen)

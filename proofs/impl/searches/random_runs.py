@@ -62,6 +62,8 @@ class World(ABC):
         self.held: list[Event] = []
         self.events: list[Event] = []
         self.given: Any = None
+        self.effects: dict[int, Sequence[Any]] = {}
+        """Those of each server's latest step."""
         self.has_rules = True
         self.broken: dict[str, int] = {}
         """The rules that the run has broken, each with the number of events until then."""
@@ -127,7 +129,7 @@ class World(ABC):
             raise Violation("no_errors", said, (at.filename, at.lineno or 1)) from None
 
     def carry_out(self, a: int, after: Any, effects: Sequence[Any], before: Any = None) -> None:
-        self.servers[a] = after
+        self.servers[a], self.effects[a] = after, effects
         for e in effects:
             if type(e) is Send:
                 if e.to in self.nodes:

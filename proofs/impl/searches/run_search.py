@@ -22,7 +22,7 @@ from ....impl.core import Receive
 from ....impl.host.simulator.minimise import minimise
 from .random_runs import RESTART, Event, Violation, World, show
 
-__all__ = ["RULE", "Run", "search"]
+__all__ = ["RULE", "Run", "Trail", "find_trail", "search", "shrink"]
 
 RULE = "rule"
 """What a run has violated if it breaks a rule, but not the theorem."""
@@ -69,6 +69,12 @@ def _length(trail: Trail) -> int:
 
 
 def search(kind: Callable[[str, Random, int], World], focus: str, steps: int) -> Run | None:
+    """Describe the run that :func:`find_trail` finds."""
+    trail = find_trail(kind, focus, steps)
+    return None if trail is None else _describe_run(trail.make(), trail.events)
+
+
+def find_trail(kind: Callable[[str, Random, int], World], focus: str, steps: int) -> Trail | None:
     """Try runs of about this many steps in all, and return a short one that fails.
 
     ``kind`` makes a world from ``focus``, which has the names of the open obligations, a source of
@@ -87,7 +93,7 @@ def search(kind: Callable[[str, Random, int], World], focus: str, steps: int) ->
             world.replay(events)
             world.run(chance, chance.choice(FURTHER_ROUNDS if lead else world.rounds))
         except Violation as found:
-            failing = _shrink(Trail(make, world.events), found.name)
+            failing = shrink(Trail(make, world.events), found.name)
             steps = steps if best else FURTHER_STEPS
             best = min(best or failing, failing, key=_length)
             most, tries, leads = max(3, min(most, len(world.nodes) - 1)), tries + 1, Leads()
@@ -96,8 +102,8 @@ def search(kind: Callable[[str, Random, int], World], focus: str, steps: int) ->
                 steps -= leads.add(make, world)
         steps -= len(world.events) + 1
     if best is None and leads.similar:
-        best = _shrink(min((x for each in leads.similar.values() for x in each), key=_length), RULE)
-    return None if best is None else _describe_run(best.make(), best.events)
+        best = shrink(min((x for each in leads.similar.values() for x in each), key=_length), RULE)
+    return best
 
 
 def _make_world(
@@ -150,7 +156,8 @@ def _replay(make: Callable[[], World], events: Sequence[Event]) -> tuple[World, 
     return world, None
 
 
-def _shrink(trail: Trail, name: str) -> Trail:
+def shrink(trail: Trail, name: str) -> Trail:
+    """Remove events as long as the run violates the named property."""
     shortest = trail.events
 
     def fails(some: Sequence[Event]) -> bool:
