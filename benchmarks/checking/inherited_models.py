@@ -25,6 +25,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -33,11 +34,11 @@ from ballotproof.model_check.answers.text_report import ModelResult
 from ballotproof.model_check.answers.verdict import Violated, headline
 from ballotproof.model_check.commands.main_command import YOUNG
 from ballotproof.model_check.commands.run_models import select_python_models
-from ballotproof.model_check.discovery.discover import find_models, find_protocol
+from ballotproof.model_check.discovery.discover import find_models, find_protocol, shipped_modules
 from ballotproof.model_check.runs.models import ModelRun
 from ballotproof.model_check.runs.options import Options
 from ballotproof.model_check.sweep.incomplete_searches import ResumableSwarmSearch
-from ballotproof.model_check.sweep.inherited_instances import INSTANCES, inherited_instances
+from ballotproof.model_check.sweep.inherited_instances import inherited_instances
 from ballotproof.spec.lang import Violated as Expected
 
 from ..process import BYTECODE, run
@@ -157,12 +158,21 @@ def measure(source: Callable[[Path], str], flags: Sequence[str]) -> dict[str, An
     return dict(json.loads(lines[-1])) if lines else killed
 
 
+def modules_with_instances() -> list[str]:
+    """Return a module with models for each base that declares larger instances."""
+    names = (x for x in shipped_modules() if x.startswith(("raft.", "paxos.")))
+    tables = {x: getattr(import_module(f"ballotproof.spec.{x}"), "COMPANIONS", {}) for x in names}
+    found = (x for x, table in tables.items() if any(y.get("instances") for y in table.values()))
+    return ["raft.membership_single" if x == "raft.membership" else x for x in found]
+
+
 def check_bases(words: Sequence[str]) -> int:
     """Search the larger instances of each base. Return 1 if a base fails in one."""
     code = 0
-    for name in (x for x in INSTANCES if not words or any(word in x for word in words)):
-        module = name.rpartition(".")[0]
-        models = find_models(module + "_single" * (module == "raft.membership"))
+    for module in (
+        x for x in modules_with_instances() if not words or any(word in x for word in words)
+    ):
+        models = find_models(module)
         for x in inherited_instances(models, models[0].model.protocol):
             start_s = time.process_time()
             verdict = ResumableSwarmSearch(x.model, seed=0).search_for_time_slice(LIMIT_S)

@@ -11,13 +11,20 @@ from collections.abc import Iterable, Sequence
 from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork, has_network_field
-from ...spec.lang.protocol import can_restart, methods_of
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.protocol import Protocol, can_restart, methods_of
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
 from ..explore.system import TemporalOperator
 from .value_formatting import render
 
-__all__ = ["InstanceBounds", "instance_bounds_of", "liveness_property_names"]
+__all__ = [
+    "InstanceBounds",
+    "instance_bounds_of",
+    "liveness_property_names",
+    "name_node_classes",
+    "name_protocol",
+]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,6 +56,7 @@ class InstanceBounds:
     never_restarted: bool = False
     restrictions: tuple[str, ...] = ()
     deadlock: bool = False
+    node_classes: tuple[str, ...] = ()
 
     def describe_each_bound(self) -> list[str]:
         """Return each bound as a phrase."""
@@ -114,7 +122,19 @@ def instance_bounds_of(
         never_restarted=not model.restarts and can_restart(model.protocol),
         restrictions=(*(f"{name} has size {size}" for name, size in fixed.items()), *conditions),
         deadlock=model.deadlock,
+        node_classes=name_node_classes(model.protocol),
     )
+
+
+def name_node_classes(protocol: type[Protocol]) -> tuple[str, ...]:
+    """Return the names of the node classes that a protocol runs, if it is a cluster."""
+    return tuple(x.__name__ for x in roles_of(protocol))
+
+
+def name_protocol(protocol: type[Protocol]) -> str:
+    """Return the name of a protocol for a verdict: ``Voting``, or ``Mine running MyNode``."""
+    nodes = " and ".join(name_node_classes(protocol))
+    return f"{protocol.__name__} running {nodes}" if nodes else protocol.__name__
 
 
 def _describe_assumptions(model: Model) -> tuple[str, ...]:

@@ -40,9 +40,11 @@ from ...spec.lang.fairness import Fairness, Strength
 from ...spec.lang.fault_assumptions import FaultAssumption, Kind
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.network import FifoNetwork, Network, SetNetwork
+from ...spec.lang.nodes.extensions import extensions_of
 from ...spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ...spec.lang.quorum import QuorumSystem, explicit
 from ...spec.lang.source import hints_of
+from ...spec.lang.stored_types import alternatives
 from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, elements
 from ..discovery.cluster_overrides import apply_faults_to_cluster, restart_limit_of
 from ..discovery.model_overrides import format_network, parse_network
@@ -210,6 +212,7 @@ class ItfCodec:
         self.fields = {name: persistence(t)[0] for name, t in fields_of(protocol).items()}
         self._actions = methods_of(protocol, "action")
         self._last: dict[str, tuple[bytes, Any]] = {}
+        self._extensions = extensions_of(protocol)
         self._records: dict[tuple[Any, bytes], Any] = {}
 
     # --------------------------------------------------------------------------- behaviours
@@ -349,7 +352,9 @@ class ItfCodec:
             return self._decode_uncached(raw, t, where)
         key = t, msgspec.json.encode(raw)
         if key not in self._records:
-            self._records[key] = self._decode_uncached(raw, t, where)
+            added = (y for x in alternatives(t) for y in self._extensions.get(x, ()))
+            own = next((x for x in added if x.__name__ == raw["tag"]), t)
+            self._records[key] = self._decode_uncached(raw, own, where)
         return self._records[key]
 
     def _decode_uncached(self, raw: Any, t: Any, where: str) -> Any:

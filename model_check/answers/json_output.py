@@ -85,6 +85,7 @@ class BoundsJson(msgspec.Struct, frozen=True, kw_only=True):
     ignored_assumptions: list[str]
     fairness: list[str]
     only: list[str] | None
+    node_classes: tuple[str, ...] = ()
 
 
 class ViolationJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -353,6 +354,7 @@ def bounds_to_json(bounds: InstanceBounds) -> BoundsJson:
         ignored_assumptions=list(bounds.ignored),
         fairness=list(bounds.fairness),
         only=None if bounds.only is None else list(bounds.only),
+        node_classes=bounds.node_classes,
     )
 
 

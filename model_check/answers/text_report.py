@@ -18,6 +18,7 @@ from ..explore.system import UnusedCodeWarning
 from ..support.shell import quote_word
 from .ansi_colours import Colouriser
 from .expectation import Outcome, format_expectation
+from .instance_bounds import name_protocol
 from .phrases import pluralise
 from .progress import format_duration
 from .verdict import (
@@ -173,6 +174,8 @@ def format_result_line(result: ModelResult, paint: Colouriser, *, bounds: bool =
     said = f"{head}{expected}{counted}" + "".join(
         f", {x}" for x in result.outcome.differences if bounds
     )
+    if evidence.bounds.node_classes:
+        said += f", running {' and '.join(evidence.bounds.node_classes)}"
     if result.same_as is not None:
         return f"{mark}  {name}: {said}, the same instance as {result.same_as.slug}"
     return f"{mark}  {name}: {said}, {format_duration(evidence.seconds)}"
@@ -228,7 +231,7 @@ def _format_title(result: ModelResult) -> str:
     found = result.found
     if isinstance(found, DiscoveredTlaModel):
         return found.model.name
-    return f"{found.module}: {found.model.name} ({found.model.protocol.__name__})"
+    return f"{found.module}: {found.model.name} ({name_protocol(found.model.protocol)})"
 
 
 def _format_verdict(

@@ -10,14 +10,17 @@ import ast
 import inspect
 import re
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Any
 
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import description_of, is_model_method
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
-from ...spec.lang.source import method_ast, span_of
+from ...spec.lang.source import member_span, method_ast, span_of
 from ...spec.lang.values import Universe
 from ..explore.property_checks import PropertyKind
 from ..explore.system import TemporalOperator
+from .call_history import explain_history
 from .counterexample import Behaviour, ViolatedProperty
 from .value_formatting import render, sort_key
 
@@ -51,6 +54,16 @@ def describe_violated_property(
     if method is None:
         return ViolatedProperty(kind, name)
     because: tuple[str, ...] = ()
+    if behaviour is not None and is_model_method(method):  # its one property is `linearizable`
+        caller = description_of(model.protocol).types.caller
+        with (
+            universe,
+            suppress(Exception),
+        ):  # of the user's apply(), in an order that no check tried
+            for line in explain_history(caller, behaviour.states()):
+                because += (line,)
+        place = str(member_span(caller, "linearizable_as") or span_of(method))
+        return ViolatedProperty(kind, name, docstring_summary(method), place, because)
     if behaviour is not None and kind in (PropertyKind.INVARIANT, PropertyKind.STEP_INVARIANT):
         states = behaviour.states()
         if kind is PropertyKind.INVARIANT:

@@ -15,7 +15,8 @@ from types import SimpleNamespace
 from typing import Any
 
 from ...spec.lang.errors import Unsupported, UsageError
-from ...spec.lang.model import Model, constants_of
+from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ..answers.counterexample import behaviour_from_path
 from ..backends.codec import all_record_sorts
@@ -31,15 +32,29 @@ from ..support.resources import NO_RESOURCES
 from ..validation.inclusion import validate_trace_inclusion
 from .coverage import measure_coverage_of_run
 from .languages.python_search import search_natively
-from .node_variants import with_node_type_of
+from .node_variants import has_types_of, with_node_type_of
 from .trace_inclusion import InclusionResult, SubsetConstructionNode, TraceInclusionChecker
 
-__all__ = ["ProtocolComparison", "base_protocol_of", "same_instance_for_protocol"]
+__all__ = [
+    "OtherTypesError",
+    "ProtocolComparison",
+    "base_protocol_of",
+    "same_instance_for_protocol",
+]
 
 MOST_PERMUTATIONS = 48
 """The interpreter applies every permutation to every state, so larger groups cost too much."""
 
 ALLOWED = "allowed_by_the_other"
+
+
+class OtherTypesError(UsageError):
+    """Two clusters cannot share an encoding; :mod:`.compare_extended` compares them."""
+
+
+def _lists_other_strings(base: n.Spec, variant: n.Spec) -> bool:
+    """Whether fields with equal Python types differ in the IR, where strings are an enumeration."""
+    return any(f.sort != variant.field(f.name).sort for f in base.fields)
 
 
 class ProtocolComparison(TraceInclusionChecker[Interpreter]):
@@ -49,6 +64,8 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
     """
 
     def __init__(self, base: Model, mine: Model) -> None:
+        if not has_types_of(base, mine):
+            raise OtherTypesError(f"{mine.protocol.__name__} extends the types of its base")
         base = with_node_type_of(base, mine)
         there, here = fields_of(base.protocol), fields_of(mine.protocol)
         if lacking := [name for name in there if name not in here]:
@@ -57,6 +74,8 @@ class ProtocolComparison(TraceInclusionChecker[Interpreter]):
                 f"{base.protocol.__name__} has; a variant is compared with what it extends"
             )
         theirs, ours = read(base.protocol, base), read(mine.protocol, mine)
+        if is_cluster(mine.protocol) and _lists_other_strings(theirs, ours):
+            raise OtherTypesError(f"{mine.protocol.__name__} has other strings than its base")
         records = tuple(dict.fromkeys([*all_record_sorts(ours), *all_record_sorts(theirs)]))
         self.mine = Interpreter(replace(ours, records=records), mine)
         base.universe()  # raises if the first needs a size or a constant that is not given
@@ -208,6 +227,11 @@ def same_instance_for_protocol(model: Model, protocol: type[Protocol]) -> Model:
     """Return the same instance for another protocol, without an expected verdict. Fairness of a
     disjunction of actions applies to those that the protocol has."""
     constants = {x: v for x, v in model.constants.items() if x in constants_of(protocol)}
+    if is_cluster(protocol) and roles_of(protocol) != roles_of(model.protocol):
+        used = sorts_of(protocol)
+        sizes = {x: size for x, size in model.sizes.items() if x in used}
+        quorums = {x: system for x, system in model.quorums.items() if x in used}
+        model = replace(model, sizes=sizes, quorums=quorums)
     fair = [
         f if kept == f.actions else replace(f, actions=kept, functions=())
         for f in model.fairness

@@ -11,12 +11,27 @@ from typing import Any
 
 from ...spec.lang.cluster import Cluster
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.description import description_of, is_cluster, roles_of
+from ...spec.lang.nodes.extensions import extensions_of
 from ...spec.lang.nodes.roles import node_fields
+from ...spec.lang.source import written_hints_of
 from ...spec.lang.values import Map
 from ..answers.counterexample import Behaviour
 
-__all__ = ["with_node_type_of", "with_nodes_of"]
+__all__ = ["has_types_of", "with_node_type_of", "with_nodes_of"]
+
+
+def has_types_of(base: Model, mine: Model) -> bool:
+    """Return False if a variant of a cluster has other roles, fields or inputs than its base."""
+
+    def list_types(cluster: type[Any]) -> object:
+        description = description_of(cluster)
+        nodes = [list(written_hints_of(x).items()) for x in description.roles]
+        return nodes, description.types._replace(caller=None), extensions_of(cluster)
+
+    if not (is_cluster(base.protocol) and is_cluster(mine.protocol)):
+        return True
+    return list_types(base.protocol) == list_types(mine.protocol)
 
 
 def with_node_type_of(base: Model, mine: Model) -> Model:

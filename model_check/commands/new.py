@@ -23,7 +23,7 @@ from ...spec.lang.node import HANDLERS, Node
 from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
-from ..discovery.discover import find_models
+from ..discovery.discover import CORE_SOURCES, CORES, PROOFS, find_models
 from ..support.shell import quote_word
 from ..support.text_files import write_text
 
@@ -164,13 +164,6 @@ MODELS = [
 '''
 NODE_NAMES = ("Ask", "Cluster", "Grant", "Id")
 
-CORES = {
-    "raft": ("impl.raft", "impl/raft"),
-    "multi_paxos": ("impl.paxos.multi", "impl/paxos/multi"),
-    "single_decree": ("impl.paxos.single_decree", "impl/paxos/single_decree.py"),
-}
-"""The target and the files of each core, by the last name of the module with its test cluster."""
-
 
 def run_new(name: str, base: str | None, change: str | None, *, node: bool = False) -> int:
     """Write ``NAME.py`` and ``test_NAME.py`` and say what to do next. NAME may have a folder."""
@@ -272,10 +265,10 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
 
 def describe_core(protocol: type[Protocol]) -> str:
     """If the protocol is a cluster that tests a core, return a paragraph on changing that core."""
-    package, _, module = protocol.__module__.rpartition(".")
-    if module not in CORES or not package.startswith("ballotproof.proofs.impl."):
+    name = next((x for x in CORE_SOURCES if protocol.__module__ == f"{PROOFS}.{CORES[x]}"), None)
+    if name is None:
         return ""
-    name, path = CORES[module]
+    path = CORE_SOURCES[name]
     return (
         f"\n\nA subclass of {protocol.__name__} changes the test cluster around the core.\n"
         f"To change the core itself, edit {path} in a clone of the repository,\n"
@@ -472,20 +465,27 @@ def replace_body_with_super_call(source: str) -> str:
     return ast.unparse(method)
 
 
+def _is_importable(module: str) -> bool:
+    """Whether another process finds a module by this name, unlike one made at run time."""
+    return getattr(sys.modules.get(module), "__spec__", None) is not None
+
+
 def import_lines(
     used: Iterable[tuple[str, object, str]], protocol: type[Protocol]
 ) -> Iterator[str]:
     """Generate one import per module for the used names, the protocol and its models."""
     of = {protocol.__module__: [protocol.__name__]}
     for name, value, home in used:
-        if inspect.ismodule(value):
+        if inspect.ismodule(value) and _is_importable(value.__name__):
             yield f"import {value.__name__}" + f" as {name}" * (name != value.__name__)
             continue
         if name in lang.__all__ or value is Cluster:
             source = "ballotproof"
         else:
-            own = getattr(value, "__module__", None)
-            source = own if own in sys.modules and hasattr(sys.modules[own], name) else home
+            own = getattr(value, "__module__", "")
+            source = (
+                own if _is_importable(own) and vars(sys.modules[own]).get(name) is value else home
+            )
         of.setdefault(source, []).append(name)
     for module in sorted(of):
         if module == protocol.__module__:

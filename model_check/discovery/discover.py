@@ -58,6 +58,7 @@ __all__ = [
     "EXAMPLES",
     "PROOFS",
     "CORES",
+    "CORE_SOURCES",
     "REAL_CORES",
     "SPEC",
     "FoundModel",
@@ -82,21 +83,12 @@ EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
 """The package of the examples that the lessons use, ``ballotproof.examples``."""
 
 NOT_SPECIFICATIONS = ("lang", "consistency")
-CORES = {
-    "impl.paxos.single_decree": "impl.paxos.single_decree",
-    "impl.paxos.multi": "impl.searches.multi_paxos",
-    "impl.raft": "impl.searches.raft",
-    "impl.paxos.real": "impl.searches.real_paxos",
-    "impl.raft.real": "impl.searches.real_raft",
-}
-"""The cores, each with the module of ``proofs`` that has its models. The front end reads the first
-three, with sorts in place of some types. The other two are the cores as the hosts import them."""
-REAL_CORES = {
-    "impl.raft": "impl.raft.real",
-    "impl.paxos.multi": "impl.paxos.real/multi-paxos-3-servers-2-ballots",
-    "impl.paxos.single_decree": "impl.paxos.real/single-decree-3-servers-2-ballots",
-}
+_TARGETS = importlib.import_module(f"{PROOFS}.impl._targets")
+CORES: dict[str, str] = _TARGETS.MODULES
+"""The targets that the cores declare, each with the module of ``proofs`` that has its models."""
+REAL_CORES: dict[str, str] = {name: x.real for name, x in _TARGETS.CORES.items()}
 """For each core, the models that only plain Python can run, and so only ``check`` takes."""
+CORE_SOURCES: dict[str, str] = {name: x.source for name, x in _TARGETS.CORES.items()}
 ON_REQUEST = "broken.deployed"
 """A package with many slow models, which is loaded only when a target names it in full."""
 

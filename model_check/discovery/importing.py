@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import importlib.util
+import re
 import sys
 import zlib
 from collections.abc import Callable, Sequence
@@ -149,8 +150,23 @@ class _UncachedLoader(SourceFileLoader):
         return code
 
     def exec_module(self, module: ModuleType) -> None:
+        if not module.__package__ and (package := _find_package_of_copy(self.get_data(self.path))):
+            module.__package__, module.__spec__ = package, None
         with recording_effects(module):
             super().exec_module(module)
+
+
+def _find_package_of_copy(text: bytes) -> str | None:
+    """If a loose file imports the language as our own files do, it is a copy of one. Return the
+    package in which its relative imports resolve."""
+    relative = re.findall(r"(?m)^from (\.+)(\w*)[\w.]* import \(?\s*(\w+)", text.decode("latin-1"))
+    if not (levels := [dots for dots, module, _ in relative if module == "lang"]):
+        return None
+    root = Path(next(iter(importlib.import_module(SPEC).__path__)))
+    siblings = [module or name for dots, module, name in relative if dots == "."]
+    folders = (x.parent for x in sorted(root.glob("*/__init__.py")))
+    fitting = (x for x in folders if all((x / f"{name}.py").is_file() for name in siblings))
+    return SPEC if levels[0] == "." else next((f"{SPEC}.{x.name}" for x in fitting), None)
 
 
 _CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")

@@ -16,6 +16,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.network import Network
 from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.nodes.extensions import Extensions
 from ...spec.lang.source import (
     class_ast,
     class_span,
@@ -28,7 +29,7 @@ from ...spec.lang.source import (
 from ...spec.lang.stored_types import FrozenDict, adopt_record_class, is_named_tuple, is_string_type
 from ...spec.lang.values import Bag, Map, QuorumOf, Set, Sort, SubsetOf, TotalOrder
 from ..ir import sorts as ir
-from .coercion import join_sorts
+from .coercion import join_sorts, union_of_records
 from .diagnostics.advice import advise_on_unsupported_type
 from .diagnostics.duplicates import check_class_duplicates
 from .diagnostics.special_methods import RECORD_BASE_ADVICE, check_value_class
@@ -73,6 +74,7 @@ class AnnotationTranslator:
     local_sorts: dict[Local, ir.Sort] = field(default_factory=dict)  # see `empty_locals`
     new_locals: dict[Local, ir.Sort] = field(default_factory=dict)  # those inferred besides
     has_python_sorts: bool = False
+    extensions: Extensions | None = None  # None outside node code, where no record extends another
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name
 
@@ -155,7 +157,7 @@ class AnnotationTranslator:
             if is_node_class(annotation):  # in a variant's cluster, it stands for the variant
                 annotation = next((x for x in self.records if annotation in x.__mro__), annotation)
             if adopt_record_class(annotation):
-                return self.translate_record_class(annotation, fail)
+                return union_of_records(self.translate_record_family(annotation, fail))
         raise fail(Diagnostic.FIELD_TYPE, type=show_type(annotation)).advised(
             advise_on_unsupported_type(annotation)
         )
@@ -164,6 +166,7 @@ class AnnotationTranslator:
         if len(parts) == 1:
             return self.translate_value_type(parts[0], fail)
         records = [self.tag_if_element(self.translate_value_type(p, fail)) for p in parts]
+        records = [*dict.fromkeys(x for r in records for x in ir.record_alternatives(r) or [r])]
         if not all(isinstance(r, ir.RecordSort) for r in records):
             error = fail(Diagnostic.FIELD_TYPE, type=show_type(annotation))
             raise error.advised(advise_on_unsupported_type(annotation))
@@ -239,6 +242,23 @@ class AnnotationTranslator:
             self.enums[cls] = ir.EnumSort(ir.sort_name_of_class(cls), tuple(m.name for m in cls))
         return self.enums[cls]
 
+    def is_extended(self, cls: Any) -> bool:
+        """Return whether the specification has a subclass of this record."""
+        return isinstance(cls, type) and cls in (self.extensions or ())
+
+    def translate_record_family(self, cls: type[Any], fail: Fail) -> tuple[ir.RecordSort, ...]:
+        """Translate a record class and its subclasses: the sorts of all its instances."""
+        family = (cls, *(self.extensions or {}).get(cls, ()))
+        sorts = tuple(self.translate_record_class(x, fail) for x in family)
+        for subclass, sort in zip(family[1:], sorts[1:], strict=True):
+            if any(mutable_part_sorts(x) for _, x in sort.fields):
+                what = f"the base class {cls.__name__} and a mutable field"
+                error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
+                    class_span(subclass), cls=subclass.__name__, what=what
+                )
+                raise error.advised("use tuples and frozensets in a record that extends another")
+        return sorts
+
     def translate_record_class(self, cls: type[Any], fail: Fail) -> ir.RecordSort:
         """Translate a record class. **Errors** at the first field whose type is not a value
         type."""
@@ -267,8 +287,10 @@ class AnnotationTranslator:
 
     def _register_class(self, cls: type[Any], *, own_sorts: bool = False) -> None:
         """Validate a class and register it under its name. **Errors** BP134, BP136."""
-        _refuse_class_with_behaviour(cls, own_sorts=own_sorts)
-        check_value_class(cls, (*self.records, *self._open))
+        _refuse_class_with_behaviour(cls, may_extend=own_sorts or self.extensions is not None)
+        known = self.extensions or {}
+        others = (x for x in (*self.records, *self._open) if x not in known.get(cls, ()))
+        check_value_class(cls, [x for x in others if cls not in known.get(x, ())])
         other = self._named.setdefault(ir.sort_name_of_class(cls), cls)
         if other is not cls:
             raise Diagnostic.SAME_NAME.error(
@@ -276,7 +298,7 @@ class AnnotationTranslator:
             )
 
 
-def _refuse_class_with_behaviour(cls: type[Any], *, own_sorts: bool = False) -> None:
+def _refuse_class_with_behaviour(cls: type[Any], *, may_extend: bool) -> None:
     """Refuse a record, sort or enumeration whose body defines behaviour, because only the Python
     engine would run it. **Errors** BP134, BP137, BP140."""
     file, node = class_ast(cls)
@@ -294,7 +316,7 @@ def _refuse_class_with_behaviour(cls: type[Any], *, own_sorts: bool = False) -> 
             span = name_span(file, statement)
             raise Diagnostic.CLASS_WITH_BEHAVIOUR.error(span, cls=cls.__name__, what=found)
     bases = [b for b in cls.__mro__[1:] if getattr(b, "__record__", False)]
-    if bases and not own_sorts and not is_node_class(cls):
+    if bases and not may_extend and not is_node_class(cls):
         found = f"the base class {bases[0].__name__}"
         error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(class_span(cls), cls=cls.__name__, what=found)
         raise error.advised(RECORD_BASE_ADVICE)

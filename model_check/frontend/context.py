@@ -15,6 +15,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.nodes.extensions import signature_of
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.resolution import (
     Missing,
@@ -435,11 +436,14 @@ class MethodContext:
         cls = self.resolve_class(node, scope)
         if not is_record_class(cls):
             raise self.make_error(Diagnostic.ISINSTANCE, node, name=name, example=example)
+        if self.declared.annotations.is_extended(cls):
+            what = f"{name} here with {cls.__name__}, which has a subclass,"
+            raise self.unsupported_error(node, what, "test each record with isinstance()")
         return self.declared.annotations.translate_record_class(cls, self.error_factory(node))
 
     def type_hints(self) -> dict[str, Any]:
         """Return the method's valid type hints, and record errors for the others."""
-        hints, wrong = valid_hints_and_errors(self.method)
+        hints, wrong = valid_hints_and_errors(signature_of(self.declared.protocol, self.method))
         wrong.merge_into(self.errors)
         return hints
 

@@ -14,7 +14,8 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
-from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.node import HANDLERS
+from ...spec.lang.nodes.description import is_cluster, is_node_class
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
@@ -28,7 +29,7 @@ from ..ir.wellformed import always_returns
 from .analysis.signature_inference import RESULT, inferred_sort, record_possible_sort
 from .analysis.truthiness import is_used_only_as_condition
 from .builders import make_bool_literal
-from .coercion import NOTHING, element_sort_of, strip_optional
+from .coercion import NOTHING, element_sort_of, join_sorts, strip_optional
 from .constants import translate_python_constant
 from .context import (
     Callee,
@@ -204,6 +205,20 @@ def note_argument_sorts_for_inference(
         for name in untyped:
             sort = translate_expression(m, given[name], scope).sort
             record_possible_sort(m.declared.annotations, function, name, sort)
+    if _is_handler(m, callee) and len(node.args) == len(names) - 1 > 0:
+        sort = translate_expression(m, node.args[-1], scope).sort
+        hint = valid_hints_and_errors(function)[0].get(names[-1])
+        if hint is not None and ir.record_alternatives(sort):
+            declared = m.declared.annotations.translate_value_type(hint, m.error_factory(node))
+            if _is_handler(m, m.callee) and not is_subsort(sort, declared):
+                record_possible_sort(m.declared.annotations, function, names[-1], sort)
+
+
+def _is_handler(m: MethodContext, callee: Callee) -> bool:
+    """A base's handler also takes the new inputs that a variant's handler passes on to it."""
+    if callee.receiver is None or callee.function.__name__ not in HANDLERS:
+        return False
+    return is_node_class(m.declared.annotations.python_class_of_sort(callee.receiver))
 
 
 def has_effects(d: ProtocolContext, callee: Callee, at: Span) -> bool:
@@ -270,7 +285,7 @@ def resolve_super_method(m: MethodContext, name: str, at: Span) -> Function:
     """Return the function that ``super().name`` refers to."""
     record = m.callee.receiver and m.declared.annotations.python_class_of_sort(m.callee.receiver)
     try:
-        cls = record if record and is_node_class(record) else m.declared.protocol
+        cls = record if record and is_cluster(m.declared.protocol) else m.declared.protocol
         found: Function = find_super_method(cls, m.method, name)
     except SpecError as error:
         error.span = at
@@ -563,6 +578,9 @@ def translate_parameters(m: MethodContext, scope: Scope, *, draws: bool) -> list
             with m.errors.catching():
                 fail = m.error_factory(argument.annotation)
                 sort = m.declared.annotations.translate_value_type(hints[name], fail)
+                passed = inferred_sort(m.declared.annotations, m.method, name)
+                if passed is not None and _is_handler(m, m.callee):
+                    sort = join_sorts(sort, passed) or sort
         if sort is None:
             m.unknown_names.add(name)
             continue

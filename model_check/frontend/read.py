@@ -22,6 +22,7 @@ from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
+from ...spec.lang.nodes.extensions import extensions_of
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.source import class_span
@@ -43,6 +44,7 @@ from .python_sorts import erase_python_sorts
 
 __all__ = [
     "find_cross_step_aliases",
+    "list_strings",
     "read",
     "refinement_targets",
     "translate_single_helper",
@@ -105,6 +107,11 @@ def translate_single_helper(
     return erase_python_sorts((function, *(f for f in d.functions.values() if f is not function)))
 
 
+def list_strings(model: Model) -> tuple[str, ...]:
+    """Return the members of the enumeration that stands for a protocol's strings."""
+    return _translate_in_run(model.protocol, model)[1].annotations.string_sort().members
+
+
 def refinement_targets(protocol: type[Protocol]) -> dict[str, type[Protocol]]:
     """Return the protocol that each ``@refines`` method maps to, by the method's name."""
     found = {name: vars(x)["__abstract__"] for name, x in methods_of(protocol, "refines").items()}
@@ -164,6 +171,8 @@ def _translate_with_inference(
     local_sorts: dict[Local, ir.Sort] = {}
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
+        if is_cluster(protocol):
+            found.extensions = extensions_of(protocol)
         try:
             spec = _translate_protocol(d := ProtocolContext(protocol, model, found))
             if not found.new_strings and not found.has_inferred_new_sorts:

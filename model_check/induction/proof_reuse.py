@@ -18,10 +18,11 @@ from types import ModuleType
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import is_cluster
+from ...spec.lang.nodes.description import is_cluster, is_layer
 from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol
 from ..answers.variant_comparison import ProofReuseResult
+from ..discovery.companions import companions_of, load_companion
 from ..discovery.discover import PROOFS, shipped_modules, shipped_proofs
 from ..ir import nodes as n
 from .obligations.proof_obligations import (
@@ -53,11 +54,16 @@ the time of the others."""
 
 
 def find_existing_proof(protocol: type[Protocol]) -> Proof | None:
-    """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file or
-    among the shipped proofs."""
+    """Find a proof of a protocol, or of its extension with ghost state, in the protocol's file, in
+    its companion, or else among the shipped proofs."""
     own = getattr(sys.modules[protocol.__module__], "PROOFS", ())
-    shipped = shipped_proofs(_list_modules_that_may_prove(protocol))
-    proofs = [*(p for p in own if isinstance(p, Proof)), *(f.proof for f in shipped)]
+    if (reference := companions_of(protocol).proof) is not None:
+        others = list(getattr(load_companion(protocol, reference), "PROOFS", ()))
+    elif is_layer(protocol):
+        return None
+    else:
+        others = [f.proof for f in shipped_proofs(_list_modules_that_may_prove(protocol))]
+    proofs = [p for p in (*own, *others) if isinstance(p, Proof)]
     proofs = [p for p in proofs if p.inherits is None]  # others are not inductive by themselves
     if exact := [proof for proof in proofs if proof.of is protocol]:
         return exact[0]

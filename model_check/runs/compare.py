@@ -27,7 +27,8 @@ from ..answers.variant_comparison import (
     verdict_to_protocol_result,
 )
 from ..checking.check import RuntimeErrorWithTrace, check, property_names, raise_if_interrupted
-from ..checking.compare import ProtocolComparison, same_instance_for_protocol
+from ..checking.compare import OtherTypesError, ProtocolComparison, same_instance_for_protocol
+from ..checking.compare_extended import ExtendedComparison
 from ..checking.node_variants import with_nodes_of
 from ..checking.trace_inclusion import InclusionResult
 from ..discovery.tla_model import (
@@ -178,14 +179,18 @@ def compare_protocols_in_instance(
         same_instance_for_protocol(model, model.protocol),
         same_instance_for_protocol(model, base),
     )
-    pair = ProtocolComparison(theirs, ours)
+    pair: ProtocolComparison | ExtendedComparison
+    try:
+        pair = ProtocolComparison(theirs, ours)
+    except OtherTypesError:
+        pair = ExtendedComparison(theirs, ours)
     found = pair.check_inclusion_both_ways(allot_search_time(deadline, 3))
     orbits = pair.symmetric or bool(model.symmetry)
     orbits &= not liveness_property_names(ours) and not liveness_property_names(theirs)
     there = here = check_with_cache(replace(theirs, symmetry=orbits), options, deadline.allot(2))
     # `each` names a parameter, which may have another position in the variant's action.
     is_same = found.identical and fairness_assumptions(ours) == fairness_assumptions(theirs)
-    if is_same and not pair.may_skip_runtime_errors():
+    if is_same and isinstance(pair, ProtocolComparison) and not pair.may_skip_runtime_errors():
         # Their translations are identical, so that of the variant is validated all the same.
         raise_if_interrupted(check(ours, limits=Limits(states=FEW_STATES), cache=options.cache))
     else:
@@ -200,12 +205,13 @@ def compare_protocols_in_instance(
             if all(side.claims.get(name, UNKNOWN).is_violated for side in (there, here))
         }
         there = msgspec.structs.replace(there, claims=there.claims | unknown)
+    can_replay = isinstance(pair, ProtocolComparison)
     return InstanceComparison(
         name=model.name,
         base=there,
         mine=here,
-        gained=build_distinguishing_run(found.gained, theirs, paint),
-        lost=build_distinguishing_run(found.lost, ours, paint),
+        gained=build_distinguishing_run(found.gained, theirs if can_replay else None, paint),
+        lost=build_distinguishing_run(found.lost, ours if can_replay else None, paint),
         reworded=tuple(pair.reworded),
         narrowing=tuple(pair.narrowing),
         remarked=tuple(
@@ -273,7 +279,7 @@ def check_every_property(
 
 
 def build_distinguishing_run(
-    found: InclusionResult, other: AnyModel, paint: Colouriser
+    found: InclusionResult, other: AnyModel | None, paint: Colouriser
 ) -> DistinguishingRun:
     if found.run is None:
         return DistinguishingRun(

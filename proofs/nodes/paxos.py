@@ -258,6 +258,7 @@ class PaxosProof(PaxosCluster):
                 for q in Quorum
             )
             for _, v in self.outputs
+            if isinstance(v, Value)
         )
 
 

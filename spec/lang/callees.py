@@ -15,7 +15,13 @@ from .resolution import closure_of
 from .source import methods_in_class_body, valid_hints_and_errors
 from .stored_types import adopt_record_class, nested_types
 
-__all__ = ["is_user_function", "named_objects", "names_in", "reachable_functions"]
+__all__ = [
+    "is_user_function",
+    "named_objects",
+    "names_in",
+    "reachable_functions",
+    "reachable_records",
+]
 
 _CHECKER = (f"{__package__}.", "ballotproof.model_check.")
 
@@ -36,6 +42,16 @@ def is_user_function(value: object) -> TypeGuard[FunctionType]:
 def reachable_functions(protocol: type[Any]) -> list[FunctionType]:
     """Return the methods and properties of a protocol and its bases, and then the module functions
     and methods of records that they may call."""
+    return [x for x in _reachable_code(protocol) if inspect.isfunction(x)]
+
+
+def reachable_records(cls: type[Any]) -> list[type[Any]]:
+    """Return the records that the fields of a class and its reachable functions name."""
+    return [x for x in _reachable_code(cls)[1:] if isinstance(x, type)]
+
+
+@cached_during_run
+def _reachable_code(protocol: type[Any]) -> list[Any]:
     found = dict.fromkeys(_functions_of_class(protocol))
     work: list[Any] = [protocol, *found]
     seen = set(work)
@@ -48,7 +64,7 @@ def reachable_functions(protocol: type[Any]) -> list[FunctionType]:
             if (is_user_function(x) or adopt_record_class(x)) and x not in seen:
                 seen.add(x)
                 work.append(x)
-    return [x for x in work if inspect.isfunction(x)]
+    return work
 
 
 def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:

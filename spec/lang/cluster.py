@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, TypeVarTuple
 from .diagnostics import Diagnostic
 from .node import Node
 from .nodes.description import description_of, is_cluster, is_in_cluster_model
+from .nodes.extensions import extensions_of
 from .nodes.inheritance import ClusterMeta
 from .nodes.roles import (
     describe_roles,
     is_enumerated,
+    roles_with_unrecorded_outputs,
 )
 from .protocol import Protocol
 from .restriction import restrict, trust
@@ -63,6 +65,7 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
         returns: Set[tuple[int, int, Any]]
         pending: Map[Any, int | None]
 
+        def _has_started(self, node: Any) -> bool: ...
         def start(self, node: Any) -> None: ...
         def restart(self, node: Any) -> None: ...
         def receive(self, node: Any, sender: Any, message: Any) -> None: ...
@@ -108,6 +111,8 @@ def _departures_from_model(cluster: type[Any]) -> Iterator[str]:
             yield f"no timer is over {timing.pause_ms} ms late"
     if "requests" in description.overrides:
         yield "clients send only the listed requests"
+    for role in roles_with_unrecorded_outputs(description.roles):
+        yield f"the outputs of {role.__name__} do not count"
 
 
 trust(
@@ -132,11 +137,13 @@ def check_requests(cluster: Any) -> None:
     if is_listed or "request" not in description.actions:
         return
     parts = list(nested_types(kind))
+    extended, has_unlisted_subclass = extensions_of(cluster), False
     for part in parts:  # the list grows during iteration
         for hint in hints_of(part).values() if hasattr(part, "__record__") else ():
             parts += (x for x in nested_types(hint) if x not in parts)
+            has_unlisted_subclass |= any(x in extended for x in nested_types(hint))
     is_finite = not any(x in parts for x in (int, str, bytes, ...))
-    if not is_finite:
+    if has_unlisted_subclass or not is_finite:
         raise Diagnostic.NODE_CLASS.error(
             class_span(cluster),
             cls=cluster.__name__,

@@ -25,6 +25,7 @@ from .mistakes import explained, innermost_span, none_used
 from .model import Model
 from .mutable_values import call_with_mutable_values, freeze_value, to_stored
 from .network import BagNetwork, FifoNetwork, Network
+from .nodes.extensions import signature_of
 from .none_check import make_none_check
 from .parameter_domains import (
     DomainSource,
@@ -121,8 +122,8 @@ class ValueExtremes:
             for x in value:
                 self.add(x, arguments[0])
         elif getattr(annotation, "__record__", False):
-            for f in fields(annotation):
-                self.add(getattr(value, f.name), hints_of(annotation)[f.name])
+            for f in fields(value):  # its class may extend the annotation
+                self.add(getattr(value, f.name), hints_of(type(value))[f.name])
 
 
 class Execution:
@@ -428,7 +429,7 @@ class Execution:
         if method not in self._orders:
             self._orders[method] = self._parameter_orders(method)
         names, order = self._orders[method]
-        hints = hints_of(method)
+        hints = hints_of(signature_of(self.protocol, method))
         natural = {name: enumerate_type(hints[name]) for name in names}
 
         ties = tie_choices(self.protocol, method)
@@ -470,7 +471,7 @@ class Execution:
         """Return the parameter names in declaration order and in the order in which they are
         chosen."""
         names = list(parameter_names(method))
-        hints = hints_of(method)
+        hints = hints_of(signature_of(self.protocol, method))
         for name in names:
             if name not in hints:
                 raise Diagnostic.PARAMETER_WITHOUT_TYPE.error(span_of(method), name=name)
@@ -528,7 +529,11 @@ class Execution:
             at = span_in(method.__code__.co_filename, source.domain) if not source.parent else None
             raise none_used(at or span_of(method))
         kept = list(
-            dict.fromkeys(to_stored(method, name, x) for x in domain if has_type(x, annotation))
+            dict.fromkeys(
+                to_stored(signature_of(self.protocol, method), name, x)
+                for x in domain
+                if has_type(x, annotation)
+            )
         )
         return sorted(kept, key=repr) if not isinstance(domain, range | tuple | list) else kept
 

@@ -15,6 +15,7 @@ from typing import Any, Union, get_args, get_origin
 from weakref import WeakKeyDictionary
 
 from .network import Network
+from .nodes.extensions import signature_of
 from .protocol import Protocol, fields_of, persistence
 from .source import valid_hints_and_errors, written_hints_of
 from .stored_types import FrozenDict
@@ -26,6 +27,7 @@ __all__ = [
     "freeze_field",
     "freeze_value",
     "has_mutable_fields",
+    "thaw_value",
     "to_stored",
 ]
 
@@ -47,7 +49,7 @@ def call_with_mutable_values(
     """Call ``function``, which is ``method`` or a part of it, on a state and arguments in stored
     form. Afterwards the state is in stored form again, and so is a state that it returns."""
     values = list(arguments.values())
-    if copiers := _copiers_of(method):
+    if copiers := _copiers_of(signature_of(type(state), method) if arguments else method):
         values = [copiers[k][0](x) if k in copiers else x for k, x in arguments.items()]
     states = [state, *(x for x in values if isinstance(x, Protocol) and x is not state)]
     for each in states:
@@ -78,6 +80,11 @@ def to_stored(method: Callable[..., Any], parameter: str, value: Any) -> Any:
 def freeze_value(value: Any, annotation: Any) -> Any:
     """Convert a value of this type to its stored form."""
     return (_make_copier(annotation, thaw=False) or _unchanged)(value)
+
+
+def thaw_value(value: Any, annotation: Any) -> Any:
+    """Copy a stored value of this type to the form in which code gets it."""
+    return (_make_copier(annotation, thaw=True) or _unchanged)(value)
 
 
 def freeze_field(protocol: type[Protocol], name: str, value: Any) -> Any:

@@ -8,11 +8,12 @@ either the cluster model (:mod:`.cluster`) or a process, so one class is checked
 
 from __future__ import annotations
 
+import ast
 import copy
 import dataclasses
 import typing
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, dataclass_transform, get_args
@@ -22,7 +23,18 @@ from .diagnostics import Diagnostic
 from .errors import SpecError
 from .mutable_values import current_host
 from .protocol import persistence
-from .source import annotated_names, class_span, member_span, span_of, written_hints_of
+from .resolution import resolve_expression
+from .source import (
+    annotated_names,
+    class_span,
+    member_span,
+    method_ast,
+    methods_in_class_body,
+    span_of,
+    valid_hints_and_errors,
+    written_hints_of,
+)
+from .stored_types import adopt_record_class, alternatives, union_of
 from .values import Sort, SubsetOf
 
 __all__ = [
@@ -39,6 +51,7 @@ __all__ = [
 Id = typing.TypeVar("Id")
 Message = typing.TypeVar("Message")
 if TYPE_CHECKING:
+    from _typeshed import DataclassInstance
     from typing_extensions import TypeVar
 
     Output = TypeVar("Output", default=Any)
@@ -124,11 +137,12 @@ class Node(_Fields, Generic[Id, Message, Output]):
     def on_request(self, request: Any, /) -> None:
         """Handle a client's request. The annotation of ``request`` is the type of requests."""
 
-    def send(self, to: Id | Sort, message: Message) -> None:
+    # Type checkers accept any record, since a variant may add one. `check` knows the exact types.
+    def send(self, to: Id | Sort, message: Message | DataclassInstance) -> None:
         """Send a message to one node, which may be this one."""
         current_host.get().send(self.me, to, message)
 
-    def broadcast(self, message: Message) -> None:
+    def broadcast(self, message: Message | DataclassInstance) -> None:
         """Send a message to every node, including this one."""
         current_host.get().broadcast(self.me, message)
 
@@ -141,7 +155,7 @@ class Node(_Fields, Generic[Id, Message, Output]):
         """Stop a timer, if it is set."""
         current_host.get().cancel_timer(self.me, timer)
 
-    def output(self, value: Output) -> None:
+    def output(self, value: Output | DataclassInstance) -> None:
         """Give a value to the clients of this node."""
         if (record := getattr(current_host.get(), "output", None)) is not None:
             record(self.me, value)  # a cluster records only outputs of a declared type
@@ -232,7 +246,40 @@ def node_types(cls: type[Any]) -> NodeTypes:
             raise _error(cls, f"has the wrong parameters for {name}()", advice, name)
     _refuse_uncalled_handlers(cls)
     timer, request = _input_type(cls, "on_timeout"), _input_type(cls, "on_request")
-    return NodeTypes(ids, message, timer, request, None if output is Any else output)
+    message = _with_records(message, _received_types(cls))
+    output = None if output is Any else _with_records(output, _added_outputs(cls))
+    return NodeTypes(ids, message, timer, request, output)
+
+
+def _with_records(declared: Any, kinds: Iterable[Any]) -> Any:
+    """Add to a type the records among some types."""
+    added = [x for x in kinds if adopt_record_class(x) and x not in alternatives(declared)]
+    return union_of([declared, *added]) if added and declared not in (Any, object) else declared
+
+
+def _variants_in(cls: type[Any]) -> list[type[Any]]:
+    """Return the classes of a node that extend another node class."""
+    return [x for x in cls.__mro__ if any(Node in y.__mro__[1:] for y in x.__bases__)]
+
+
+def _received_types(cls: type[Any]) -> Iterator[Any]:
+    """Yield the messages in the annotations of a variant's ``on_message``."""
+    for method in filter(None, (vars(x).get("on_message") for x in _variants_in(cls))):
+        hints, _ = valid_hints_and_errors(method)
+        for name in method.__code__.co_varnames[2:3]:
+            yield from alternatives(hints.get(name))
+
+
+def _added_outputs(cls: type[Any]) -> Iterator[Any]:
+    """Yield the class of each call ``self.output(Class(...))`` in the methods of a variant."""
+    methods = (x for variant in _variants_in(cls) for x in methods_in_class_body(variant).values())
+    for method in (x for x in methods if "output" in x.__code__.co_names):
+        for node in ast.walk(method_ast(method)):
+            match node:
+                case ast.Call(ast.Attribute(ast.Name(), "output"), [ast.Call(made)]):
+                    yield resolve_expression(method, made)
+                case _:
+                    pass
 
 
 def _refuse_uncalled_handlers(cls: type[Any]) -> None:

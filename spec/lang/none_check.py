@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import fields
+from functools import cache
 from itertools import chain
 from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin
@@ -29,12 +30,18 @@ def make_none_check(annotation: Any) -> Test:
         kinds = {get_origin(a) or a: make_none_check(a) for a in arguments if a is not NoneType}
         if NoneType not in arguments:
             kinds[NoneType] = _is_none
-        return lambda x: type(x) in kinds and kinds[type(x)](x)
+        return lambda x: kinds.get(type(x), _check_extension)(x)
     if getattr(annotation, "__record__", False):
         named = [
             (f.name, make_none_check(hints_of(annotation)[f.name])) for f in fields(annotation)
         ]
-        return lambda x: x is None or any(wrong(getattr(x, name)) for name, wrong in named)
+
+        def has_none(x: Any) -> bool:
+            if type(x) is not annotation and isinstance(x, annotation):
+                return _check_extension(x)
+            return x is None or any(wrong(getattr(x, name)) for name, wrong in named)
+
+        return has_none
     if origin is None or not arguments:
         return _is_none
     if origin is tuple and arguments[-1] is not Ellipsis:
@@ -46,6 +53,15 @@ def make_none_check(annotation: Any) -> Test:
     if origin is Network:
         return lambda x: x is None or any(map(each, chain(x._bag, *x._queues.values())))
     return lambda x: x is None or any(map(each, x))
+
+
+_check_of_class = cache(make_none_check)
+
+
+def _check_extension(x: Any) -> bool:
+    """Check a record by its own class, which extends the declared one."""
+    cls: Any = type(x)
+    return hasattr(cls, "__record__") and _check_of_class(cls)(x)
 
 
 def _is_none(x: Any) -> bool:

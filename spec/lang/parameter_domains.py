@@ -19,6 +19,7 @@ from .instrumentation import (
     instrumented_globals,
 )
 from .mutable_values import call_with_mutable_values
+from .nodes.extensions import signature_of
 from .protocol import Protocol, require
 from .resolution import closure_of, resolve_expression
 from .source import hints_of, method_ast, span_of
@@ -118,7 +119,7 @@ def tie_source(method: Callable[..., Any], tie: TieChoice) -> DomainSource:
 
 def action_parameters(protocol: type[Protocol], method: Callable[..., Any]) -> dict[str, Any]:
     """Return the types of what a step of an action chooses: its parameters, and then its ties."""
-    hints = hints_of(method)
+    hints = hints_of(signature_of(protocol, method))
     declared = {name: hints.get(name) for name in parameter_names(method)}
     return declared | {tie.name: tie.annotation for tie in tie_choices(protocol, method)}
 

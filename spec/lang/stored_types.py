@@ -10,12 +10,16 @@ from __future__ import annotations
 import dataclasses
 import inspect
 from collections import Counter, deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
+from functools import reduce
+from operator import or_
 from types import GenericAlias, UnionType
 from typing import Annotated, Any, Generic, Literal, TypeVar, Union, get_args, get_origin
 
 __all__ = [
+    "alternatives",
+    "union_of",
     "FrozenDict",
     "adopt_record_class",
     "is_named_tuple",
@@ -78,6 +82,17 @@ def stored_type(annotation: Any, *, whole: bool = False) -> Any:
         return annotation
     generic: Any = Union if origin is UnionType else origin
     return generic[parts if parts[1:] else parts[0]]
+
+
+def alternatives(kind: Any) -> tuple[Any, ...]:
+    """Return the members of a union, or else the type itself."""
+    return get_args(kind) if get_origin(kind) in (Union, UnionType) else (kind,)
+
+
+def union_of(kinds: Iterable[Any]) -> Any:
+    """Return the union of those types that are not None; None if there is none."""
+    parts = dict.fromkeys(x for kind in kinds if kind is not None for x in alternatives(kind))
+    return reduce(or_, parts) if parts else None
 
 
 def nested_types(annotation: Any) -> Iterator[Any]:

@@ -141,3 +141,5 @@ MODELS = [
         expect=Holds(),
     ),
 ]
+
+COMPANIONS = {LeaseCluster: {"proof": "ballotproof.proofs.nodes.lease"}}

@@ -51,7 +51,7 @@ class PaxosProgress(paxos.PaxosCluster):
     @eventually
     def majority_learns(self) -> bool:
         """A majority of the nodes learns the chosen value, each by proposing."""
-        return 2 * len({n for n, _ in self.outputs}) > len(paxos.Id)
+        return 2 * len({n for n, v in self.outputs if isinstance(v, paxos.Value)}) > len(paxos.Id)
 
 
 class PaxosRivalsProgress(PaxosProgress):
@@ -87,12 +87,16 @@ class RaftProgress(raft.RaftCluster):
         )
 
     def have_applied(self, index: int) -> frozenset[raft.Id]:
-        return frozenset(s for s, x in self.outputs if x.index == index)
+        return frozenset(
+            s
+            for s, x in self.outputs
+            if isinstance(s, raft.Id) and isinstance(x, raft.Applied) and x.index == index
+        )
 
     @constraint
     def before_faults_end(self) -> bool:
         is_early = self.is_below(self.past_term, self.past_log)
-        return is_early and not any(self.started[s] for s in self.absent)
+        return is_early and not any(self._has_started(s) for s in self.absent)
 
     @constraint
     def room_to_recover(self) -> bool:

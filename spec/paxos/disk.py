@@ -219,3 +219,6 @@ MODELS = [
         expect=Holds(states=68_003, depth=38),
     ),
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {DiskPaxos: {"instances": ["Disk=3 Ballot=4 owners=1:1,2:2,3:1"]}}

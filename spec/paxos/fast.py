@@ -411,3 +411,14 @@ AUXILIARY = [
     "vote_after_promise",
     "proposals_safe",
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Fast: {
+        "instances": [
+            "all Acceptor=3 Ballot=3 fast=0",
+            "Acceptor=3 Ballot=4 fast=0,1",
+            "once Acceptor=4 Ballot=3 fast=1",
+        ]
+    }
+}

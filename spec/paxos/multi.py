@@ -483,3 +483,14 @@ AUXILIARY = [
     "vote_after_promise",
     "proposals_safe",
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    MultiDecree: {
+        "instances": [
+            "Acceptor=3 Ballot=3 Slot=2 Command=2 Replica=2",
+            "once Acceptor=4 Ballot=2 Slot=3 Command=2 Replica=1",
+        ],
+        "progress": "ballotproof.spec.paxos.progress",
+    }
+}

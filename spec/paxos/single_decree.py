@@ -323,3 +323,16 @@ AUXILIARY = [
     "proposals_safe",
     "voting",
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    SingleDecree: {
+        "instances": [
+            "all Acceptor=3 Ballot=3 Value=2",
+            "once Acceptor=3 Ballot=4 Value=3",
+            "all Acceptor=4 Ballot=2 Value=2",
+            "once Acceptor=5 Ballot=3 Value=2",
+        ],
+        "progress": "ballotproof.spec.paxos.progress",
+    }
+}

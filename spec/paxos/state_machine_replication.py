@@ -485,3 +485,10 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["ballot_monotone"]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    StateMachineReplication: {
+        "instances": ["Replica=3 Ballot=2 Slot=2 Command=2", "Replica=3 Ballot=3 Slot=2 Command=2"]
+    }
+}

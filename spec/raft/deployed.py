@@ -325,3 +325,27 @@ FOR_VARIANTS = ["2 servers, 1 term, log 1", "3 servers, 2 terms, log 1"]
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["leaders_go_for_a_reason"]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Deployed: {
+        "instances": [
+            (
+                "Server=3 Value=3 founders=1,2,3 members=2:1,2:2,3:1 Term=4 max_log=3 "
+                "stands=1:1,2:2,3:1,3:3 max_reads=0 max_rounds=0 restarts=1"
+            ),
+            (
+                "Server=3 Term=3 max_log=2 stands=1:1,2:2 max_reads=1 max_rounds=1 readers=1,2 "
+                "compacts=1"
+            ),
+            (
+                "Server=4 Value=3 founders=1,2,3,4 members=2:1,2:2,2:3,3:2,3:3,3:4 Term=4 "
+                "max_log=1 stands=1:1,2:4,3:1"
+            ),
+            (
+                "Server=3 Term=3 max_log=0 stands=1:1,2:2 max_rounds=1 heirs=2 lease=1 "
+                "min_timeout=3 skew=1 horizon=3 restarts=1"
+            ),
+        ]
+    }
+}

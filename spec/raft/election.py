@@ -282,3 +282,14 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["term_monotone", "vote_once", "votes_given"]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Election: {
+        "instances": [
+            "Server=4 Term=4 restarts=1 network=bag:2:lossy:duplicating",
+            "Server=5 Term=3 restarts=2 network=bag:2:lossy:duplicating",
+        ],
+        "progress": "ballotproof.spec.raft.progress",
+    }
+}

@@ -340,3 +340,14 @@ MODELS = [
         expect=Holds(states=9_628_266, depth=45),
     ),
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    LeaseReads: {
+        "instances": [
+            "Server=3 Term=3 max_log=0 lease=1 min_timeout=3 skew=1 horizon=3 network=bag:1:lossy",
+            "Server=3 Term=5 Value=2 max_log=2 restarts=1 network=bag:1:lossy",
+            "Server=3 Term=4 Value=1 max_log=3 restarts=0 network=bag:2:lossy:duplicating",
+        ]
+    }
+}

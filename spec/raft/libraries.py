@@ -317,3 +317,6 @@ MODELS = [
         expect=Holds(states=1_664_625, depth=40),
     ),
 ]
+
+# The larger instances of its base do not fit.
+COMPANIONS = {LibraryRaft: {"instances": ()}}

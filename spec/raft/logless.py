@@ -309,3 +309,15 @@ MODELS = [
         expect=Holds(states=1_539_319, depth=24),
     ),
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Logless: {
+        "instances": [
+            "Server=3 Term=4 max_version=3 quorums="
+            + ",".join(f"{c}:{q}" for c, q in sorted(majorities(3))),
+            "Server=4 Term=4 max_version=2 quorums="
+            + ",".join(f"{c}:{q}" for c, q in sorted(majorities(4))),
+        ]
+    }
+}

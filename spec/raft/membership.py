@@ -161,3 +161,28 @@ class ReconfigurableWithHistory(RaftWithHistory, Reconfigurable):
             for s in Server
             if self.role[s] == Role.LEADER and self.term[s] >= c.term
         )
+
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Reconfigurable: {
+        "instances": [
+            (
+                "Server=3 Value=3 founders=1,2,3 members=2:1,2:2,3:1 Term=4 max_log=4 restarts=1 "
+                "network=bag:1:lossy"
+            ),
+            (
+                "Server=3 Value=3 founders=1 members=2:1,2:2,3:1,3:2,3:3 Term=4 max_log=4 "
+                "restarts=1 network=bag:1:lossy"
+            ),
+            (
+                "Server=4 Value=3 founders=1,2,3,4 members=2:1,2:2,2:3,3:2,3:3,3:4 Term=4 "
+                "max_log=2 restarts=0 network=bag:1:lossy"
+            ),
+            (
+                "Server=4 Value=3 founders=1,2,3 members=2:1,2:2,2:3,2:4,3:1,3:3,3:4 Term=3 "
+                "max_log=4 restarts=0 network=bag:1:lossy"
+            ),
+        ]
+    }
+}

@@ -179,3 +179,19 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["one_pending", "joint_before_simple", "joint_needs_both"]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    JointConsensus: {
+        "instances": [
+            (
+                "Server=3 Term=4 Value=3 max_log=3 founders=1,2,3 members=1:1,2:1 joint=1 "
+                "network=bag:1:lossy"
+            ),
+            (
+                "Server=5 Term=3 Value=2 max_log=2 founders=1,2,3 "
+                "members=1:1,1:4,1:5,2:1,2:4,2:5 joint=1"
+            ),
+        ]
+    }
+}

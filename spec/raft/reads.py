@@ -269,3 +269,15 @@ MODELS = [
         expect=Holds(states=512_028, depth=41),
     ),
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Reads: {
+        "instances": [
+            "Server=3 Term=3 max_log=2 restarts=0 network=bag:1:lossy",
+            "all Server=1 Term=3 max_log=2 restarts=1 network=bag:1:lossy",
+            "Server=3 Term=5 Value=2 max_log=2 restarts=1 network=bag:1:lossy",
+            "Server=3 Term=4 Value=1 max_log=3 restarts=0 network=bag:2:lossy:duplicating",
+        ]
+    }
+}

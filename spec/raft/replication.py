@@ -596,3 +596,16 @@ AUXILIARY = [
     "commit_monotone",
     "commit_rule",
 ]
+
+# What `check` goes on to, for a variant.
+COMPANIONS = {
+    Raft: {
+        "instances": [
+            "Server=3 Term=5 Value=2 max_log=2 restarts=1 network=bag:1:lossy",
+            "Server=3 Term=4 Value=1 max_log=3 restarts=0 network=bag:2:lossy:duplicating",
+            "Server=5 Term=4 Value=1 max_log=1 restarts=0 network=bag:1",
+            "Server=4 Term=3 Value=1 max_log=1 restarts=1 network=bag:2:lossy:duplicating",
+        ],
+        "progress": "ballotproof.spec.raft.progress",
+    }
+}

@@ -91,7 +91,9 @@ def _explain_change(code: NodeClass, stored: str) -> str | None:
     for part, count, cls in zip(parts, _list_counts(code), code.classes, strict=True):
         if not part.startswith(count):
             return f"the number of nodes of {cls.__name__} differs"
-        if why := explain_lost_meaning(part.removeprefix(count), cls.__name__, durable_fields(cls)):
+        if why := explain_lost_meaning(
+            part.removeprefix(count), cls.__name__, durable_fields(cls), code.extensions
+        ):
             return why
     return None
 
@@ -163,7 +165,7 @@ class NodeHost(RequestHost[Node[Any, Any]]):
 
     def recover(self, durable: str) -> tuple[Node[Any, Any], Sequence[Any]]:
         code = self.code
-        kinds = reachable_types(code.durable.values())
+        kinds = reachable_types(code.durable.values(), code.extensions)
         differ = Differ(code.json, trusts_equality=not any(map(has_own_equality, kinds)))
         try:
             with code.universe:

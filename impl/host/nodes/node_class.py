@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
 from dataclasses import replace
+from functools import partial
 from types import ModuleType
 from typing import Any
 
@@ -18,11 +19,12 @@ from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types, operation_types
 from ....spec.lang.nodes.description import roles_of
-from ....spec.lang.nodes.roles import cluster_types, node_fields, timing_of
+from ....spec.lang.nodes.extensions import find_extensions
+from ....spec.lang.nodes.roles import describe_roles, node_fields
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
-from .schema import check_size, reachable_types, refuse_namesakes
+from .schema import check_size, reachable_types, refuse_mutable_extensions, refuse_namesakes
 
 __all__ = ["SORT_SIZE", "NodeClass"]
 
@@ -64,7 +66,9 @@ class NodeClass:
         self.cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
         used = sorts_of(self.cluster_class) if self.cluster_class else ()
         self.sized_sorts = [x for x in used if not issubclass(x, SubsetOf)]
-        self.whole, self.timing = cluster_types(classes), timing_of(classes)
+        description = describe_roles(classes, counts_draws=False)
+        self.whole, self.timing = description.types, description.timing
+        self.extensions = find_extensions(classes)
         self.identities = [*map(self._describe_class, classes)]
         self._take_role(classes[0])
         self.sizes = self._choose_sizes(servers, sizes)
@@ -77,7 +81,7 @@ class NodeClass:
         )
         names = {x: repr(x) for elements in self.universe.elements.values() for x in elements}
         aliases = {} if classes[1:] else {x: format_server_name(x.index) for x in self.ids}
-        self.json = TypedJson(names, aliases)
+        self.json = TypedJson(names, aliases, self.extensions)
         self.layout = self._describe_layout()
 
     def _take_role(self, cls: Any) -> None:
@@ -99,10 +103,12 @@ class NodeClass:
         kinds = [kind for x, kind in (field_types(cls) or {}).items() if x != "me"]
         check_size(cls, [*types[1:], *kinds])
         refuse_namesakes([*types, self.whole.message, *durable.values()])
+        refuse_mutable_extensions(durable.values(), self.extensions)
+        describe = partial(describe_type, extensions=self.extensions)
         try:
-            fields = ", ".join(f"{x}: {describe_type(durable[x])}" for x in sorted(durable))
+            fields = ", ".join(f"{x}: {describe(durable[x])}" for x in sorted(durable))
             for kind in (*types[1:], self.whole.message):
-                describe_type(kind)
+                describe(kind)
         except ValueError as error:
             raise UsageError(
                 f"{class_span(cls)}: {error}; use int, str, bytes, bool, sorts, enumerations, "
@@ -136,7 +142,7 @@ class NodeClass:
 
     def _spell_sorts(self, kinds: Iterable[Any]) -> dict[str, list[Any]]:
         """Return the prefix and the first number of the elements of each sort in these types."""
-        sorts = [x for x in reachable_types(kinds) if is_class(x, Sort)]
+        sorts = [x for x in reachable_types(kinds, self.extensions) if is_class(x, Sort)]
         bases = [x.base() if issubclass(x, SubsetOf) else x for x in sorts]
         return {x.__name__: [x.prefix, x.origin] for x in bases}
 
@@ -150,7 +156,7 @@ class NodeClass:
         agreed = (
             " ".join(x.__name__ for x in self.classes),
             [*self.sizes.values()] if self.classes[1:] else len(self.ids),
-            describe_type(self.whole.message, is_sorted=True),
+            describe_type(self.whole.message, is_sorted=True, extensions=self.extensions),
             sorted(self._spell_sorts(kinds).items()),
             sorted(quorums),
         )
@@ -174,7 +180,7 @@ class NodeClass:
         """Return the codec of a writer whose ``spelling`` may differ; None stands for version 0.2,
         which named the nodes after their processes."""
         if spelling is None:
-            return TypedJson({**self.json.names, **self.json.aliases})
+            return TypedJson({**self.json.names, **self.json.aliases}, extensions=self.extensions)
         if spelling == self.spelling:
             return self.json
 
@@ -184,7 +190,7 @@ class NodeClass:
             prefix, origin = spelling.get(type(x).__name__, (x.prefix, x.origin))
             return f"{prefix}{x.index + origin}"
 
-        return TypedJson({x: name(x) for x in self.json.names})
+        return TypedJson({x: name(x) for x in self.json.names}, extensions=self.extensions)
 
     def find_model(self) -> Model | None:
         """Return the first model of the cluster, if there is one. **Errors** SpecError."""

@@ -16,14 +16,17 @@ from typing import Any, Literal, NamedTuple, Union
 
 from ....model_check.observed.logs.typed_json import describe_type, field_types, split_type
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.nodes.extensions import Extensions, with_extensions
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Sort
+from ....spec.lang.nodes.extensions import NO_EXTENSIONS
 
 __all__ = [
     "check_size",
     "explain_lost_meaning",
     "has_own_equality",
     "reachable_types",
+    "refuse_mutable_extensions",
     "refuse_namesakes",
 ]
 
@@ -42,12 +45,12 @@ def _parts(kind: Any) -> Iterable[Any]:
     return () if cls is Literal else [x for x in arguments if not isinstance(x, list)]
 
 
-def reachable_types(kinds: Iterable[Any]) -> list[Any]:
+def reachable_types(kinds: Iterable[Any], extensions: Extensions = NO_EXTENSIONS) -> list[Any]:
     """List these types and all that they contain, each once."""
     found = list(dict.fromkeys(kinds))
     seen = set(found)
     for kind in found:  # the list grows during iteration
-        for part in _parts(kind):
+        for part in (*_parts(kind), *extensions.get(kind, ())):
             if part not in seen and len(found) <= MOST_PARTS:
                 seen.add(part)
                 found.append(part)
@@ -84,6 +87,21 @@ def refuse_namesakes(kinds: Iterable[Any]) -> None:
             if isinstance(cls, type) and named.setdefault(cls.__name__, cls) is not cls:
                 other = named[cls.__name__].__module__
                 raise Diagnostic.SAME_NAME.error(class_span(cls), name=cls.__name__, module=other)
+
+
+def refuse_mutable_extensions(kinds: Iterable[Any], extensions: Extensions) -> None:
+    """Refuse a subclass with mutable parts that these types allow without naming it. The host
+    watches a value for changes by its declared type. **Errors** BP134."""
+    declared = reachable_types(kinds)
+    added = (x for x in reachable_types(declared, extensions) if x not in declared)
+    for cls in filter(field_types, added):
+        for part in (split_type(x)[0] for x in reachable_types([cls])):
+            is_frozen = getattr(getattr(part, "__dataclass_params__", None), "frozen", True)
+            if part.__hash__ is None or not is_frozen:
+                error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
+                    class_span(cls), cls=cls.__name__, what="a base class and a mutable field"
+                )
+                raise error.advised("use tuples and frozensets in a record that extends another")
 
 
 def has_own_equality(kind: Any) -> bool:
@@ -144,7 +162,9 @@ def _parse_text(text: str) -> list[_Stored]:
     return _parse(["end", *reversed(_TOKEN.findall(text))])
 
 
-def explain_lost_meaning(stored: str, name: str, durable: Mapping[str, Any]) -> str | None:
+def explain_lost_meaning(
+    stored: str, name: str, durable: Mapping[str, Any], extensions: Extensions = NO_EXTENSIONS
+) -> str | None:
     """Say why a class cannot take over the data of the class that ``stored`` describes, such as
     ``Elector(term: int)``; return None if it can."""
     try:
@@ -156,7 +176,7 @@ def explain_lost_meaning(stored: str, name: str, durable: Mapping[str, Any]) -> 
     for field, kind in old.fields.items():
         if field not in durable:
             return f"the durable field {field} is missing"
-        if (why := next(_losses(kind, durable[field]), None)) is not None:
+        if (why := next(_losses(kind, durable[field], extensions), None)) is not None:
             return f"in the field {field}, {why}"
     return None
 
@@ -171,31 +191,33 @@ def _json_shape(kind: Any) -> str:
     return cls.__name__ if cls in (NoneType, bool, int) else "array" if parts else "text"
 
 
-def _losses(old: list[_Stored], kind: Any) -> Iterator[str]:
+def _losses(old: list[_Stored], kind: Any, extensions: Extensions) -> Iterator[str]:
     cls, parts = split_type(kind)
-    options = parts if cls is Union else (kind,)
+    options = with_extensions(parts if cls is Union else (kind,), extensions)
     shapes = [_json_shape(x) for x in options]
     is_ambiguous = len(set(shapes)) < len(shapes)
-    if is_ambiguous and old != _parse_text(describe_type(kind)):
+    if is_ambiguous and old != _parse_text(describe_type(kind, extensions=extensions)):
         yield f"a stored value could be read as another member of {describe_type(kind)}"
     for x in old:
-        reasons = [next(_losses_of_alternative(x, option), None) for option in options]
+        reasons = [next(_losses_of_alternative(x, option, extensions), None) for option in options]
         if None not in reasons:
             lost = f"a stored {x.name} is not of the type {describe_type(kind)}"
             yield next(filter(None, reasons), lost)
 
 
-def _losses_of_alternative(old: _Stored, kind: Any) -> Iterator[str]:
+def _losses_of_alternative(old: _Stored, kind: Any, extensions: Extensions) -> Iterator[str]:
     """Yield what is lost, or an empty text if the two types have nothing in common."""
     (cls, parts), fields = split_type(kind), field_types(kind)
     name = "None" if cls is NoneType else getattr(cls, "__name__", "")
     if cls is Literal:
-        yield from [""] * (old.name not in map(repr, parts))
+        if old.name not in map(repr, parts):
+            yield ""
     elif old.arguments is not None:
-        yield from _losses_of_container(old.name, old.arguments, name, parts)
+        yield from _losses_of_container(old.name, old.arguments, name, parts, extensions)
     elif old.name != name:
         literal = {"'": str, '"': str, "-": int, **dict.fromkeys("0123456789", int)}
-        yield from [""] * (literal.get(old.name[0]) is not cls)
+        if literal.get(old.name[0]) is not cls:
+            yield ""
     elif old.members is not None:
         known = getattr(cls, "__members__", {})
         yield from (f"{name}.{x} is missing" for x in old.members if x not in known)
@@ -203,7 +225,7 @@ def _losses_of_alternative(old: _Stored, kind: Any) -> Iterator[str]:
         yield from (f"{name}.{x} is missing" for x in old.fields if x not in fields)
         for field, parameter in inspect.signature(cls).parameters.items():
             if field in old.fields:
-                yield from _losses(old.fields[field], fields[field])
+                yield from _losses(old.fields[field], fields[field], extensions)
             elif parameter.default is parameter.empty:
                 yield f"the new field {name}.{field} has no default"
     elif old.fields is not None or issubclass(cls, Enum):
@@ -211,7 +233,7 @@ def _losses_of_alternative(old: _Stored, kind: Any) -> Iterator[str]:
 
 
 def _losses_of_container(
-    old: str, stored: list[list[_Stored]], new: str, parts: tuple[Any, ...]
+    old: str, stored: list[list[_Stored]], new: str, parts: tuple[Any, ...], extensions: Extensions
 ) -> Iterator[str]:
     was_fixed = old == "tuple" and stored[-1][0].name != "..."
     is_fixed = new == "tuple" and parts[-1] is not ...
@@ -221,7 +243,7 @@ def _losses_of_container(
         yield ""
     elif is_fixed or old not in SEQUENCE:
         for x, part in zip(stored, parts, strict=True):
-            yield from _losses(x, part)
+            yield from _losses(x, part, extensions)
     else:
         for x in stored if was_fixed else stored[:1]:
-            yield from _losses(x, parts[0])
+            yield from _losses(x, parts[0], extensions)

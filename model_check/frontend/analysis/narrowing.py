@@ -53,14 +53,17 @@ def split_isinstance_by_class(m: MethodContext, test: ast.expr, scope: Scope) ->
 def split_by_classes(
     m: MethodContext, sort: ir.Sort, classes: ast.expr, scope: Scope
 ) -> tuple[list[ir.Sort], list[ir.Sort]] | None:
-    """If ``classes`` names a sort or an alias of a union, return the alternatives of ``sort`` that
-    are instances of it, and those that are not."""
+    """If ``classes`` names a sort, an extended record or an alias of a union, return the
+    alternatives of ``sort`` that are instances of it, and those that are not."""
     named = m.resolve_object(classes, scope)
     parts = alternatives(named)
-    if is_record_class(named) or not all(is_record_class(x) or _is_role_sort(x) for x in parts):
+    if is_record_class(named) and not m.declared.annotations.is_extended(named):
+        return None
+    if not all(is_record_class(x) or _is_role_sort(x) for x in parts):
         return None
     translate, inner = m.declared.annotations.translate_value_type, strip_optional(sort)
     tested = [translate(x, m.error_factory(classes)) for x in parts]
+    tested += [x for whole in tested for x in ir.record_alternatives(whole)]
     if not isinstance(inner, ir.ElementSort | ir.RecordSort | ir.UnionSort):
         return None
     options: list[ir.Sort] = [*ir.record_alternatives(inner)] or [inner]

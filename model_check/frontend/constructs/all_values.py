@@ -73,6 +73,8 @@ class _AllValuesBuilder:
         self.ints, self.max_length = ints, max_length
 
     def sort_of_annotation(self, kind: Any) -> ir.Sort:
+        if (known := self.m.declared.annotations).is_extended(kind):  # only the class itself
+            return known.translate_record_class(kind, self.m.error_factory(self.node))
         return self.m.declared.annotations.translate_value_type(
             kind, self.m.error_factory(self.node)
         )

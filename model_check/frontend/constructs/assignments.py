@@ -94,9 +94,8 @@ def translate_augmented_assignment(
 ) -> list[n.Stmt]:
     """Translate ``x += 1`` as ``x = x + 1``."""
     sign = SIGNS[type(node.op)]
-    if not isinstance(
-        node.op, ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod | ast.BitOr | ast.BitAnd
-    ):
+    arithmetic = ast.Add | ast.Sub | ast.Mult | ast.FloorDiv | ast.Mod
+    if not isinstance(node.op, arithmetic | ast.BitOr | ast.BitAnd | ast.BitXor):
         raise m.make_error(Diagnostic.AUGMENTED, node, operator=sign)
     value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
     if m.is_mutable_field(node.target, scope) and isinstance(node.target, ast.Attribute):

@@ -186,7 +186,11 @@ def _wrap_in_call_node(node: ast.Attribute) -> ast.Call:
 
 
 def resolve_record_member(m: MethodContext, sort: ir.Sort, name: str) -> Any:
-    """Return the method or property of this name that the user has given to a record, or None."""
+    """Return the method or property of this name that the user has given to a record, or None.
+    A union of immutable records has those that all its members inherit from one class."""
+    if isinstance(sort, ir.UnionSort) and not mutable_part_sorts(sort):
+        first, *others = (resolve_record_member(m, x, name) for x in sort.records)
+        return first if all(x is first for x in others) else None
     if not isinstance(sort, ir.RecordSort) or sort.field(name) or name.startswith("__"):
         return None
     member = getattr_static(m.declared.annotations.python_class_of_sort(sort) or object, name)

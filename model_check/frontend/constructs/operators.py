@@ -538,6 +538,10 @@ def _make_binary_operation_node(
         if common is None:
             raise m.make_error(Diagnostic.EXPECTED, node.right, expected=sort, found=b.sort)
         a, b = m.coerce(a, common, node.left), m.coerce(b, common, node.right)
+    if isinstance(node.op, ast.BitXor) and type(a.sort) is type(b.sort) is ir.SetSort:
+        at, both = m.span(node), join_sorts(a.sort, b.sort) or a.sort
+        either, shared = n.UnionOf(a, b, both, span=at), n.Intersect(a, b, a.sort, span=at)
+        return n.SetMinus(either, shared, both, span=at)
     make = BINARY_OPERATORS.get((type(node.op), type(a.sort)))
     if make is not None and type(a.sort) is type(b.sort):
         if a.sort == ir.INT:

@@ -133,7 +133,8 @@ def _remove_ruled_out_classes(
     """Remove from a pattern the classes that earlier tests or cases have ruled out."""
     match pattern:
         case ast.MatchClass():
-            return None if _pattern_record_sort(m, pattern) in ruled_out else pattern
+            records = _pattern_records(m, pattern)
+            return None if records and ruled_out.issuperset(records) else pattern
         case ast.MatchAs(pattern=ast.pattern() as inner):
             return None if _remove_ruled_out_classes(m, inner, ruled_out) is None else pattern
         case ast.MatchOr(patterns=patterns):
@@ -146,12 +147,12 @@ def _remove_ruled_out_classes(
             return pattern
 
 
-def _pattern_record_sort(m: MethodContext, pattern: ast.MatchClass) -> ir.RecordSort | None:
-    """Return the record sort that a class pattern names, or None if it names no record."""
+def _pattern_records(m: MethodContext, pattern: ast.MatchClass) -> tuple[ir.RecordSort, ...]:
+    """Return the sorts of the record that a class pattern names, and of its subclasses."""
     cls = m.resolve_class(pattern.cls, Scope({}, NameAllocator()))
     if not is_record_class(cls):
-        return None
-    return m.declared.annotations.translate_record_class(cls, m.error_factory(pattern))
+        return ()
+    return m.declared.annotations.translate_record_family(cls, m.error_factory(pattern))
 
 
 def _translate_guard(m: MethodContext, guard: ast.expr, scope: Scope, captured: Captured) -> n.Expr:
@@ -178,14 +179,15 @@ def _covered_alternatives(
         case ast.MatchValue(value=ast.Attribute() as value):
             return _enum_member_of_value_pattern(m, value)
         case ast.MatchClass():
-            record = _pattern_record_sort(m, pattern)
-            if record in left and record is not None:
+            return [
+                record
+                for record in _pattern_records(m, pattern)
+                if record in left
                 if all(
                     _is_irrefutable(m, p, record.field(x))
                     for x, p in _field_subpatterns(m, pattern)
-                ):
-                    return [record]
-            return []
+                )
+            ]
         case _:
             return []
 
@@ -233,7 +235,7 @@ def _translate_pattern(
             if inner is not None:
                 tests = _translate_pattern(m, inner, e, scope, text, captured)
             if isinstance(inner, ast.MatchClass):
-                e = _cast_to_record(unwrap_optional(e), _pattern_record_sort(m, inner))
+                e = _cast_to_records(unwrap_optional(e), _pattern_records(m, inner))
             elif inner is None and text is not None and text in scope.narrowed:
                 e = narrow_to_sort(e, scope.narrowed[text])
             captured.append((pattern, name, e))
@@ -277,8 +279,11 @@ def _translate_or_pattern(
     return [n.Or(tuple(parts), span=span)]
 
 
-def _cast_to_record(e: n.Expr, record: ir.RecordSort | None) -> n.Expr:
-    return e if record in (None, e.sort) else n.Cast(e, record, span=e.span)
+def _cast_to_records(e: n.Expr, records: tuple[ir.RecordSort, ...]) -> n.Expr:
+    """Narrow a value to those of some records that its sort allows."""
+    possible = tuple(x for x in ir.record_alternatives(e.sort) if x in records)
+    sort = union_of_records(possible) if possible else e.sort
+    return e if sort == e.sort else n.Cast(e, sort, span=e.span)
 
 
 def _translate_class_pattern(
@@ -291,22 +296,24 @@ def _translate_class_pattern(
 ) -> list[n.Expr]:
     span = m.span(pattern)
     m.check_global_name_defined(pattern.cls, scope)
-    record = _pattern_record_sort(m, pattern)
-    if record is None:
+    records = _pattern_records(m, pattern)
+    if not records:
         raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
     tests: list[n.Expr] = []
     if isinstance(e.sort, ir.OptionSort):
         tests.append(n.Not(n.IsNone(e, span=span), span=span))
         e = unwrap_optional(e)
-    if record not in ir.record_alternatives(e.sort):
-        raise m.make_error(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=record.name)
-    if e.sort != record:
-        tests.append(n.IsRecord(e, record, span=span))
+    if set(records).isdisjoint(ir.record_alternatives(e.sort)):
+        raise m.make_error(Diagnostic.MATCH_SUBJECT, pattern, type=e.sort, cls=records[0].name)
+    matched = _cast_to_records(e, records)
+    if matched is not e:
+        each = tuple(n.IsRecord(e, x, span=span) for x in ir.record_alternatives(matched.sort))
+        tests.append(n.Or(each, span=span) if each[1:] else each[0])
     if text is not None:
-        scope.narrowed[text] = record
-    _check_pattern_fields(m, pattern, record)
+        scope.narrowed[text] = matched.sort
+    _check_pattern_fields(m, pattern, records[0])
     for name, inner in _field_subpatterns(m, pattern):
-        part = make_record_field_access(m, _cast_to_record(e, record), name, inner)
+        part = make_record_field_access(m, matched, name, inner)
         tests += _translate_pattern(m, inner, part, scope, None, captured)
     return tests
 

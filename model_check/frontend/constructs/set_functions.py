@@ -165,6 +165,9 @@ def translate_dataclass_replace(m: MethodContext, node: ast.Call, scope: Scope) 
         if len(node.args) == 1
         else None
     )
+    if old is not None and _is_record_family(m, old.sort):
+        if m.resolve_object(node.func, scope) is dataclasses.replace:
+            return _copy_by_class(m, old, node, scope)
     if old is None or not isinstance(old.sort, ir.RecordSort) or type(old.sort) is NamedTupleSort:
         advice = "give it one record whose class is known, as in `replace(vote, ballot=b)`"
         raise m.unsupported_error(node, "this call of replace()", advice)
@@ -173,6 +176,25 @@ def translate_dataclass_replace(m: MethodContext, node: ast.Call, scope: Scope) 
         advice = "use `msgspec.structs.replace` for a struct, and `dataclasses.replace` otherwise"
         raise m.unsupported_error(node, "this call of replace()", advice)
     return make_record_copy_with_keywords(m, old, node, scope)
+
+
+def _is_record_family(m: MethodContext, sort: ir.Sort) -> bool:
+    """Return whether this is a union of a record and some of its subclasses."""
+    known = m.declared.annotations
+    classes = {known.python_class_of_sort(x) for x in ir.record_alternatives(sort)}
+    families = ({base, *rest} for base, rest in (known.extensions or {}).items())
+    return len(classes) > 1 and any(classes <= x for x in families)
+
+
+def _copy_by_class(m: MethodContext, old: n.Expr, node: ast.Call, scope: Scope) -> n.Expr:
+    at, sort = m.span(node), old.sort
+    name = n.Var(scope.names.fresh("old"), sort, span=at)
+    *others, last = ir.record_alternatives(sort)
+    result = make_record_copy_with_keywords(m, n.Cast(name, last, span=at), node, scope)
+    for record in others:
+        copy = make_record_copy_with_keywords(m, n.Cast(name, record, span=at), node, scope)
+        result = n.If(n.IsRecord(name, record, span=at), copy, result, sort, span=at)
+    return n.LetIn(name.name, old, result, sort, span=at)
 
 
 def make_record_copy_with_keywords(

@@ -15,13 +15,16 @@ from typing import Any, get_origin
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
-from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.node import node_types
+from ....spec.lang.nodes.description import description_of, roles_of
+from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
     class_span,
     methods_in_class_body,
     name_span,
+    show_type,
     span_in,
     span_of,
     tree_of,
@@ -52,6 +55,14 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWa
         yield from _warn_of_stray_decorators(file, module)
         yield from _warn_of_nodes_without_cluster(protocol, module)
     yield from _warn_of_overrides_changing_decorator(classes)
+    for role in roles_with_unrecorded_outputs(roles_of(protocol)):
+        own, output = node_types(role), show_type(description_of(protocol).types.output)
+        yield UnusedCodeWarning(
+            f"no property sees the outputs of {role.__name__}, since it declares no type for them",
+            class_span(role),
+            f"declare it, as in `Node[{show_type(own.id)}, {show_type(own.message)}, {output}]`",
+            urgent=True,
+        )
 
 
 def _warn_of_nodes_without_cluster(

@@ -9,16 +9,17 @@ from __future__ import annotations
 import ast
 import inspect
 import textwrap
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from types import FunctionType
-from typing import NamedTuple
+from typing import Any, Literal, NamedTuple, get_origin
 
 from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import show_type, written_hints_of
+from ....spec.lang.stored_types import nested_types
 
 __all__ = [
-    "Override", "changed_parameter_sorts", "copy_of", "ghost_updates_for", "quorum_tests_of",
-    "weakenings_of", "with_other_quorums",
+    "Override", "changed_parameter_sorts", "copy_of", "ghost_updates_for", "homes_of_types",
+    "is_call_of_super", "quorum_tests_of", "weakenings_of", "with_other_quorums",
 ]  # fmt: skip
 
 
@@ -70,7 +71,7 @@ def copy_of(method: Callable[..., object]) -> Override:
     return source.edit({source.tree.body[0]: ""} if has_docstring else {})
 
 
-def _is_call_of_super(node: ast.AST) -> bool:
+def is_call_of_super(node: ast.AST) -> bool:
     match node:
         case ast.Call(ast.Attribute(ast.Call(ast.Name("super")))):
             return True
@@ -87,7 +88,7 @@ def ghost_updates_for(
     for name, update in methods_of(lemmas, "action").items():
         if update is original.get(name) or own.get(name, original.get(name)) is original.get(name):
             continue
-        if any(map(_is_call_of_super, ast.walk(_Source(own[name]).tree))):
+        if any(map(is_call_of_super, ast.walk(_Source(own[name]).tree))):
             continue  # that call reaches the update
         source, hints = _Source(update), written_hints_of(own[name])
         names = list(inspect.signature(own[name]).parameters)[1:]
@@ -99,13 +100,18 @@ def ghost_updates_for(
         last = source.tree.args.args[-1]
         whole.end_lineno, whole.end_col_offset = last.end_lineno, last.end_col_offset
         calls = (
-            x for x in ast.walk(source.tree) if isinstance(x, ast.Call) and _is_call_of_super(x)
+            x for x in ast.walk(source.tree) if isinstance(x, ast.Call) and is_call_of_super(x)
         )
         changes: dict[ast.expr | ast.stmt | ast.arg, str] = {whole: declared}
         changes |= dict.fromkeys(calls, f"super().{name}({', '.join(names)})")
-        classes = {x.__name__: x.__module__ for x in hints.values() if isinstance(x, type)}
-        imports = {x: module for x, module in classes.items() if module != "builtins"}
-        yield source.edit(changes, imports)
+        yield source.edit(changes, homes_of_types(hints.values()))
+
+
+def homes_of_types(kinds: Iterable[object]) -> dict[str, str]:
+    """Return the module of each class that is needed to write these types."""
+    parts = (get_origin(x) or x for kind in kinds for x in nested_types(kind))
+    named: list[Any] = [x for x in parts if isinstance(x, type) or x is Literal]
+    return {x.__name__: x.__module__ for x in named if x.__module__ not in ("builtins", "types")}
 
 
 def changed_parameter_sorts(

@@ -11,13 +11,17 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model, evaluate_assumptions
 from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
+from ...discovery.companions import companions_of
+from ...discovery.copied_bases import is_rebound
 from ..bounded.finite_instance import adapt_model_to_proof
 from ..obligations.proof_obligations import VerificationConditions, generate_obligations
 from ..proof_reuse import combine_proof_with_variant, find_existing_proof, inherit_solver_hints
 from .compile_subclasses import load_source_as_module
 from .overrides import Override, ghost_updates_for
+from .restated_lemmas import restate_lemmas
 
 __all__ = ["StartingProof", "build_starting_proof", "hints_with_own_invariants", "with_overrides"]
 
@@ -109,6 +113,10 @@ def build_starting_proof(
 
 def with_overrides(start: StartingProof, overrides: Sequence[Override]) -> StartingProof:
     """Return a starting proof with further overrides. **Errors** SpecError if it cannot be read."""
+    known = start.imported_names  # an override of an override was read from generated source
+    overrides = [
+        x._replace(imports={k: known.get(k, v) for k, v in x.imports.items()}) for x in overrides
+    ]
     start = replace(
         start, overrides=[*{x.name: x for x in (*start.overrides, *overrides)}.values()]
     )
@@ -157,10 +165,23 @@ def _inherit_with_other_parameters(proof: Proof, known: Proof) -> StartingProof:
     return replace(start, proof=inherit_solver_hints(known, start.proof))
 
 
+def _is_copy_of_proved_base(protocol: type[Protocol]) -> bool:
+    known = companions_of(protocol).proof and find_existing_proof(protocol)
+    return isinstance(known, Proof) and is_rebound(known.protocol)
+
+
+def _restate_base_lemmas(proof: Proof, known: Proof) -> StartingProof:
+    bases, members = restate_lemmas(known, proof.of)
+    start = with_overrides(StartingProof(proof, bases, known), members)
+    return replace(start, proof=inherit_solver_hints(known, start.proof))
+
+
 def _inherit_base_lemmas(proof: Proof) -> StartingProof:
     """Add the lemmas and the ghost state of the nearest base whose proof fits."""
     mine, note = proof.of, ""
-    for base in mine.__mro__[1:]:
+    for base in mine.__mro__:
+        if base is mine and not _is_copy_of_proved_base(mine):
+            continue
         if (
             base is Protocol
             or not issubclass(base, Protocol)
@@ -168,11 +189,14 @@ def _inherit_base_lemmas(proof: Proof) -> StartingProof:
         ):
             continue
         try:
+            if is_rebound(known.protocol):
+                return _restate_base_lemmas(proof, known)
             combined = combine_proof_with_variant(known.protocol, base, mine)
             made = inherit_solver_hints(known, replace(proof, protocol=combined))
         except (SpecError, Unsupported) as error:
             with suppress(SpecError, Unsupported, TypeError, OSError):
-                return _inherit_with_other_parameters(proof, known)
+                adapt = _restate_base_lemmas if is_cluster(mine) else _inherit_with_other_parameters
+                return adapt(proof, known)
             said = getattr(error, "message", error)
             note = note or f"the proof of {base.__name__} does not fit: {said}"
             continue

@@ -19,8 +19,10 @@ from functools import cache, partial
 from types import GenericAlias, NoneType, UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
 
+from ....spec.lang.nodes.extensions import Extensions, with_extensions
 from ....spec.lang.stored_types import FrozenDict
 from ....spec.lang.values import Map, Set, Sort
+from ....spec.lang.nodes.extensions import NO_EXTENSIONS
 
 __all__ = [
     "MAPPINGS",
@@ -78,13 +80,24 @@ def _is_named(cls: Any) -> bool:
     return isinstance(cls, type) and issubclass(cls, Sort | Enum)
 
 
-def describe_type(kind: Any, inside: tuple[Any, ...] = (), *, is_sorted: bool = False) -> str:
+def describe_type(
+    kind: Any, inside: tuple[Any, ...] = (), *, is_sorted: bool = False, extensions: Extensions = NO_EXTENSIONS
+) -> str:
     """Spell out a type with its fields and members, in their order or sorted.
 
     **Errors** ValueError without a JSON form.
     """
     cls, parts = split_type(kind)
-    describe = partial(describe_type, is_sorted=is_sorted)
+    options = with_extensions(parts if cls is Union else [kind], extensions)
+    each = (_describe_alternative(x, inside, extensions, is_sorted=is_sorted) for x in options)
+    return " | ".join(sorted(each))
+
+
+def _describe_alternative(
+    kind: Any, inside: tuple[Any, ...], extensions: Extensions, *, is_sorted: bool
+) -> str:
+    cls, parts = split_type(kind)
+    describe = partial(describe_type, is_sorted=is_sorted, extensions=extensions)
     arrange: Callable[[Iterable[str]], list[str]] = sorted if is_sorted else list
     if (fields := field_types(kind)) is not None and kind not in inside:
         shown = (f"{name}: {describe(x, (*inside, kind))}" for name, x in fields.items())
@@ -92,7 +105,7 @@ def describe_type(kind: Any, inside: tuple[Any, ...] = (), *, is_sorted: bool = 
     if cls is Literal:
         return " | ".join(sorted(map(repr, parts)))
     if cls is Union:
-        return " | ".join(sorted(describe(x, inside) for x in parts))
+        return describe(kind, inside)
     if cls in (*SETS, *SEQUENCES, *MAPPINGS) and parts:
         shown = ("..." if x is ... else describe(x, inside) for x in parts)
         return f"{cls.__name__}[{', '.join(shown)}]"
@@ -122,8 +135,13 @@ class TypedJson:
     **Errors** ValueError for a value that is not of the type.
     """
 
-    def __init__(self, names: Mapping[Any, str], aliases: Mapping[Any, str] | None = None) -> None:
-        self.names, self.aliases = names, aliases or {}
+    def __init__(
+        self,
+        names: Mapping[Any, str],
+        aliases: Mapping[Any, str] | None = None,
+        extensions: Extensions = NO_EXTENSIONS,
+    ) -> None:
+        self.names, self.aliases, self.extensions = names, aliases or {}, extensions
         self._elements: dict[type, dict[str, Any]] = {}
 
     def _elements_by_name(self, cls: type) -> dict[str, Any]:
@@ -155,6 +173,8 @@ class TypedJson:
         if cls is int and isinstance(value, int):
             return int(value)
         if type(value) is not cls:
+            if type(value) in self.extensions.get(cls, ()):
+                return self._encode_instance(value, type(value))
             raise _mismatch(value, kind)
         return self._encode_instance(value, kind)
 
@@ -217,6 +237,8 @@ class TypedJson:
 
     def _decode_alternative(self, data: Any, kind: Any) -> Any:
         cls, options = split_type(kind)
+        if self.extensions and cls is Union:
+            options = tuple(with_extensions(options, self.extensions))
         for option in options:
             if cls is Literal:
                 if json.dumps(self.encode(option)) == json.dumps(data):
@@ -234,6 +256,9 @@ class TypedJson:
         cls, fields = split_type(kind)[0], field_types(kind) or {}
         given = dict(data) if isinstance(data, dict) else {"is": data}
         name, listed = given.pop("is", cls.__name__), given.pop(POSITIONAL, [])
+        for subclass in self.extensions.get(cls, ()):
+            if subclass.__name__ == name != cls.__name__:
+                return self._decode_record(data, subclass)
         if name != cls.__name__ or not isinstance(listed, list) or len(listed) > len(fields):
             raise _mismatch(data, kind)
         if not given.keys() <= set([*fields][len(listed) :]):

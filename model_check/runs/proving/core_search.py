@@ -1,7 +1,7 @@
-"""Look for a run of a shipped core that breaks its theorem, after its proof has failed.
+"""Look for a run of a core that breaks its theorem, after its proof has failed.
 
 Short random runs come first, because they find most bugs at once. The search of node code follows,
-which is complete for a small cluster. ``proofs/impl/searches/after_failure.py`` has both.
+which is complete for a small cluster. A protocol declares them as its companion ``searches``.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
-from importlib import import_module
+from functools import cached_property
 from typing import Any
 
 import msgspec
@@ -20,6 +20,7 @@ from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import contracts_of
 from ...answers.counterexample import Behaviour
 from ...answers.verdict import Violated
+from ...discovery.companions import companions_of, load_companion
 from ...explore.search import Limits
 from ...support.resources import Resources
 from ...support.time_limit import Deadline
@@ -67,18 +68,19 @@ class CoreSearch:
 
     def __init__(self, proof: Proof, deadline: Deadline, threads: int = 1) -> None:
         self.resources = Resources(threads=threads)
-        self.proof, self.deadline, self.name = proof, deadline, proof.of.__name__
+        self.proof, self.deadline = proof, deadline
         self.run: CoreRun | None = None
         self.rule_run: CoreRun | None = None
         self.tried: list[str] = []
 
-    @property
+    @cached_property
     def searches(self) -> Any:
-        return import_module(f"{CORES}searches.after_failure")
+        reference = companions_of(self.proof.of).searches
+        return reference and load_companion(self.proof.of, reference)
 
     @property
     def has_random_runs(self) -> bool:
-        return self.name in self.searches.WORLDS
+        return hasattr(self.searches, "find_random_run")
 
     def search_briefly(self, obligations: Iterable[str]) -> bool:
         """Return whether a violation is known."""
@@ -91,14 +93,20 @@ class CoreSearch:
             self._search_randomly(focus, RANDOM_STEPS)
             if self.run is None and self.has_random_runs:
                 self.tried.append("random runs")
-            if self.run is None:
-                self._search_model(self.searches.choose_model(self.name, focus))
+            for model in self._choose_models(focus):
+                if self.run is None:
+                    self._search_model(model)
+
+    def _choose_models(self, focus: str) -> list[Model | None]:
+        if hasattr(self.searches, "choose_model"):
+            return [self.searches.choose_model(focus)]
+        return list(getattr(self.searches, "MODELS", [None]))
 
     def _search_randomly(self, focus: str, steps: int) -> None:
         if self.run is None and self.has_random_runs:
-            if (found := self.searches.find_random_run(self.name, focus, steps)) is not None:
+            if (found := self.searches.find_random_run(focus, steps)) is not None:
                 fields = found._asdict() | {"steps": [CoreStep(*x) for x in found.steps]}
-                if found.violated == self.searches.RULE:
+                if self.searches.breaks_only_rule(found):
                     self.rule_run = CoreRun(**fields)
                 else:
                     self.run = CoreRun(**fields)

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ....spec.lang.network import BagNetwork, FifoNetwork
 from ...answers.ansi_colours import Colouriser
+from ...answers.instance_bounds import name_protocol
 from ...answers.phrases import pluralise
 from ...answers.progress import format_duration
 from ...answers.text_report import format_warning
@@ -41,7 +42,8 @@ def format_proof_report(
     if (is_stopped := answer.timed_out or is_interrupted) and inference is None:
         reason = "interrupted" if is_interrupted else "the time limit was reached"
         verdict = paint("open", f"open: {reason}")
-    yield f"{one.identity} of {one.proof.of.__name__}: {verdict}; {format_duration(p.seconds)}"
+    title = f"{one.identity} of {name_protocol(one.proof.of)}"
+    yield f"{title}: {verdict}; {format_duration(p.seconds)}"
     yield from (f"  {x}" for x in _describe_left_out(p))
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
@@ -75,7 +77,7 @@ def format_headline(one: FoundProof, p: ProofResult, paint: Colouriser) -> str:
     """Format the verdict as one line, with the proof's name and its time."""
     counted = ", ".join([*_count_obligations(p), format_duration(p.seconds)])
     said = "; ".join([_describe_verdict(p, paint), counted, *_describe_left_out(p)])
-    return f"{one.identity} of {one.proof.of.__name__}: {said}"
+    return f"{one.identity} of {name_protocol(one.proof.of)}: {said}"
 
 
 def summarise_proof(p: ProofResult, paint: Colouriser) -> str:

@@ -19,6 +19,7 @@ from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import contracts_of
 from ...answers.progress import Progress
 from ...answers.verdict import ExitCode, TimeLimitError
+from ...discovery.companions import companions_of
 from ...discovery.discover import FoundProof
 from ...explore.system import UnusedCodeWarning
 from ...induction.bounded.smallest_cti import find_smallest_cti
@@ -100,7 +101,7 @@ class ProofRun:
         search = cti = candidate = None
         if inference is not None:
             result, cti = inference.result, inference.obstacle
-        elif is_shipped_core(found.proof):
+        elif is_shipped_core(found.proof) or companions_of(found.proof.of).searches:
             search = CoreSearch(found.proof, self.deadline, settings.jobs)
             result = self._prove_core(search, settings)
         else:

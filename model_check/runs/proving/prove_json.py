@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 import msgspec
 
+from ...answers.instance_bounds import name_node_classes
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...induction.bounded.bounded_json import ProofErrorJson, encode_itf_trace
@@ -44,6 +45,7 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     module: str
     proof: str
     protocol: str
+    node_classes: tuple[str, ...] = ()
     goals: list[str]
     exit_code: int
     proved: bool
@@ -99,6 +101,7 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         module=one.module,
         proof=one.proof.name,
         protocol=one.proof.of.__name__,
+        node_classes=name_node_classes(one.proof.of),
         goals=[
             *p.conditions.safety_goals,
             *(r.name for r in p.conditions.refinements),

@@ -10,7 +10,6 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
-from importlib import import_module
 from typing import Any
 
 from ....spec.lang.errors import SpecError, Unsupported
@@ -25,22 +24,13 @@ from ...answers.instance_bounds import liveness_property_names
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated, headline
 from ...checking.check import check, raise_if_interrupted
+from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
 from ...explore.search import Limits
 from ...support.time_limit import Deadline
 
 __all__ = ["ProgressCheck", "progress_models_of"]
-
-MODULES = {
-    "raft.election": "raft.progress",
-    "raft.replication": "raft.progress",
-    "paxos.single_decree": "paxos.progress",
-    "paxos.multi": "paxos.progress",
-    "nodes.paxos": "nodes.progress",
-    "nodes.raft": "nodes.progress",
-}
-"""The module with the progress models of each base."""
 
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
@@ -53,14 +43,17 @@ def progress_models_of(models: Sequence[Model]) -> Iterator[Model]:
     """Yield the progress models for a variant, with the further sizes and constants of its own
     ``models``. A base whose rules a shipped class has changed gives it none."""
     variant = models[0].protocol
-    shipped = [x for x in variant.__mro__ if x.__module__.startswith(f"{SPEC}.")]
-    base = next((x for x in shipped if ".lang." not in x.__module__), None)
-    if base is None or (module := MODULES.get(base.__module__.removeprefix(f"{SPEC}."))) is None:
+    base = next(filter(_is_base, variant.__mro__), None)
+    if base is None or (module := companions_of(base).progress) is None:
         return
-    for known in import_module(f"{SPEC}.{module}").MODELS:
+    for known in getattr(load_companion(base, module), "MODELS", ()):
         if _base_of(known.protocol) is base:
             adapted = (_adapt(known, own, base) for own in models if own.protocol is variant)
             yield from [x for x in adapted if x is not None][:1]
+
+
+def _is_base(cls: type[Any]) -> bool:
+    return cls.__module__.startswith(f"{SPEC}.") or companions_of(cls).progress is not None
 
 
 def _base_of(progress: type[Any]) -> type[Any]:

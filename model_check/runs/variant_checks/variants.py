@@ -20,6 +20,7 @@ from ...answers.expectation import outcome_of
 from ...answers.phrases import pluralise
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated, violations_of
+from ...discovery.companions import companions_of
 from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
 from ...explore.property_checks import PropertyKind
 from ...explore.system import UnusedCodeWarning
@@ -224,7 +225,7 @@ def _result_of(attempt: SearchAttempt, verdict: Verdict) -> ModelResult:
 
 
 def _has_models_of_base(models: Sequence[Model]) -> bool:
-    """Whether a variant has all quick models of a shipped base, and so is meant for its faults."""
+    """Whether a variant has all quick models of a declared base, and so is meant for its faults."""
 
     def is_kept(known: Model) -> bool:
         return any(
@@ -235,7 +236,7 @@ def _has_models_of_base(models: Sequence[Model]) -> bool:
         )
 
     for base in {cls for model in models for cls in model.protocol.__mro__}:
-        if base.__module__.startswith(f"{SPEC}."):
+        if base.__module__.startswith(f"{SPEC}.") or any(companions_of(base)):
             listed = getattr(sys.modules[base.__module__], "MODELS", ())
             known = [m for m in listed if m.protocol is base]
             if any(map(is_kept, known)) and all(m.slow or is_kept(m) for m in known):

@@ -408,3 +408,7 @@ trust(
     by_slot="`dict()` of its table is the dict that it was given, and equal dicts stay equal",
     members_of="it returns servers; they only address messages",
 )
+
+COMPANIONS = {
+    MultiPaxosCore: {"searches": "ballotproof.proofs.impl.searches.after_failure::_MULTI_PAXOS"}
+}

@@ -442,3 +442,7 @@ PROOFS = [
         },
     )
 ]
+
+COMPANIONS = {
+    PaxosCore: {"searches": "ballotproof.proofs.impl.searches.after_failure::_SINGLE_DECREE"}
+}

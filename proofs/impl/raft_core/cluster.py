@@ -536,3 +536,6 @@ def applies(e: core.Effect, index: int) -> bool:
 def agree_up_to(a: Log, b: Log, n: int) -> bool:
     """Whether two logs have the same entries up to index n, where neither is compacted."""
     return all(a.at(i) == b.at(i) for i in range(a.base + 1, n + 1) if i > b.base)
+
+
+COMPANIONS = {RaftCore: {"searches": "ballotproof.proofs.impl.searches.after_failure::_RAFT"}}

@@ -170,3 +170,5 @@ trust(
     encodings="operations, tables and states are decoded as they were encoded",
     functions="bisect_left searches a sorted table by name, and `run` calls the state machine once",
 )
+
+COMPANIONS = {Hosts: {"searches": "ballotproof.proofs.impl.searches.after_failure::_SERVICE"}}

@@ -53,7 +53,7 @@ def _make_layers_of_faults(description: ClusterDescription) -> list[Any]:
     return layers
 
 
-def _bind_role(cls: type[Any], description: ClusterDescription) -> dict[str, Any]:
+def _bind_role(cls: Any, description: ClusterDescription) -> dict[str, Any]:
     """Return the parameters of a template that say which messages a role receives."""
     types, (senders, messages) = description.types, accepted_by(cls, description.roles)
     return {

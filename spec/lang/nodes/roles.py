@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-import operator
 import re
 from collections.abc import Iterable, Sequence
 from enum import Enum
-from functools import cache, reduce
-from types import UnionType
-from typing import Any, NamedTuple, Union, get_args, get_origin
+from functools import cache
+from typing import Any, NamedTuple, get_origin
 
+from ..callees import names_in, reachable_functions
 from ..diagnostics import Diagnostic
 from ..errors import SpecError
 from ..node import HANDLERS, durable_fields, node_types, operation_types, overrides
 from ..source import class_span, member_span, show_type, written_hints_of
+from ..stored_types import alternatives, union_of
 from ..values import Map, Sort
 from .description import ClusterDescription, roles_of
+from .extensions import find_extensions, with_extensions
 from .random_outcomes import count_outcomes, draws_of, refuse_random_delays
 
 __all__ = [
@@ -30,6 +31,7 @@ __all__ = [
     "is_enumerated",
     "node_fields",
     "role_classes",
+    "roles_with_unrecorded_outputs",
     "split_nodes",
     "takes",
     "timing_of",
@@ -46,11 +48,13 @@ def _error(cls: type[Any], problem: str, advice: str, member: str = "") -> SpecE
 
 
 @cache
-def describe_roles(classes: Classes) -> ClusterDescription:
-    """Describe ``Cluster[classes]``. **Errors** BP150."""
+def describe_roles(classes: Classes, *, counts_draws: bool = True) -> ClusterDescription:
+    """Describe ``Cluster[classes]``. A host needs no count of the draws, and so has no limit on
+    them. **Errors** BP150."""
     types, timing = cluster_types(classes), timing_of(classes)
+    drawing = classes if counts_draws else ()
     if timing is not None:
-        for cls in classes:
+        for cls in drawing:
             refuse_random_delays(cls)
     return ClusterDescription(
         roles=classes,
@@ -58,25 +62,14 @@ def describe_roles(classes: Classes) -> ClusterDescription:
         timing=timing,
         clocks=tuple(x for x in classes if timing is not None and has_clock(x)),
         handlers=frozenset(x for x in HANDLERS for cls in classes if overrides(cls, x)),
-        draws=frozenset(x for x in HANDLERS for cls in classes if draws_of(cls, x)),
-        outcome_count=max(map(count_outcomes, classes)),
+        draws=frozenset(x for x in HANDLERS for cls in drawing if draws_of(cls, x)),
+        outcome_count=max(map(count_outcomes, drawing), default=1),
     )
 
 
 def is_enumerated(annotation: Any) -> bool:
     """Return whether a type is a sort or an enumeration."""
     return isinstance(annotation, type) and issubclass(annotation, Sort | Enum)
-
-
-def alternatives(kind: Any) -> tuple[Any, ...]:
-    """Return the members of a union, or else the type itself."""
-    return get_args(kind) if get_origin(kind) in (Union, UnionType) else (kind,)
-
-
-def union_of(kinds: Iterable[Any]) -> Any:
-    """Return the union of those types that are not None; None if there is none."""
-    parts = dict.fromkeys(x for kind in kinds if kind is not None for x in alternatives(kind))
-    return reduce(operator.or_, parts) if parts else None
 
 
 # ------------------------------------------------------------------------------------- types
@@ -109,16 +102,34 @@ def cluster_types(classes: Classes) -> ClusterTypes:
     messages = [x.message for x in each]
     if classes[1:]:
         messages += [accepted_by(x, classes)[1] for x in classes]
+    extensions = find_extensions(classes)
+
+    def widen(kinds: Iterable[Any]) -> Any:
+        named = (x for kind in kinds for x in alternatives(kind))
+        return union_of(with_extensions(named, extensions))
+
     return ClusterTypes(
         union_of(x.id for x in each),
-        union_of(messages),
-        union_of(x.timer for x in each),
-        union_of(x.request for x in each),
-        union_of(x.output for x in each),
+        widen(messages),
+        widen(x.timer for x in each),
+        widen(x.request for x in each),
+        widen(x.output for x in each),
         union_of(x.id for x in each if x.request is not None),
         union_of(x.id for x in each if x.output is not None),
         next(iter(callers), None),
     )
+
+
+def roles_with_unrecorded_outputs(classes: Classes) -> list[Any]:
+    """Return the roles whose outputs the cluster's ``outputs`` lacks, although it has another's."""
+    if not classes[1:] or cluster_types(classes).output is None:
+        return []
+    return [
+        cls
+        for cls in classes
+        if _types_of(cls).output is None
+        if any("output" in names_in(f.__code__) for f in reachable_functions(cls))
+    ]
 
 
 def _clash(a: type[Sort], b: type[Sort]) -> bool:

@@ -70,7 +70,11 @@ def test_a_bug_between_roles_is_found_although_the_model_is_too_small(tmp_path):
 
 
 def copy_of_lease(folder, promise_ms):
-    text = inspect.getsource(lease).replace("from ..lang", "from ballotproof.spec.lang")
+    text = (
+        inspect.getsource(lease)
+        .partition("COMPANIONS")[0]
+        .replace("from ..lang", "from ballotproof.spec.lang")
+    )
     (folder / "my_lease.py").write_text(text.replace("MS = 1200", f"MS = {promise_ms}"))
     return folder / "my_lease.py"
 

@@ -12,7 +12,11 @@ from ballotproof.model_check.answers.sequence_chart import SequenceChart
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, protocols_in, shipped_modules
 from ballotproof.model_check.runs.variant_checks.variants import instances_of_other_classes
-from ballotproof.model_check.sweep.inherited_instances import INSTANCES, inherited_instances
+from ballotproof.model_check.sweep.inherited_instances import (
+    declared_instances,
+    inherited_instances,
+)
+from benchmarks.checking.inherited_models import modules_with_instances
 
 BASE = """
 from ballotproof import *
@@ -154,11 +158,11 @@ def test_a_new_paxos_fails_on_a_bug_that_needs_a_third_ballot(folder):
 
 
 @pytest.mark.sampled(9)
-@pytest.mark.parametrize("base", [name for name, rows in INSTANCES.items() if rows])
+@pytest.mark.parametrize("base", modules_with_instances())
 def test_every_inherited_instance_fits_its_base(base):
-    module = base.rpartition(".")[0]
-    models = find_models(module + "_single" * (module == "raft.membership"))
-    assert len(list(inherited_instances(models, models[0].model.protocol))) == len(INSTANCES[base])
+    models = find_models(base)
+    protocol = models[0].model.protocol
+    assert len(list(inherited_instances(models, protocol))) == len(declared_instances(protocol))
 
 
 def test_auxiliary_lists_name_properties_of_their_module():
