@@ -111,7 +111,7 @@ def _departures_from_model(cluster: type[Any]) -> Iterator[str]:
             yield f"no timer is over {timing.pause_ms} ms late"
     if "requests" in description.overrides:
         yield "clients send only the listed requests"
-    for role in roles_with_unrecorded_outputs(description.roles):
+    for role in roles_with_unrecorded_outputs(cluster):
         yield f"the outputs of {role.__name__} do not count"
 
 

@@ -36,7 +36,7 @@ def undocumented(now, released, pages):
     for module, name in sorted(set(now) - set(released)):
         is_language = module in {"ballotproof", "ballotproof.spec.lang"}
         needed = {name} if is_language else {name, module.rpartition(".")[2]}
-        if name in {"MODELS", "PROOFS"}:  # the commands find them, and the manual lists them
+        if name in {"MODELS", "PROOFS", "COMPANIONS"}:  # declarations that the commands find
             continue
         if not any(needed <= page for page in words):
             yield f"{module}.{name}"

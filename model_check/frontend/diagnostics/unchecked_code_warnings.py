@@ -55,7 +55,7 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWa
         yield from _warn_of_stray_decorators(file, module)
         yield from _warn_of_nodes_without_cluster(protocol, module)
     yield from _warn_of_overrides_changing_decorator(classes)
-    for role in roles_with_unrecorded_outputs(roles_of(protocol)):
+    for role in roles_with_unrecorded_outputs(protocol):
         own, output = node_types(role), show_type(description_of(protocol).types.output)
         yield UnusedCodeWarning(
             f"no property sees the outputs of {role.__name__}, since it declares no type for them",

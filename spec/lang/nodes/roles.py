@@ -15,7 +15,7 @@ from ..node import HANDLERS, durable_fields, node_types, operation_types, overri
 from ..source import class_span, member_span, show_type, written_hints_of
 from ..stored_types import alternatives, union_of
 from ..values import Map, Sort
-from .description import ClusterDescription, roles_of
+from .description import ClusterDescription, is_model_method, roles_of
 from .extensions import find_extensions, with_extensions
 from .random_outcomes import count_outcomes, draws_of, refuse_random_delays
 
@@ -120,9 +120,13 @@ def cluster_types(classes: Classes) -> ClusterTypes:
     )
 
 
-def roles_with_unrecorded_outputs(classes: Classes) -> list[Any]:
-    """Return the roles whose outputs the cluster's ``outputs`` lacks, although it has another's."""
+def roles_with_unrecorded_outputs(cluster: type[Any]) -> list[Any]:
+    """Return the roles whose outputs are missing from the ``outputs`` that a cluster reads."""
+    classes = roles_of(cluster)
     if not classes[1:] or cluster_types(classes).output is None:
+        return []
+    written = (x for x in reachable_functions(cluster) if not is_model_method(x))
+    if not any("outputs" in names_in(x.__code__) for x in written):
         return []
     return [
         cls

@@ -1,0 +1,96 @@
+"""Start from the file that `new` writes, make a user's edit, and run a command as it is typed.
+
+A harmless edit keeps the base's verdict. Together with a known bug, the file is still refuted. CI
+takes a seeded sample, and the nightly run takes every base, edit and command.
+"""
+
+import itertools
+import subprocess
+import sys
+import time
+from contextlib import suppress
+from random import Random
+
+import pytest
+
+from ballotproof.running import LocalCluster, NoAnswer
+
+from ..docs.command import run_here
+from .edits import BASES, EDITS, Project
+
+COMMANDS = ("check", "simulate", "bound", "sweep", "compare", "ci", "prove", "run")
+HOLDS, VIOLATED, REFUSED = 0, 12, 64
+SEED = 1
+
+
+def write_project(base, edit, folder, *, is_broken):
+    code, said = run_here(["new", "mine", "--base", base.name, "--change", base.method], folder)
+    assert code == 0, said
+    project = Project(base, (folder / "mine.py").read_text("utf-8"))
+    if is_broken:
+        project.replace(*base.bug)
+    EDITS[edit](project)
+    for name, text in {"mine.py": project.text, **project.others}.items():
+        (folder / name).write_text(text, "utf-8")
+
+
+def list_arguments(base, command, *, is_broken):
+    """`ci`, `prove` and `sweep` take the whole file, and the others one small instance."""
+    slug, *options = base.model
+    small = [f"mine.py/{slug}", *options]
+    return {
+        "check": [*small, "--no-grow"],
+        "simulate": [*small, "--seed=1", f"--walks={200_000 if is_broken else 20}"],
+        "bound": [*small, f"--steps={20 if is_broken else 2}"],
+        "sweep": ["mine.py", f"--time={600 if is_broken else 20}"],
+        "compare": [*small, "--no-proof", "--time=20m"],
+        "ci": ["mine.py"],
+        "prove": ["mine.py", "--time=20m"],
+        "run": ["mine.py"],
+    }[command]
+
+
+def serve_a_request(base, folder):
+    """A server may not lead yet, so each is asked until one answers."""
+    with LocalCluster(
+        str(folder / "mine.py"), None, folder / "data", timeout=120, sizes=["Id=3"]
+    ) as nodes:
+        end_s = time.monotonic() + 120
+        for node in itertools.cycle(("s1", "s2", "s3")):
+            assert time.monotonic() < end_s
+            with suppress(NoAnswer):
+                return nodes.request(base.typed, to=node, timeout=1)
+
+
+def list_journeys():
+    every = itertools.product(BASES, EDITS, COMMANDS, (False, True))
+    journeys = [x for x in every if x[2:] != ("run", True)]
+    Random(SEED).shuffle(journeys)
+    covered = set()
+    for base, edit, command, is_broken in journeys:
+        marks = [pytest.mark.slow, pytest.mark.nightly]
+        parts = {(edit, base.is_node_code)} if command == "check" else {(command, is_broken)}
+        is_long = command in ("ci", "prove", "sweep") and not is_broken
+        is_long |= command in ("bound", "simulate") and is_broken
+        if not (is_long or parts <= covered) and (command == "check" or base.is_node_code):
+            covered |= parts
+            marks = [pytest.mark.costly]
+        name = f"{command}-{base.name}-{edit}-{'bug' if is_broken else 'harmless'}"
+        yield pytest.param(base, edit, command, is_broken, id=name, marks=marks)
+
+
+@pytest.mark.parametrize(("base", "edit", "command", "is_broken"), list(list_journeys()))
+def test_a_journey(base, edit, command, is_broken, tmp_path):
+    write_project(base, edit, tmp_path, is_broken=is_broken)
+    if command == "run" and base.is_node_code:
+        assert serve_a_request(base, tmp_path) is not None
+        return
+    arguments = [command, *list_arguments(base, command, is_broken=is_broken)]
+    done = subprocess.run(
+        [sys.executable, "-m", "ballotproof", *arguments],
+        cwd=tmp_path, capture_output=True, text=True, check=False,
+    )  # fmt: skip
+    expected = VIOLATED if is_broken else HOLDS
+    if command == "run" or (command, edit) == ("compare", "edited_copy"):
+        expected = REFUSED  # a specification does not run, and a copy extends nothing
+    assert done.returncode == expected, done.stdout[-1500:] + done.stderr[-1500:]
