@@ -14,7 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import Span, shown_path
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
-from ..explore.system import Notation, System, SystemWithCustomNotation
+from ..explore.system import Notation, System, SystemWithCustomNotation, SystemWithPrints
 from .ansi_colours import PLAIN, Colouriser
 from .node_steps import format_node_step, is_cluster_state
 from .state_diff import differences, format_whole_state
@@ -55,7 +55,7 @@ PYTHON_NOTATION = PythonNotation()
 class Step:
     """An action with its arguments, and the state that it leads to.
 
-    ``place`` is where a TLA+ action is defined.
+    ``place`` is where a TLA+ action is defined. ``printed`` has the lines that a handler prints.
     """
 
     action: str
@@ -63,6 +63,7 @@ class Step:
     state: State
     place: Span | None = field(default=None, compare=False, repr=False)
     notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
+    printed: tuple[str, ...] = field(default=(), compare=False, repr=False)
 
     def call(self) -> str:
         """Return the action with its arguments: ``promise(a1, Prepare(b0))``, or for node code
@@ -128,6 +129,7 @@ class Behaviour:
             place = step.place
             where = "" if place is None else f"  \\* {shown_path(place.file)}:{place.line}"
             lines.append(f"  {number:>{width}}  {paint('action', step.call())}{where}")
+            lines += [f"{indent}| {line}" for line in step.printed]
             changed = self.notation.differences(before, step.state) or ["(nothing changes)"]
             lines += [indent + _colour_diff_line(line, paint) for line in changed]
             if number == self.loop:
@@ -261,11 +263,17 @@ def behaviour_from_path(system: System, path: Path, loop: int | None = None) -> 
     """Convert a path of opaque states to a printable behaviour."""
     if isinstance(system, SystemWithCustomNotation):
         return _path_to_behaviour_in_custom_notation(system, system, path, loop)
+    printing = system if isinstance(system, SystemWithPrints) else None
     return Behaviour(
         system.show(path.initial),
         tuple(
-            Step(step.action, system.arguments_by_name(step), system.show(step.target))
-            for step in path.steps
+            Step(
+                step.action,
+                system.arguments_by_name(step),
+                system.show(step.target),
+                printed=() if printing is None else tuple(printing.list_prints(source, step)),
+            )
+            for source, step in zip(path.states(), path.steps, strict=False)
         ),
         loop,
     )

@@ -250,7 +250,7 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
         raise RuntimeErrorWithTrace(error.error, behaviour) from error
     if loaded.early is not None and found.stopped in LIMITS and not found.findings:
         with_deep_stack(_add_early_cycles, loaded, loaded.early, found)
-    if found.expanded and not found.halted and found.stopped not in ABORTED:
+    if loaded.has_result_to_validate(found) and not found.halted and found.stopped not in ABORTED:
         _validate(loaded, found)
     return _build_verdict(loaded, found)
 

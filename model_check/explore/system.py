@@ -30,6 +30,7 @@ __all__ = [
     "SystemWithLiveness",
     "SystemWithPredicateLiveness",
     "SystemWithPremises",
+    "SystemWithPrints",
     "SystemWithReachability",
     "SystemWithRefinements",
     "SystemWithStepConstraint",
@@ -191,6 +192,15 @@ class SystemWithRefinements(Protocol):
 
     def abstract_state(self, name: str, state: State) -> Mapping[str, Any]:
         """Return the abstract state to which a refinement maps ``state``, field by field."""
+        ...
+
+
+@runtime_checkable
+class SystemWithPrints(Protocol):
+    """A system whose steps run code that may print."""
+
+    def list_prints(self, source: State, step: Transition) -> Sequence[str]:
+        """Return the lines that a step prints."""
         ...
 
 

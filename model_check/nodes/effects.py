@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import NamedTuple
+from dataclasses import dataclass, field
+from typing import NamedTuple, Protocol
 
 from ...spec.lang.errors import SpecError
 
-__all__ = ["Call", "Effects", "Fields", "Input"]
+__all__ = ["RECOVER", "Call", "Choices", "Surroundings", "Effects", "Fields", "Input"]
 
 Fields = tuple[int, ...]
 """The number of each field's value, ``me`` first. Further numbers may follow."""
@@ -21,6 +22,28 @@ class Input(NamedTuple):
     value: int = -1
 
 
+RECOVER = Input("__init__")
+"""The call of the constructor on the durable fields, with which a restart begins."""
+
+
+@dataclass(frozen=True, slots=True)
+class Choices:
+    """Some random numbers and an order of sets that lead to an outcome. All compare equal."""
+
+    drawn: tuple[int, ...] = field(default=(), compare=False)
+    turn: int = field(default=0, compare=False)
+
+
+class Surroundings(Protocol):
+    """What decides the clock readings and the draws of one call."""
+
+    place: int  # the index of the node
+    may_draw: bool
+
+    def draw_below(self, count: int) -> int: ...
+    def read_clock_ms(self) -> int | None: ...
+
+
 class Effects(NamedTuple):
     """What one call does, with all values as numbers. ``timers`` says of each whether it is set,
     and in a cluster with time, ``delays`` has the delay of each that is."""
@@ -32,6 +55,7 @@ class Effects(NamedTuple):
     error: SpecError | None = None
     reply: int = -1
     delays: frozenset[tuple[int, int]] = frozenset()
+    choices: Choices = Choices()
 
 
 Call = Callable[[], list[Effects]]

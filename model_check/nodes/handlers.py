@@ -10,20 +10,25 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from types import CoroutineType, GeneratorType
 from typing import Any
 
+from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import BallotproofError, SpecError
 from ...spec.lang.mistakes import explained, innermost_span
 from ...spec.lang.mutable_values import current_host
-from ...spec.lang.node import node_types
+from ...spec.lang.node import durable_fields, node_types
+from ...spec.lang.nodes.life_cycle import construct_node, stored_copy
 from ...spec.lang.nodes.roles import takes
 from ...spec.lang.protocol import Disabled
+from ...spec.lang.source import span_of
 from ...spec.lang.values import Sort
+from .declared_types import DeclaredTypes
 from .determinism import DeterminismChecks
-from .effects import Effects, Fields, Input
-from .values import Packed, Values
+from .effects import RECOVER, Choices, Effects, Fields, Input
+from .values import Values
 
-__all__ = ["NO_EFFECT", "Handlers", "LazyNodes", "as_spec_error"]
+__all__ = ["NO_EFFECT", "UNKNOWN", "Handlers", "LazyNodes", "as_spec_error"]
 
 
 def as_spec_error(error: Exception | SystemExit) -> SpecError:
@@ -39,15 +44,16 @@ def as_spec_error(error: Exception | SystemExit) -> SpecError:
 class _LazyField:
     """Copies a field into a node when it is first read, unless it has been assigned."""
 
-    def __init__(self, name: str, slot: int, values: Values, reads: list[int]) -> None:
-        self.name, self.slot, self.values, self.reads = name, slot, values, reads
+    def __init__(
+        self, name: str, slots: Mapping[str, int], values: Values, reads: list[int]
+    ) -> None:
+        self.name, self.slots, self.values, self.reads = name, slots, values, reads
 
     def __get__(self, node: Any, owner: type | None = None) -> Any:
         if node is None:
             return self
-        self.reads.append(self.slot)
-        value = node.__dict__[self.name] = self.values.copy(node._numbers_of_fields[self.slot])
-        return value
+        self.reads += self.values.load_field(node, self.name, node._numbers_of_fields, self.slots)
+        return node.__dict__[self.name]
 
 
 class LazyNodes:
@@ -64,27 +70,35 @@ class LazyNodes:
         self.classes = {values.number(me): x for x in classes for me in node_types(x).id}
         """The class of each node, by the number of its ``me``."""
         self.reads: list[int] = []
-        self._eager = eager
-        self._lazy = {cls: self._make_lazy_class(cls, values) for cls in classes}
+        self._eager, self._values = eager, values
+        self.lazy = {cls: self._make_lazy_class(cls, values) for cls in classes}
 
     def _make_lazy_class(self, cls: type[Any], values: Values) -> Any:
         members = {"__slots__": ("_numbers_of_fields",), "__module__": cls.__module__}
         lazy = type(cls.__name__, (cls,), members)
         for generated in {"__init__", "__repr__", "__eq__", "__hash__"} & vars(lazy).keys():
             delattr(lazy, generated)
-        for name, slot in self.slots[cls].items():
-            setattr(lazy, name, _LazyField(name, slot, values, self.reads))
+        for name in self.slots[cls]:
+            setattr(lazy, name, _LazyField(name, self.slots[cls], values, self.reads))
         return lazy
 
     def make(self, fields: Fields) -> Any:
-        node = object.__new__(self._lazy[cls := self.classes[fields[0]]])
+        node = object.__new__(self.lazy[cls := self.classes[fields[0]]])
         node._numbers_of_fields = fields
         for name in self.slots[cls] if self._eager else ():
             getattr(node, name)
         return node
 
+    def copy(self, fields: Fields) -> Any:
+        """Return a node of the user's own class, with a copy of each field."""
+        node = object.__new__(cls := self.classes[fields[0]])
+        for name in self.slots[cls]:
+            if name not in vars(node):
+                self._values.load_field(node, name, fields, self.slots[cls])
+        return node
+
     def build(self, fields: Fields, decode: Callable[[int], Any]) -> Any:
-        """Return a node of the user's own class."""
+        """Return a node of the user's own class, with each field in some other form."""
         node = object.__new__(cls := self.classes[fields[0]])
         vars(node).update({name: decode(fields[slot]) for name, slot in self.slots[cls].items()})
         return node
@@ -95,15 +109,20 @@ class _RecordingHost:
 
     is_model = True  # loggers are silent
 
-    def __init__(self, values: Values, ids: Mapping[Sort, int], *, has_outputs: bool) -> None:
-        self.values, self.ids, self.has_outputs = values, ids, has_outputs
+    def __init__(self, handlers: Handlers, fields: Fields, drawn: list[int]) -> None:
+        self.handlers, self.fields, self.ids = handlers, fields, handlers.places
+        self.cls = handlers.nodes.classes[fields[0]]
+        self.place = self.ids[handlers.values.packed[fields[0]]]
+        self.node: Any = None
+        self.may_draw = True
+        self.error: SpecError | None = None
+        """The first error of an effect, which counts even if the handler catches it."""
         self.sends: list[tuple[int, int, int]] = []
         self.timers: dict[int, bool] = {}
         self.delays: dict[int, int] = {}
         self.outputs: list[int] = []
-        self.mutable: list[tuple[Any, int]] = []
         self.replied = -1
-        self.drawn: list[int] = []
+        self.drawn = drawn
         self.counts: list[int] = []
 
     def draw_below(self, count: int) -> int:
@@ -113,36 +132,42 @@ class _RecordingHost:
             self.drawn.append(0)
         return self.drawn[len(self.counts) - 1]
 
-    def _number(self, value: Any) -> int:
-        number = self.values.number(value)
-        if type(self.values.packed[number]) is Packed:
-            self.mutable.append((value, number))
-        return number
+    def read_clock_ms(self) -> int | None:
+        return self.handlers.read_clock_ms(self.node, self.fields)
+
+    def _number(self, effect: str, value: Any) -> int:
+        if (declared := self.handlers.declared.get(self.cls)) is None:
+            return self.handlers.values.number(value)
+        try:
+            return declared.number(effect, value)
+        except SpecError as error:
+            self.error = self.error or error
+            raise
 
     def send(self, node: Any, to: Any, message: Any) -> None:
         if not isinstance(to, Sort) or to not in self.ids:
             raise TypeError(f"the recipient {to!r} is not a node")
-        self.sends.append((self.ids[node], self.ids[to], self._number(message)))
+        self.sends.append((self.ids[node], self.ids[to], self._number("send", message)))
 
     def broadcast(self, node: Any, message: Any) -> None:
-        number = self._number(message)
+        number = self._number("send", message)
         self.sends += [(self.ids[node], to, number) for to in range(len(self.ids))]
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
-        self.timers[number := self._number(timer)] = True
+        self.timers[number := self._number("set_timer", timer)] = True
         self.delays[number] = delay_ms
 
     def cancel_timer(self, node: Any, timer: Any) -> None:
-        self.timers[number := self._number(timer)] = False
+        self.timers[number := self._number("set_timer", timer)] = False
         self.delays.pop(number, None)
 
     def reply(self, node: Any, result: Any) -> None:
         if self.replied < 0:  # a later one answers nothing
-            self.replied = self._number(result)
+            self.replied = self._number("reply", result)
 
     def output(self, node: Any, value: Any) -> None:
-        if self.has_outputs:
-            self.outputs.append(self._number(value))
+        if self.cls in self.handlers.with_outputs:
+            self.outputs.append(self._number("output", value))
 
 
 Tree = tuple[int, dict[int, "Tree"]] | list[Effects]
@@ -151,6 +176,10 @@ Tree = tuple[int, dict[int, "Tree"]] | list[Effects]
 
 NO_EFFECT = [Effects()]
 """This very list stands for every call that does nothing, as most do."""
+UNKNOWN: list[Effects] = []
+FIRST_CHOICES = Choices()
+NOT_RUN = (GeneratorType, CoroutineType)
+MOST_OUTCOMES = 4096
 
 
 class Handlers:
@@ -165,13 +194,22 @@ class Handlers:
         *,
         is_timed: bool,
     ) -> None:
-        self._nodes, self._values, self._ids, self._checks = nodes, values, ids, checks
+        self.nodes, self.values, self._ids, self._checks = nodes, values, ids, checks
         self._classes = tuple(nodes.slots)
-        self._is_timed, self._places = is_timed, {me: i for i, me in enumerate(ids)}
-        self._with_outputs = {x for x in nodes.slots if node_types(x).output is not None}
+        self._is_timed, self.places = is_timed, {me: i for i, me in enumerate(ids)}
+        self.with_outputs = {x for x in nodes.slots if node_types(x).output is not None}
         self._roots = {me: [*nodes.slots].index(cls) for me, cls in nodes.classes.items()}
         """Each role has its own tree for an input."""
         self._trees: dict[Input, dict[int, Tree]] = {}
+        self.declared = {
+            x: DeclaredTypes(x, self._classes, values)
+            for x in nodes.slots
+            if not checks.is_translated
+        }
+        self.clock_slot: int | None = None
+        """Where a local state has the time of its machine, if the model keeps that."""
+        self.is_frozen = False
+        """Whether an entry that is not known yet is ``UNKNOWN``, and no handler is called."""
         self.calls = 0
         self.errors: dict[tuple[object, ...], SpecError] = {}
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
@@ -185,20 +223,21 @@ class Handlers:
             while type(tree) is tuple:
                 tree = tree[1][fields[tree[0]]]
         except KeyError:
-            return self._learn(fields, given)
+            return UNKNOWN if self.is_frozen else self._learn(fields, given)
         return tree  # type: ignore[return-value]  # a list, after the loop
 
     def _learn(self, fields: Fields, given: Input) -> list[Effects]:
         self.calls += 1
-        self._nodes.reads.clear()
-        self._checks.node_class = self._nodes.classes[fields[0]]
+        self.nodes.reads.clear()
+        self._checks.node_class = self.nodes.classes[fields[0]]
         found = self._checks.run_handler(partial(self.call, fields, given), given.handler, fields)
         if self.validate is not None:
-            cls = self._nodes.classes[fields[0]]
+            cls = self.nodes.classes[fields[0]]
             found = [Effects(error=e) if (e := self.validate(cls, x)) else x for x in found]
-        found = NO_EFFECT if found == NO_EFFECT else found
+        if found == NO_EFFECT and not any(found[0].choices.drawn):
+            found = NO_EFFECT
         branches, key = self._trees.setdefault(given, {}), self._roots[fields[0]]
-        for slot in dict.fromkeys(self._nodes.reads):
+        for slot in dict.fromkeys(self.nodes.reads):
             tree = branches.setdefault(key, (slot, {}))
             if isinstance(tree, list) or tree[0] != slot:
                 raise self._checks.changing_result_error(given.handler)
@@ -211,17 +250,33 @@ class Handlers:
         """Call a handler, once for each outcome of its random choices."""
         found: list[Effects] = []
         drawn: list[int] = []
-        has_outputs = self._nodes.classes[fields[0]] in self._with_outputs
-        while True:
-            host = _RecordingHost(self._values, self._places, has_outputs=has_outputs)
-            host.drawn = drawn
+        for _ in range(MOST_OUTCOMES):
+            host = _RecordingHost(self, fields, drawn)
             if (effects := self._call_once(fields, given, host)) and effects not in found:
                 found.append(effects)
+            del drawn[len(host.counts) :]
             while drawn and drawn[-1] + 1 == host.counts[len(drawn) - 1]:
                 drawn.pop()
             if not drawn:
                 return found
             drawn[-1] += 1
+        problem = f"has over {MOST_OUTCOMES:,} random outcomes in one call of {given.handler}()"
+        return [Effects(error=self._checks.error(problem, "draw from fewer options", None))]
+
+    def list_prints(self, fields: Fields, given: Input, choices: Choices) -> list[str]:
+        """Return the lines that a call prints."""
+        self._checks.orders.turn = choices.turn
+        self._call_once(fields, given, _RecordingHost(self, fields, [*choices.drawn]))
+        self._checks.orders.turn = 0
+        return self._checks.list_prints()
+
+    def read_clock_ms(self, node: Any, fields: Fields) -> int | None:
+        """Return the time of a node's machine; in a model without time, its field ``now``."""
+        if self.clock_slot is not None:
+            self.nodes.reads.append(self.clock_slot)
+            return int(self.values.packed[fields[self.clock_slot]])
+        has_clock = "now" in self.nodes.slots[self.nodes.classes[fields[0]]]
+        return node.now if has_clock and not self._is_timed and type(node.now) is int else None
 
     def _first_like(self, error: Exception | SystemExit) -> SpecError:
         """Return the diagnostic of the first exception of this type from the same line. Most are
@@ -235,42 +290,68 @@ class Handlers:
             self.errors[key] = as_spec_error(error)
         return self.errors[key]
 
-    def _call_once(self, fields: Fields, given: Input, host: _RecordingHost) -> Effects | None:
-        """Return None if a ``require`` fails."""
-        values, node = self._values, self._nodes.make(fields)
-        handler, sender, value = given
-        arguments = [] if value < 0 else [values.copy(value)]
-        cls = self._nodes.classes[fields[0]]
-        if sender >= 0:
-            arguments.insert(0, self._ids[sender])
-        if not takes(cls, self._classes, handler, *arguments):
-            return None
+    def _recover(self, host: _RecordingHost) -> None:
+        values, fields, slots = self.values, host.fields, self.nodes.slots[host.cls]
+        host.node, host.may_draw = object.__new__(host.cls), False
+        stored = {
+            name: stored_copy(values.unpack(values.packed[fields[slots[name]]], host.node), kind)
+            for name, kind in durable_fields(host.cls).items()
+        }
+        self.nodes.reads += (0, *(slots[x] for x in stored))
+        construct_node(host.node, values.copy(fields[0]), stored)
+
+    def _run(self, host: _RecordingHost, handler: str, arguments: list[Any]) -> bool:
+        """Return whether a handler takes its input. **Errors** SpecError."""
         token = current_host.set(host)
         try:
-            getattr(node, handler)(*arguments)
+            if handler == RECOVER.handler:
+                self._recover(host)
+            elif isinstance(result := getattr(host.node, handler)(*arguments), NOT_RUN):
+                result.close()
+                at = span_of(getattr(host.cls, handler))
+                raise Diagnostic.ASYNC_OR_GENERATOR.error(at, name=handler)
+            if host.error is not None:
+                raise host.error
         except Disabled:
-            return None
+            return False
         except (Exception, SystemExit) as error:
-            return Effects(error=self._first_like(error))
+            raise self._first_like(error).with_traceback(None) from None
         finally:
             current_host.reset(token)
-        reads, writes = self._nodes.reads, []
+        return True
+
+    def _call_once(self, fields: Fields, given: Input, host: _RecordingHost) -> Effects | None:
+        """Return None if a ``require`` fails."""
+        checks, host.node = self._checks, self.nodes.make(fields)
+        handler, sender, value = given
+        arguments = [] if value < 0 else [self.values.copy(value)]
+        if sender >= 0:
+            arguments.insert(0, self._ids[sender])
+        if not takes(host.cls, self._classes, handler, *arguments):
+            return None
         try:
-            numbers = self._checks.number_fields(vars(node), handler)
+            try:
+                if not checks.invoke(host, self._run, host, handler, arguments):
+                    return None
+            finally:
+                checks.check_outside_state(handler, is_quick=True)
+            numbers = checks.number_fields(host.node, handler)
         except SpecError as error:
-            return Effects(error=error)
+            return Effects(error=error.with_traceback(None))
+        reads, slots, writes = self.nodes.reads, self.nodes.slots[host.cls], []
         for name, number in numbers.items():
-            if (slot := self._nodes.slots[cls].get(name)) is None:
-                return Effects(error=self._checks.undeclared_field_error(handler, name))
+            if (slot := slots.get(name)) is None:
+                return Effects(error=checks.undeclared_field_error(handler, name))
             if number != fields[slot] or slot not in reads:
                 writes.append((slot, number))
-        if any(values.number(x) != number for x, number in host.mutable):
-            return Effects(error=self._checks.changed_message_error(handler))
+        turn = checks.orders.turn
         return Effects(
             tuple(sorted(writes)),
             frozenset(host.timers.items()),
             frozenset(host.outputs),
             frozenset(host.sends),
-            reply=host.replied,
-            delays=frozenset(host.delays.items() if self._is_timed else ()),
+            None,
+            host.replied,
+            frozenset(host.delays.items() if self._is_timed else ()),
+            Choices(tuple(host.drawn), turn) if host.drawn or turn else FIRST_CHOICES,
         )

@@ -7,23 +7,22 @@ above that.
 """
 
 from __future__ import annotations
-import __future__
 
 import ast
 import itertools
 import math
 from collections import Counter
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
 from functools import cache
-from types import CodeType, FunctionType
+from types import FunctionType
 from typing import Any
 
-from ...spec.lang.bytecode import compiled_functions
-from ...spec.lang.errors import SpecError
-from ...spec.lang.source import module_text
+from ...spec.lang.errors import Span
+from ...spec.lang.model import is_class
+from ...spec.lang.nodes.shapes import rank
+from ...spec.lang.values import Sort, TotalOrder
 
-__all__ = ["Orders"]
+__all__ = ["ORDERS", "AskForOrder", "Orders", "ask_for_order_at"]
 
 EXHAUSTIVE = 4
 ORDERS = "__iteration_orders__"
@@ -31,7 +30,8 @@ ITERATING = frozenset({
     "list", "tuple", "iter", "enumerate", "zip", "map", "filter", "reversed", "deque", "join",
     "extend", "extendleft", "fromkeys", "reduce", "nlargest", "nsmallest", "chain", "islice",
     "accumulate", "combinations", "permutations", "product", "pairwise", "groupby", "takewhile",
-    "dropwhile", "zip_longest", "cycle", "batched", "starmap", "compress",
+    "dropwhile", "zip_longest", "cycle", "batched", "starmap", "compress", "Counter", "dict",
+    "OrderedDict", "from_iterable", "mode", "multimode",
 })  # fmt: skip
 """The functions and methods of the standard library whose results depend on an argument's order."""
 CHOOSING = frozenset({"min", "max", "sorted", "sum"})
@@ -43,12 +43,11 @@ DICTS: tuple[type, ...] = (dict, type(EMPTY.keys()), type(EMPTY.values()), type(
 
 class Orders:
     """The order of the current run. ``largest`` is the size of the largest collection that it has
-    iterated over, and ``met_dict`` whether one was a dict."""
+    iterated over. Only in the language do dicts have no order."""
 
     def __init__(self, *, permutes_dicts: bool) -> None:
         self._unordered: Any = (set, frozenset, *(DICTS if permutes_dicts else ()))
         self.turn = self.largest = 0
-        self.met_dict = False
 
     def further_turns(self) -> Iterator[int]:
         """After a first run, set each other order that can make a difference."""
@@ -63,16 +62,18 @@ class Orders:
         """Return the elements of a set or dict in the current order, and other values unchanged."""
         if not isinstance(collection, self._unordered) or len(collection) < 2:
             return collection
-        if type(collection).__name__.startswith(("OrderedDict", "odict")):
-            return collection
-        items, size = list(collection), len(collection)
+        items, size = sorted(collection, key=rank), len(collection)
         self.largest = max(self.largest, size)
-        self.met_dict |= isinstance(collection, DICTS)
         if size <= EXHAUSTIVE:
             return [items[i] for i in _permutations(size)[self.turn % math.factorial(size)]]
         first, backwards = divmod(self.turn, 2)
         items = items[first % size :] + items[: first % size]
         return items[::-1] if backwards else items
+
+    def elements(self, collection: Any) -> Any:
+        """Like :meth:`items`, where the language leaves the order of a sort open too."""
+        is_sort = is_class(collection, Sort) and not is_class(collection, TotalOrder)
+        return self.items(frozenset(collection) if is_sort else collection)
 
     def loop(self, collection: Any) -> Any:
         """Like :meth:`items`, for a loop that must not change the size of its collection."""
@@ -89,7 +90,7 @@ class Orders:
         """Return a function that gets its arguments in the current order, unless it is the user's
         own function of that name."""
         if isinstance(getattr(function, "__func__", function), FunctionType):
-            if function.__module__ != "heapq":
+            if function.__module__ not in ("heapq", "statistics"):
                 return function
         return lambda *given, **named: function(*map(self.items, given), **named)
 
@@ -102,20 +103,6 @@ class Orders:
             collection.remove(items[-1])
             return items[-1]
         return items[-1], collection.pop(items[-1])
-
-    @contextmanager
-    def controlling(self, functions: Iterable[FunctionType]) -> Iterator[None]:
-        """Let these functions use the current order inside the block."""
-        replaced: list[tuple[FunctionType, CodeType]] = []
-        try:
-            for function in functions:
-                if (code := _recompile(function)) is not None:
-                    replaced.append((function, function.__code__))
-                    function.__globals__[ORDERS], function.__code__ = self, code
-            yield
-        finally:
-            for function, code in replaced:
-                function.__code__ = code
 
 
 def _count_orders(size: int) -> int:
@@ -134,29 +121,23 @@ def _while_size_is_constant(items: list[Any], collection: Any) -> Iterator[Any]:
             raise RuntimeError(f"{type(collection).__name__} changed size during iteration")
 
 
-def _recompile(function: FunctionType) -> CodeType | None:
-    try:
-        text = module_text(function)
-    except SpecError:  # typed in, and not read from a file
-        return None
-    old = function.__code__
-    flags = old.co_flags & __future__.annotations.compiler_flag
-    new = _compile_file(old.co_filename, text, flags).get((old.co_name, old.co_firstlineno))
-    return new if new is not None and new.co_freevars == old.co_freevars else None
-
-
-@cache
-def _compile_file(file: str, text: str, flags: int) -> dict[tuple[str, int], CodeType]:
-    return compiled_functions(_AskForOrder().visit(ast.parse(text)), file, flags)
-
-
 def _ask(method: str, collection: ast.expr, *more: ast.expr) -> ast.expr:
     function = ast.Attribute(ast.Name(ORDERS, ast.Load()), method, ast.Load())
     call = ast.copy_location(ast.Call(function, [collection, *more], []), collection)
     return ast.fix_missing_locations(call)
 
 
-class _AskForOrder(ast.NodeTransformer):
+def ask_for_order_at(places: Sequence[Span], tree: ast.Module) -> None:
+    """Rewrite only the loops and comprehensions in the lines of some places."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.For | ast.comprehension):
+            if any(x.line <= node.iter.lineno <= x.end_line for x in places):
+                node.iter = _ask("elements", node.iter)
+
+
+class AskForOrder(ast.NodeTransformer):
+    """Rewrites each place that may iterate over a collection."""
+
     def visit_For(self, node: ast.For) -> ast.AST:
         self.generic_visit(node)
         node.iter = _ask("loop", node.iter)

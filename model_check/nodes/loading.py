@@ -4,25 +4,24 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from ...spec.lang.callees import names_in
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import parameter_names
 from ...spec.lang.instrumentation import instrument_class
 from ...spec.lang.model import Model
 from ...spec.lang.mutable_values import freeze_value
 from ...spec.lang.node import node_types
-from ...spec.lang.nodes.description import description_of, roles_of
+from ...spec.lang.nodes.description import description_of, is_in_cluster_model, roles_of
 from ...spec.lang.none_check import make_none_check
 from ...spec.lang.protocol import methods_of, persistence
 from ...spec.lang.source import class_span, written_hints_of
 from ...spec.lang.stored_types import stored_type
 from ...spec.lang.values import Sort, Universe
-from .determinism import DeterminismChecks, PythonChecks, find_functions
+from .determinism import DeterminismChecks, OrderChecks
 from .effects import Effects
 from .local_graph import LocalGraph, Permutation
 from .predicates import Requests
@@ -34,6 +33,8 @@ if TYPE_CHECKING:
 
 __all__ = ["list_permutations", "tabulate", "why_not_tabulated"]
 
+WHOLE_OBJECT = ("vars", "__dict__", "__getstate__", "pickle", "delattr", "deepcopy")
+"""Code with these names may read all fields of a node at once."""
 MOST_PERMUTATIONS = 48
 """Each state is compared with all its images, so a larger group is replaced by a subgroup."""
 
@@ -93,27 +94,29 @@ def tabulate(
     universe: Universe,
     *,
     is_translated: bool,
-    ordered_dicts: bool = False,
+    order_dependent: Sequence[Span] = (),
     permutations: list[Permutation] | None = None,
 ) -> TabulatedSystem:
     """Return a cluster as a system on tables. Use it inside the universe and its ``graph.checks``.
 
     Code that ``is_translated`` has the meaning that the other engines give it, and is known to be
-    deterministic. **Errors** SpecError, NotLocal.
+    deterministic but for errors at the ``order_dependent`` places. **Errors** SpecError, NotLocal.
     """
     cluster: Any = model.protocol
-    values = Values(ordered_dicts=ordered_dicts)
+    checks: DeterminismChecks
     if is_translated:
         instrument_class(cluster)
-        checks, eager = DeterminismChecks(roles_of(cluster)[0], values), False
+        checks, eager = DeterminismChecks(roles_of(cluster)[0], Values()), False
+        if places := [x for x in order_dependent if not is_in_cluster_model(x)]:
+            checks = OrderChecks(cluster, Values(), places)
     else:
-        checks = PythonChecks(cluster, values)
-        names = {
-            x for f in find_functions(*roles_of(cluster), cluster) for x in names_in(f.__code__)
-        }
-        eager = not names.isdisjoint({"vars", "__dict__", "__getstate__", "pickle", "delattr"})
-    with universe:
-        graph = LocalGraph(cluster, values, checks, eager=eager, permutations=permutations or [{}])
+        from .any_python import PythonChecks  # noqa: PLC0415  # only for such code
+
+        checks = python = PythonChecks(cluster, universe.constants)
+        eager = not python.shared.names.isdisjoint(WHOLE_OBJECT)
+    with universe, checks.applying():
+        turns = permutations or [{}]
+        graph = LocalGraph(cluster, checks.values, checks, eager=eager, permutations=turns)
     if "request" in graph.description.actions:
         graph.requests = Requests(graph)
     if is_translated:

@@ -8,19 +8,21 @@ step by step, and ``tests/model_check/nodes`` compares the two.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from operator import itemgetter
 from typing import Any, NamedTuple
 
 from ...spec.lang.errors import SpecError, Unsupported
-from ...spec.lang.node import durable_fields, hosted_by, node_types, overrides
+from ...spec.lang.node import hosted_by, node_types, overrides
 from ...spec.lang.nodes.description import description_of
+from ...spec.lang.nodes.life_cycle import construct_node
 from ...spec.lang.nodes.roles import Timing, node_fields, split_nodes
 from ...spec.lang.protocol import field_names
 from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
-from .effects import Effects, Input
-from .handlers import NO_EFFECT, Handlers, LazyNodes, as_spec_error
+from .effects import RECOVER, Effects, Input
+from .handlers import NO_EFFECT, UNKNOWN, Handlers, LazyNodes, as_spec_error
 from .history import HISTORY_FIELDS, History, is_in_order
 from .ticks import RUNNING, Countdowns, Stage, may_enter
 from .values import Values
@@ -66,13 +68,29 @@ class Label(NamedTuple):
     argument: int = -1
 
 
+class _Beginning:
+    """The surroundings of the constructors of the initial state, of which there is only one."""
+
+    may_draw = False
+    place = 0
+
+    def __init__(self, clock_ms: int | None) -> None:
+        self._clock_ms = clock_ms
+
+    def draw_below(self, count: int) -> int:
+        return 0
+
+    def read_clock_ms(self) -> int | None:
+        return self._clock_ms
+
+
 class LocalGraph:
     """The local states that are known so far. Use it inside the model's universe.
 
     ``states[i]`` has the number of a value for each field of the node, and for the slots
     ``timers``, ``outputs``, ``sent``, ``started``, ``crashes``, ``error``, ``history``, ``waits``,
-    ``deadlines``, ``time_ms`` and ``stage``. A step whose handler raises an exception leads to a
-    state with an error.
+    ``deadlines``, ``time_ms``, ``stage`` and ``machine_ms``. A step whose handler raises an
+    exception leads to a state with an error.
 
     **Errors** NotLocal, SpecError.
     """
@@ -98,6 +116,12 @@ class LocalGraph:
         self.timers, self.outputs, self.sent = range(count, count + 3)
         self.started, self.crashes, self.error, self.history = range(count + 3, count + 7)
         self.waits, self.deadlines, self.time_ms, self.stage = range(count + 7, count + 11)
+        self.machine_ms = count + 11
+        """What ``time.time`` reads. Unlike ``now``, it goes on through a restart."""
+        if description.clocks and self.timing and checks.reads_clock:
+            self.handlers.clock_slot = self.machine_ms
+        for lazy in self.nodes.lazy.values():
+            checks.watch_class(lazy)
         self.observed: tuple[type, ...] = ()
         """The classes of the messages that the slot ``sent`` remembers, each with its recipient."""
         self._observed_sends: dict[frozenset[tuple[int, int, int]], frozenset[Any]] = {}
@@ -127,7 +151,7 @@ class LocalGraph:
         self._value_images: dict[int, tuple[int, ...]] = {}
         self._images: dict[int, tuple[int, ...]] = {}
         self._none, self._true = values.number(None), values.number(True)
-        self._empty = values.number(frozenset())
+        self._empty = values.number_of_packed(frozenset())
         self._receives = "receive" in description.actions
         self._has_start = description.has_start
         self.stays_down = description.has_deadlines
@@ -135,28 +159,42 @@ class LocalGraph:
         self.ticks_ms: list[int] = []
         if "tick" in description.actions:
             self.ticks_ms = sorted(x for x in cluster.ticks_ms if x > 0)
-        self._defaults = [self._list_defaults(me) for me in self.ids]
+        self._outcomes: list[tuple[Effects, Edge]] | None = None
         self.initial = self._find_initial_states()
 
     # ---------------------------------------------------------------------------- local states
     def _number_fields(self, node: Any) -> list[int]:
-        fields = {name: getattr(node, name) for name in self.nodes.slots[type(node)]}
-        numbers = self.checks.number_fields(fields, "init")
+        self.checks.node_class, slots = type(node), self.nodes.slots[type(node)]
+        numbers = self.checks.number_fields(node, RECOVER.handler)
+        for name in sorted(numbers.keys() - slots.keys()):
+            raise self.checks.undeclared_field_error(RECOVER.handler, name)
         return [numbers.get(name, self._none) for name in self.nodes.names]
 
-    def _list_defaults(self, me: Sort) -> list[tuple[int, int]]:
-        """Return what a restart writes to the fields of a node."""
-        cls = self.nodes.classes[self.values.number(me)]
-        kept, fields = ("me", *durable_fields(cls)), self._number_fields(cls(me))
-        return [(slot, x) for slot, x in enumerate(fields) if self.nodes.names[slot] not in kept]
-
-    def _find_initial_states(self) -> list[int]:
+    def make_initial_cluster(self) -> Any:
+        """Return an instance of the cluster after ``init``, with new nodes."""
         whole = object.__new__(self.cluster)
+        has_clock = "now" in self.nodes.names
+
+        def create_nodes() -> None:
+            nodes = {}
+            for place, me in enumerate(self.ids):
+                around.place = place
+                empty = object.__new__(self.nodes.classes[self.values.number(me)])
+                nodes[me] = construct_node(empty, me, {})
+            vars(whole).update(split_nodes(self.classes, nodes))
+
+        around = _Beginning(0 if has_clock else None)
+        vars(whole)["_create_nodes"] = create_nodes
         try:
             with hosted_by(whole):
-                whole.init()
+                self.checks.invoke(around, whole.init)
         except Exception as error:
             raise as_spec_error(error) from error
+        return whole
+
+    def _find_initial_states(self) -> list[int]:
+        whole = self.make_initial_cluster()
+        self.checks.check_outside_state()
         if any(getattr(whole, name, ()) for name in ("sent", "timers", "outputs")):
             raise NotLocal("init() sends a message, sets a timer or gives an output")
         number = self.values.number
@@ -174,6 +212,7 @@ class LocalGraph:
                     self._empty,
                     number(0),
                     self._running,
+                    number(0),
                 ),
                 node,
             )
@@ -216,8 +255,9 @@ class LocalGraph:
         if name == "started":
             return Map({me: copy(number) for me, number in parts})
         pairs = [(me, copy(x)) for me, number in parts for x in self.members(number)]
-        is_pair = name in ("timers", "outputs")
-        return _ListedSet(pairs if is_pair else [(me, *x) for me, x in pairs])
+        if name in ("waits", "deadlines"):
+            return _ListedSet([(me, self.values.unpack(x), ms) for me, (x, ms) in pairs])
+        return _ListedSet([(me, *x) for me, x in pairs] if name == "sent" else pairs)
 
     def slot_of(self, name: str) -> int:
         slot: int = getattr(self, "history" if name in HISTORY_FIELDS else name)
@@ -240,7 +280,7 @@ class LocalGraph:
         """Return an instance of the cluster with copies of some local states, and of some messages
         or else the observed ones."""
         copy, ids = self.values.copy, self.ids
-        nodes = {ids[self.node_of[x]]: self.nodes.build(self.states[x], copy) for x in locals_}
+        nodes = {ids[self.node_of[x]]: self.nodes.copy(self.states[x]) for x in locals_}
         messages = (self.messages[x] for x in sorted(sent or ()))
         fields = {name: self.whole_field(name, locals_) for name in LOCAL_FIELDS} | {
             **split_nodes(self.classes, nodes),
@@ -336,8 +376,8 @@ class LocalGraph:
         return self._restart(local)
 
     def _restart(self, local: int) -> list[Edge]:
-        state, node = self.states[local], self.node_of[local]
-        lost = [*self._defaults[node], (self.timers, self._empty)]
+        state = self.states[local]
+        lost = [(self.timers, self._empty)]
         lost += (self.waits, self._empty), (self.deadlines, self._empty)
         displaced = self._history_of(local)._replace(pending=None)
         lost.append((self.history, self.values.number_of_packed(displaced)))
@@ -347,10 +387,62 @@ class LocalGraph:
             lost.append((self.crashes, self.values.number(crashes + 1)))
         if self.stays_down:
             lost.append((self.started, self.values.number(False)))
-        state = self._replaced(state, lost)
-        if self._has_start and not self.stays_down:
-            return self._run(local, state, START)
-        return [(self._number(state, node), 0)]
+        state, edges = self._replaced(state, lost), list[Edge]()
+        for recovery in self.handlers.effects(state, RECOVER):
+            if self._has_start and not self.stays_down and recovery.error is None:
+                edges += self._run(local, self._apply(state, recovery), START)
+            else:
+                edges += self._edges(local, state, [recovery])
+            if self.handlers.is_frozen:  # a live node is constructed under the first order of sets
+                break
+        return edges
+
+    def input_of(self, label: Label) -> Input | None:
+        """Return the call of a handler in a step, if it has one."""
+        match label.action:
+            case "receive":
+                return self._inputs[label.argument]
+            case "timeout" | "request":
+                return Input(f"on_{label.action}", value=label.argument)
+            case "restart" if self._has_start and not self.stays_down:
+                return START
+            case _:
+                return START if label.action == "start" else None
+
+    def outcomes(self, local: int, label: Label) -> list[tuple[Effects, Edge]]:
+        """Return the steps of a node on a message or stimulus, each with its handler's effects."""
+        found = self._outcomes = list[tuple[Effects, Edge]]()
+        try:
+            if label.action == "receive":
+                self.receive(local, label.argument)
+            else:
+                self.stimulate(local, label)
+        finally:
+            self._outcomes = None
+        return found
+
+    def rejects(self, local: int, label: Label) -> bool:
+        """Whether a ``require`` is known to fail on a message, timer or request."""
+        if (given := self.input_of(label)) is None or given is START:
+            return False
+        found = self.handlers.effects(self.states[local], given)
+        return not found and found is not UNKNOWN
+
+    def list_prints(self, local: int, label: Label, effects: Effects) -> list[str]:
+        """Return the lines that the handler of a step prints."""
+        state, given = self.states[local], self.input_of(label)
+        if label.action == "restart":
+            state = self._apply(state, self.handlers.effects(state, RECOVER)[0])
+        return [] if given is None else self.handlers.list_prints(state, given, effects.choices)
+
+    @contextmanager
+    def frozen(self) -> Iterator[None]:
+        """Inside the block, only the steps whose effects are known exist."""
+        enabled, self.handlers.is_frozen = set(self.enabled), True
+        try:
+            yield
+        finally:
+            self.enabled, self.handlers.is_frozen = enabled, False
 
     def _with_event(
         self, state: tuple[int, ...], event: Callable[..., Iterator[History]], value: int
@@ -382,7 +474,7 @@ class LocalGraph:
     def _edges(self, local: int, state: tuple[int, ...], outcomes: list[Effects]) -> list[Edge]:
         edges = []
         for effects in outcomes:
-            writes, timers, outputs, sends, error, reply, _ = effects
+            writes, timers, outputs, sends, error, reply, _, _ = effects
             after = state
             if writes or timers or outputs or error:
                 after = self._apply(state, effects)
@@ -396,6 +488,8 @@ class LocalGraph:
                 if (target := self._numbers.get(each)) is None:
                     target = self._number(each, self.node_of[local])
                 edges.append((target, batch))
+                if self._outcomes is not None:
+                    self._outcomes.append((effects, edges[-1]))
         return edges
 
     def _apply(self, state: tuple[int, ...], effects: Effects) -> tuple[int, ...]:
@@ -497,6 +591,10 @@ class LocalGraph:
             if clock is not None:
                 now = values.packed[state[clock]] + own * (state[self.started] == self._true)
                 changed[clock] = values.number(now)
+            if self.handlers.clock_slot is not None:
+                changed[self.machine_ms] = values.number(
+                    values.packed[state[self.machine_ms]] + own
+                )
             changed[self.stage] = values.number_of_packed(Stage(1, ms))
             found[own > ms] = self._number(tuple(changed), self.node_of[local])
         return found

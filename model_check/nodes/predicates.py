@@ -18,7 +18,9 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.mistakes import innermost_span
 from ...spec.lang.nodes.roles import split_nodes
 from ...spec.lang.protocol import Disabled, field_names, methods_of
+from ...spec.lang.source import span_of
 from ...spec.lang.values import Map
+from .declared_types import find_type_error
 from .handlers import as_spec_error
 from .local_graph import LOCAL_FIELDS, LocalGraph, NotLocal
 from .observed_messages import find_observed_classes
@@ -84,7 +86,7 @@ class _Reader:
         """The front end has shown that no property changes a node, so its copies can be kept."""
         if (node := self._copies.get(local)) is None:
             node = self.graph.nodes.make(self.graph.states[local])
-            if self.graph.checks.are_properties_pure:
+            if self.graph.checks.is_translated:
                 self._copies[local] = node
         return node
 
@@ -112,6 +114,9 @@ class _Reader:
 
     def call_on(self, method: Callable[..., Any], whole: Any, *arguments: Any) -> Any:
         """Call a method on an instance of the cluster. **Errors** SpecError."""
+        return self.graph.checks.invoke(None, self._call_explaining, method, whole, arguments)
+
+    def _call_explaining(self, method: Any, whole: Any, arguments: Sequence[Any]) -> Any:
         try:
             return method(whole, *arguments)
         except Disabled as error:
@@ -195,6 +200,14 @@ class Requests(_Reader):
         if (found := self._results.get(self.view(local))) is None:
             graph, me = self.graph, self.graph.ids[self.graph.node_of[local]]
             listed = self._tracking(lambda: list(self.call(self.methods[0], [local], me)))
+            if not graph.checks.is_translated:
+                self._require_declared_type(listed)
             packed = sorted(set(map(graph.values.pack, listed)), key=graph.order_of)
             found = self._results[self.view(local)] = [*map(graph.values.number_of_packed, packed)]
         return list(found)
+
+    def _require_declared_type(self, requests: Sequence[Any]) -> None:
+        for request in requests:
+            if error := find_type_error(request, self.graph.description.types.request):
+                error.span = span_of(self.methods[0])
+                raise error

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-import copy
-from collections.abc import Sequence
-from typing import Any
+from contextlib import suppress
+from typing import Any, cast
 
 from ...spec.lang.errors import InternalError
 from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.mutable_values import freeze_field
-from ...spec.lang.node import hosted_by, overrides, recovered
-from ...spec.lang.nodes.roles import has_clock
+from ...spec.lang.protocol import Disabled
 from ...spec.lang.values import Set
 from ..explore.search import Path
 from ..explore.system import Transition
-from .handlers import as_spec_error
-from .system import TabulatedSystem
+from .effects import Choices
+from .live_nodes import LiveNode
+from .system import HANDLED, ClusterState, TabulatedSystem
 
 __all__ = ["replay_in_cluster_model", "replay_on_live_nodes", "take_snapshot"]
-
-HANDLERS = {"receive": "on_message", "timeout": "on_timeout", "request": "on_request"}
 
 
 def take_snapshot(execution: Execution, whole: Any) -> Snapshot:
@@ -49,31 +46,6 @@ def replay_in_cluster_model(system: TabulatedSystem, execution: Execution, path:
     return replayed
 
 
-class _CopyingHost:
-    def __init__(self, ids: Sequence[Any]) -> None:
-        self.ids = ids
-        self.sent: list[tuple[Any, Any, Any]] = []
-
-    def send(self, node: Any, to: Any, message: Any) -> None:
-        self.sent.append((node, to, copy.deepcopy(message)))
-
-    def broadcast(self, node: Any, message: Any) -> None:
-        for to in self.ids:
-            self.send(node, to, message)
-
-    def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
-        pass
-
-    def cancel_timer(self, node: Any, timer: Any) -> None:
-        pass
-
-    def reply(self, node: Any, result: Any) -> None:
-        pass
-
-    def output(self, node: Any, value: Any) -> None:
-        pass
-
-
 def replay_on_live_nodes(
     system: TabulatedSystem, path: Path, last: Transition | None = None
 ) -> None:
@@ -81,32 +53,17 @@ def replay_on_live_nodes(
 
     **Errors** SpecError if a handler raises an exception, or the nodes depart from the tables.
     """
-    graph, number = system.graph, system.graph.values.number
-    nodes, host = dict(system.whole(path.initial).nodes.items()), _CopyingHost(graph.ids)
-    for step in (*path.steps, *filter(None, [last])):
-        action, (me, *given), target = step
-        if action == "tick":
-            for me, node in system.whole(target).nodes.items():
-                if has_clock(type(node)):
-                    nodes[me].now = node.now
-            continue
-        arguments = [graph.values.copy(x) if type(x) is int else x for x in given]
-        sent = ((a, b, number(x)) for a, b, x in host.sent)
-        is_possible = action != "receive" or (given[0], me, given[1]) in sent
-        if action == "restart":
-            nodes[me] = recovered(nodes[me])
-        is_down = action == "restart" and graph.stays_down
-        handler = HANDLERS.get(action, "on_start")
-        try:
-            with hosted_by(host):
-                if overrides(type(nodes[me]), handler) and not is_down:
-                    getattr(nodes[me], handler)(*arguments)
-        except (Exception, SystemExit) as error:
-            raise as_spec_error(error) from error
-        if step is last:
-            return
-        expected = graph.states[target.locals[graph.ids.index(me)]]  # type: ignore[attr-defined]  # a ClusterState
-        slots = graph.nodes.slots[type(nodes[me])].items()
-        if not is_possible or any(number(getattr(nodes[me], x)) != expected[i] for x, i in slots):
-            if not graph.values.ordered_dicts or not is_possible:  # a set may have filled a dict
-                raise graph.checks.changing_result_error(handler)
+    graph = system.graph
+    nodes = [LiveNode(graph, place) for place in range(len(graph.ids))]
+    for source, step in zip(path.states(), path.steps, strict=False):
+        targets = cast("ClusterState", step.target).locals
+        if step.action == "tick":
+            for live, target in zip(nodes, targets, strict=True):
+                live.pass_time(target)
+        elif step.action in HANDLED:
+            node, label = system.label_of(step)
+            nodes[node].take(label, system.effects_of(source, step), targets[node])
+    if last is not None:
+        node, label = system.label_of(last)
+        with suppress(Disabled):
+            nodes[node].run(label, Choices())

@@ -12,12 +12,14 @@ from ...spec.lang.protocol import field_names, methods_of
 from ...spec.lang.source import hints_of
 from ...spec.lang.values import Set, Universe
 from ..explore.system import GuardStatistics, LivenessInstance, State, TemporalOperator, Transition
+from .effects import Effects
 from .history import HISTORY_FIELDS
-from .local_graph import BARRIER, Edge, Label, LocalGraph, NotLocal
+from .local_graph import BARRIER, Edge, Label, LocalGraph, Message, NotLocal
 from .predicates import Constraint, Predicate
 
 __all__ = ["ClusterState", "Move", "TabulatedSystem"]
 
+HANDLED = ("start", "restart", "receive", "timeout", "request")
 PARAMETERS = {
     "receive": ("node", "sender", "message"),
     "timeout": ("node", "timer"),
@@ -128,10 +130,39 @@ class TabulatedSystem:
                         if graph.errors and (error := graph.error_of(edge[0])) is not None:
                             raise error
                         found.append(self.transition(Move(node, label), target))
-        for ms in graph.ticks_ms:
-            outcomes = (graph.advance(x, ms).values() for x in now.locals)
-            found += (self._tick(now, ms, x) for x in itertools.product(*outcomes))
-        return found
+        return [*found, *self.list_ticks(now)]
+
+    def list_ticks(self, state: ClusterState) -> Iterator[Transition]:
+        for ms in self.graph.ticks_ms:
+            outcomes = (self.graph.advance(x, ms).values() for x in state.locals)
+            yield from (self._tick(state, ms, x) for x in itertools.product(*outcomes))
+
+    def label_of(self, step: Transition) -> tuple[int, Label]:
+        """Return the node and the label of any step but a tick."""
+        graph, (me, *given) = self.graph, step.arguments
+        node = graph.ids.index(me)
+        if step.action == "receive":
+            given = [graph.messages.index(Message(graph.ids.index(given[0]), node, given[1]))]
+        return node, Label(step.action, *given)
+
+    def effects_of(self, source: State, step: Transition) -> Effects:
+        """Return what the handler does in any step but a tick."""
+        (node, label), before = self.label_of(step), cast("ClusterState", source)
+        after = cast("ClusterState", step.target)
+        outcomes = self.graph.outcomes(before.locals[node], label)
+        alike = [(x, edge) for x, edge in outcomes if edge[0] == after.locals[node]]
+        return next(
+            (x for x, edge in alike if self.after(before, node, edge) == after), alike[0][0]
+        )
+
+    def list_prints(self, source: State, step: Transition) -> Sequence[str]:
+        graph = self.graph
+        if graph.checks.is_translated or step.action not in HANDLED:
+            return ()
+        node, label = self.label_of(step)
+        local = cast("ClusterState", source).locals[node]
+        with self.universe, graph.checks.applying():
+            return graph.list_prints(local, label, self.effects_of(source, step))
 
     def _tick(self, state: ClusterState, ms: int, advanced: Sequence[int]) -> Transition:
         """Return the step of the cluster in which each node has advanced to a local state."""
@@ -177,7 +208,10 @@ class TabulatedSystem:
         return all(self._call(predicate, method, now) for method in predicate.methods)
 
     def _call(self, reader: Predicate, method: Any, state: State, *arguments: Any) -> Any:
-        return reader.call_on(method, self.whole(state), *arguments)
+        def call() -> Any:
+            return reader.call_on(method, self.whole(state), *arguments)
+
+        return self.graph.checks.run_predicate(call, method)
 
     def whole(self, state: State) -> Any:
         """Return a state as an instance of the cluster, with real nodes."""
@@ -185,6 +219,9 @@ class TabulatedSystem:
 
     def is_within_constraints(self, state: State) -> bool:
         return self._holds(self._constraint, state)
+
+    def satisfies(self, state: State, constraint: str) -> bool:
+        return bool(self._call(self._constraint, getattr(self.graph.cluster, constraint), state))
 
     def is_terminal(self, state: State) -> bool:
         return any(self._holds(self.predicates[x], state) for x in self._terminals)

@@ -8,13 +8,10 @@ from typing import Any, cast
 
 from ..explore.environment import TracedStep, hashable
 from ..explore.system import State
-from .effects import Input
 from .local_graph import Edge, Label
 from .system import ClusterState, Move, TabulatedSystem
 
 __all__ = ["TabulatedTraffic"]
-
-HANDLERS = {"timeout": "on_timeout", "request": "on_request"}
 
 
 class TabulatedTraffic:
@@ -33,16 +30,9 @@ class TabulatedTraffic:
     def _find_timers(self, local: int, label: Label, edge: Edge) -> frozenset[Any]:
         """Return the timers that a step sets. Its random choices may have several outcomes."""
         graph = self._graph
-        if label.action == "receive":
-            source, _, value = graph.messages[label.argument]
-            given = Input("on_message", source, value)
-        elif label.action in HANDLERS:
-            given = Input(HANDLERS[label.action], value=label.argument)
-        else:
+        if label.action in ("start", "restart"):
             return frozenset()
-        outcomes = graph.handlers.effects(graph.states[local], given)
-        if len(edges := self._system.edges(local, label)) == len(outcomes):
-            outcomes = [x for x, its in zip(outcomes, edges, strict=True) if its == edge]
+        outcomes = [x for x, its in graph.outcomes(local, label) if its == edge]
         me = graph.ids[graph.node_of[local]]
         return frozenset((me, self._show(t)) for x in outcomes for t, is_set in x.timers if is_set)
 
@@ -51,7 +41,7 @@ class TabulatedTraffic:
         for node, local in enumerate(now.locals):
             inbox = [x for x in sorted(now.sent) if graph.messages[x].to == node]
             for label, edges in system.steps_of(local, inbox):
-                for edge in edges:
+                for edge in edges if label.action != "tick" else ():
                     if (target := system.after(now, node, edge)) is not None:
                         if graph.errors and (error := graph.error_of(edge[0])) is not None:
                             raise error
@@ -63,10 +53,12 @@ class TabulatedTraffic:
                             step.target,
                             (sent, self._timers(local, label, edge)),
                         )
+        for tick in system.list_ticks(now):
+            yield tick.action, tick.arguments, tick.target, (frozenset(), frozenset())
 
     def drop(self, state: State, is_lost: Callable[[Any], bool]) -> State:
         now = cast("ClusterState", state)
         return now._replace(sent=frozenset(x for x in now.sent if not is_lost(self._message(x))))
 
     def satisfies(self, state: State, constraint: str) -> bool:
-        return bool(getattr(self._system.whole(state), constraint)())
+        return self._system.satisfies(state, constraint)

@@ -1,10 +1,14 @@
-"""Number the values of plain Python, mutable ones included, and give out fresh copies of them."""
+"""Number the values of code that the front end has accepted, and give out fresh copies of them.
+
+Such code cannot observe sharing, the order of a dict, or the class of two equal values, so a value
+is a tree that is compared by ``==``. :mod:`.object_graphs` numbers the values of any other code.
+"""
 
 from __future__ import annotations
 
 import copy
 import dataclasses
-from collections.abc import Callable, Hashable, Mapping
+from collections.abc import Hashable, Mapping, Sequence
 from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
@@ -15,7 +19,14 @@ from typing import Any, NamedTuple
 from ...spec.lang.stored_types import adopt_record_class, is_struct
 from ...spec.lang.values import Sort, SubsetOf
 
-__all__ = ["Packed", "Values", "is_immutable", "record_field_names"]
+__all__ = [
+    "Packed",
+    "Values",
+    "build_record",
+    "frozen_twin",
+    "is_immutable_record",
+    "record_field_names",
+]
 
 ATOMS = (
     NoneType, int, float, str, bytes, range, Enum, Sort, type, FunctionType, BuiltinFunctionType,
@@ -35,14 +46,6 @@ class Packed(NamedTuple):
     parts: Any
 
 
-def is_immutable(value: object) -> bool:
-    """Whether neither a value nor any part of it can change."""
-    try:
-        return type(Values().pack(value)) is not Packed
-    except (TypeError, RecursionError):
-        return False
-
-
 @cache
 def record_field_names(cls: Any) -> tuple[str, ...] | None:
     """Return the fields of a class whose instances are nothing but those; None for any other."""
@@ -54,7 +57,7 @@ def record_field_names(cls: Any) -> tuple[str, ...] | None:
 
 
 @cache
-def _is_immutable_record(cls: Any) -> bool:
+def is_immutable_record(cls: Any) -> bool:
     """Whether instances cannot change, and are equal exactly if all their fields are."""
     equality = getattr(cls.__eq__, "__code__", None)
     if cls.__hash__ is None or (equality is not None and equality.co_filename != "<string>"):
@@ -65,7 +68,7 @@ def _is_immutable_record(cls: Any) -> bool:
     return bool(options.frozen and options.eq) and all(x.compare for x in dataclasses.fields(cls))
 
 
-def _build_record(cls: Any, parts: Any) -> Any:
+def build_record(cls: Any, parts: Any) -> Any:
     """Make a record without its ``__init__``, which has run already."""
     names = record_field_names(cls) or ()
     if issubclass(cls, tuple):
@@ -79,19 +82,15 @@ def _build_record(cls: Any, parts: Any) -> Any:
 
 
 class Values:
-    """A table of values. Equal values have one number, whatever the order of their sets.
+    """A table of values. Equal ones have one number."""
 
-    The order of a dict counts only with ``ordered_dicts``.
-    """
-
-    def __init__(self, *, ordered_dicts: bool = False) -> None:
-        self.ordered_dicts = ordered_dicts
+    def __init__(self) -> None:
+        self.constants: Mapping[int, object] = {}
+        """The objects outside all nodes, by ``id``. A field refers to them, and has no copy."""
         self.packed: list[Any] = []
         """The hashable form of each value."""
         self._numbers: dict[tuple[type, Hashable], int] = {}
         self._immutable: dict[tuple[type, Hashable], int] = {}
-        self.visit: Callable[[object], None] | None = None
-        """Is called with each mutable object that is packed."""
 
     def number(self, value: Any) -> int:
         """Return the number of a value. **Errors** TypeError if it cannot be copied."""
@@ -114,6 +113,17 @@ class Values:
         packed = self.packed[number]
         return self.unpack(packed) if type(packed) is Packed else packed
 
+    def number_fields(self, node: Any) -> dict[str, int]:
+        """Return the numbers of the fields that a node has loaded or assigned."""
+        return {name: self.number(value) for name, value in vars(node).items()}
+
+    def load_field(
+        self, node: Any, name: str, numbers: Sequence[int], slots: Mapping[str, int]
+    ) -> Sequence[int]:
+        """Copy a field into a node, with those that share a part with it. Return the slots read."""
+        node.__dict__[name] = self.copy(numbers[slot := slots[name]])
+        return (slot,)
+
     def pack(self, value: Any) -> Any:
         cls: Any = type(value)
         if cls in _PLAIN or isinstance(value, ATOMS):
@@ -124,21 +134,16 @@ class Values:
         names = record_field_names(cls)
         if names is not None and len(getattr(value, "__dict__", ())) <= len(names):
             parts = [self.pack(getattr(value, x)) for x in names]
-            if not _is_immutable_record(cls):
-                if self.visit is not None:
-                    self.visit(value)
-            elif Packed not in map(type, parts):
+            if is_immutable_record(cls) and Packed not in map(type, parts):
                 return value
             return Packed(cls, tuple(parts))
-        if self.visit is not None:
-            self.visit(value)
         if cls is list:
             return Packed(list, tuple(map(self.pack, value)))
         if cls is set:
             return Packed(set, frozenset(map(self.pack, value)))
         if cls is dict:
             pairs = [(self.pack(key), self.pack(x)) for key, x in value.items()]
-            return Packed(dict, tuple(pairs) if self.ordered_dicts else frozenset(pairs))
+            return Packed(dict, frozenset(pairs))
         return self._pack_object(value)
 
     def _pack_object(self, value: Any) -> Packed:
@@ -149,14 +154,11 @@ class Values:
             state = Packed(dict, tuple((name, self.pack(x)) for name, x in state))
         else:
             state = self.pack(state)
-        if entries is not None and type(value).__name__ == "OrderedDict":
-            entries = Packed(dict, tuple((self.pack(key), self.pack(x)) for key, x in entries))
-        else:
-            entries = self.pack(None if entries is None else dict(entries))
+        entries = self.pack(None if entries is None else dict(entries))
         items = None if items is None else self.pack(tuple(items))
         return Packed(object, (make, self.pack(arguments), state, items, entries))
 
-    def unpack(self, packed: Any) -> Any:
+    def unpack(self, packed: Any, node: object = None) -> Any:
         if type(packed) is not Packed:
             return packed
         kind, parts = packed
@@ -168,7 +170,7 @@ class Values:
         if kind in (set, tuple, frozenset):
             return kind(parts)
         if kind is not object:
-            return _build_record(kind, parts)
+            return build_record(kind, parts)
         make, arguments, state, items, entries = parts
         reduced = make, arguments, state, items, None if entries is None else entries.items()
         return copy.copy(_Reduced(reduced))
@@ -186,7 +188,7 @@ class Values:
             return cls([self.permute(x, images) for x in packed])
         if (names := record_field_names(cls)) is None:
             return packed
-        return _build_record(cls, [self.permute(getattr(packed, x), images) for x in names])
+        return build_record(cls, [self.permute(getattr(packed, x), images) for x in names])
 
     def show(self, value: Any) -> Any:
         return self.shown(self.pack(value))
@@ -213,9 +215,9 @@ class Values:
             names = record_field_names(kind) or ()
             shown = [self.shown(x) for x in parts]
             adopt_record_class(kind)
-            if _is_immutable_record(kind):
-                return _build_record(kind, shown)
-            return _frozen_twin(kind.__name__, names)(*shown)
+            if is_immutable_record(kind):
+                return build_record(kind, shown)
+            return frozen_twin(kind.__name__, names)(*shown)
         make, arguments, state, items, entries = parts
         if items is not None or entries is not None:
             return self.shown(entries if items is None else items)
@@ -223,7 +225,7 @@ class Values:
             return self.shown(arguments if state is None else state)
         name = type(self.unpack(Packed(object, (make, arguments, state, None, None)))).__name__
         fields = dict(state.parts)
-        return _frozen_twin(name, tuple(fields))(*map(self.shown, fields.values()))
+        return frozen_twin(name, tuple(fields))(*map(self.shown, fields.values()))
 
 
 class _Reduced:
@@ -237,5 +239,5 @@ class _Reduced:
 
 
 @cache
-def _frozen_twin(name: str, fields: tuple[str, ...]) -> Any:
+def frozen_twin(name: str, fields: tuple[str, ...]) -> Any:
     return dataclasses.make_dataclass(name, [(x, object) for x in fields], frozen=True)

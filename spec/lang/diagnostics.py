@@ -10,18 +10,27 @@ They are one table in one file, however long, so that codes can be compared and 
 from __future__ import annotations
 
 from enum import Enum
-from typing import Any
+from typing import Any, NamedTuple
 
 from .errors import Span, SpecError
 
 __all__ = ["Diagnostic"]
 
 
+class _Limit(NamedTuple):
+    """The row of a construct that the front end does not translate, but that may be correct Python.
+    Node code with one runs untranslated, and is checked as it runs. Any other row is a mistake."""
+
+    code: str
+    message: str
+    advice: str
+
+
 class Diagnostic(Enum):
     """One kind of error: code, message and advice, with ``{placeholders}`` for :meth:`error`."""
 
     # ------------------------------------------------------------------ BP1xx declarations
-    NO_SOURCE = (
+    NO_SOURCE = _Limit(
         "BP101",
         "the source text of {name} cannot be read",
         "put the protocol in a .py file or a notebook: Python has not kept this text",
@@ -41,39 +50,39 @@ class Diagnostic(Enum):
         "init() does not assign self.{name}",
         "assign every declared field in init(), such as `self.{name} = fill(Server, None)`",
     )
-    FIELD_TYPE = (
+    FIELD_TYPE = _Limit(
         "BP105",
         "the type {type} is outside the specification language",
         "use sorts, enums, records and unions of records, bool, int, str, T | None, tuple, list, "
         "set, frozenset, dict, Map, Set, and for fields Bag and Network",
     )
-    MAP_KEY = (
+    MAP_KEY = _Limit(
         "BP106",
         "a map cannot have keys of type {type}",
         "use a sort, an enumeration or a tuple of them as the key: maps are total",
     )
-    NESTED_STATE = (
+    NESTED_STATE = _Limit(
         "BP107",
         "{type} can only be the type of a whole state field",
         "inside values write set[T], list[T] or dict[K, V]",
     )
-    PARAMETER_WITHOUT_TYPE = (
+    PARAMETER_WITHOUT_TYPE = _Limit(
         "BP108",
         "the parameter {name} has no type",
         "annotate it with its type, as in `{name}: int`, `{name}: bool` or `{name}: Server`",
     )
-    PARAMETER_WITHOUT_DOMAIN = (
+    PARAMETER_WITHOUT_DOMAIN = _Limit(
         "BP109",
         "the parameter {name} of type {type} has no domain",
         "write `require({name} in {domain})` at the top level of the action, before {name} is used",
     )
-    PARAMETER_DEFAULT = (
+    PARAMETER_DEFAULT = _Limit(
         "BP110",
         "a parameter cannot have a default value here",
         "remove it: every possible value of an action's parameter is tried, and a helper's "
         "default must be an immutable constant",
     )
-    PARAMETER_STAR = (
+    PARAMETER_STAR = _Limit(
         "BP111",
         "`*`, `**` and `/` in parameters are outside the specification language",
         "name each parameter and give it a type, as in `a: Server, b: Server`",
@@ -99,13 +108,13 @@ class Diagnostic(Enum):
         "{name}() overrides a method of {base} marked @{kind}, and is not marked itself",
         "put @{kind} above it",
     )
-    RECURSIVE_HELPER = (
+    RECURSIVE_HELPER = _Limit(
         "BP116",
         "{name}() calls itself",
         "rewrite it without recursion, as in `any(... for b in Ballot if b < c)`, or, if the "
         "helper returns a value, declare its depth: `@recursive(depth=4)`",
     )
-    HELPER_WITHOUT_RETURN_TYPE = (
+    HELPER_WITHOUT_RETURN_TYPE = _Limit(
         "BP117",
         "the helper {name}() has no return type",
         "annotate it: `-> bool`, `-> Term | None`, or `-> None` if it only changes the state",
@@ -138,12 +147,12 @@ class Diagnostic(Enum):
         "mark what a crash loses, as in `role: Volatile[Map[Server, Role]]`, or define "
         "`on_restart(self, s: Server) -> None`",
     )
-    ASYNC_OR_GENERATOR = (
+    ASYNC_OR_GENERATOR = _Limit(
         "BP123",
         "{name}() is a generator or async function",
         "write an ordinary method: a step is atomic",
     )
-    ACTION_RETURNS = (
+    ACTION_RETURNS = _Limit(
         "BP124",
         "{name}() is an action or a helper with `-> None`, but returns a value",
         "write `return` without a value, and store the result in a field",
@@ -153,14 +162,14 @@ class Diagnostic(Enum):
         "{protocol} has no action",
         "mark the methods that are steps with @action",
     )
-    DECORATOR = (
+    DECORATOR = _Limit(
         "BP126",
         "the decorator on {name}() is outside the specification language",
         "use one of @action, @invariant, @step_invariant, @reachable, @eventually, @leads_to, "
         "@always_eventually, @eventually_always, @assumption, @constraint, @terminal and "
         "@refines(...), or none for a helper",
     )
-    HELPER_WRITES_AND_RETURNS = (
+    HELPER_WRITES_AND_RETURNS = _Limit(
         "BP127",
         "{name}() changes the state or an argument, and is called inside an expression",
         "in an action, call it first and name its result: `result = ...{name}(...)`",
@@ -182,7 +191,7 @@ class Diagnostic(Enum):
         "assign it in init() with `fill(...)` or `Map({{... for ... }})`, which give a value for "
         "each node",
     )
-    RECURSIVE_RECORD = (
+    RECURSIVE_RECORD = _Limit(
         "BP131",
         "a {record} would contain another {record}",
         "store an identifier of the other record instead, such as a number or an element of a "
@@ -198,7 +207,7 @@ class Diagnostic(Enum):
         "{name}() has no `self` parameter",
         "write `def {name}(self, ...)`",
     )
-    CLASS_WITH_BEHAVIOUR = (
+    CLASS_WITH_BEHAVIOUR = _Limit(
         "BP134",
         "{cls} has {what}, which is not supported",
         "only the Python engine would run it; write an ordinary method of a record or of the "
@@ -242,7 +251,7 @@ class Diagnostic(Enum):
         "if the file was edited, import it again; define the method with a plain `def`, and do "
         "not wrap it or replace its code",
     )
-    READ_BEFORE_INIT = (
+    READ_BEFORE_INIT = _Limit(
         "BP142",
         "init() may read self.{name} before it has a value",
         "assign `self.{name}` first, on every path",
@@ -254,33 +263,33 @@ class Diagnostic(Enum):
     )
     NODE_CLASS = ("BP150", "{cls} {problem}", "{advice}")
     # -------------------------------------------------------------------- BP2xx statements
-    STATEMENT = (
+    STATEMENT = _Limit(
         "BP201",
         "`{statement}` is outside the specification language",
         "use require, assert, assignment, if/else, match, for, while, and return",
     )
-    WHILE = (
+    WHILE = _Limit(
         "BP202",
         "`else` on a while loop is outside the specification language",
         "after the loop, write `if not (...):` with the loop's condition",
     )
-    UNDECLARED_FIELD = (
+    UNDECLARED_FIELD = _Limit(
         "BP203",
         "self.{name} is not declared",
         "the fields are {fields}; declare a new one in the class body with its type, as in "
         "`{name}: Map[Server, int]`",
     )
-    ASSIGN_TARGET = (
+    ASSIGN_TARGET = _Limit(
         "BP204",
         "this cannot be assigned to",
         "assign to a local name, to a field `self.f`, or to one entry `self.f[key]`",
     )
-    ASSIGN_TO_CONSTANT = (
+    ASSIGN_TO_CONSTANT = _Limit(
         "BP205",
         "self.{name} is a {what} and cannot be assigned",
         "declare a state field for a value that changes",
     )
-    ASSIGN_TO_ATTRIBUTE = (
+    ASSIGN_TO_ATTRIBUTE = _Limit(
         "BP206",
         "a record is immutable",
         "assign a new record: `self.f[k] = Vote(ballot, value)`",
@@ -290,64 +299,64 @@ class Diagnostic(Enum):
         "only the state `self` can be changed",
         "the state after a step is read-only: compute the value in a local",
     )
-    LOOP_ORDER = (
+    LOOP_ORDER = _Limit(
         "BP208",
         "the result depends on the iteration order of the loop: {reason}",
         "{domain} is unordered; compute each `self.f[x] = ...` from the state before the loop, or "
         "use sum, min, max, any or all",
     )
-    LOOP_ELSE = (
+    LOOP_ELSE = _Limit(
         "BP209",
         "`else` on a for loop that has no `break` is outside the specification language",
         "remove the `else:`, and write its statements after the loop",
     )
-    LOOP_JUMP = (
+    LOOP_JUMP = _Limit(
         "BP210",
         "{domain} is unordered, so it is not defined which iterations run before this `break`",
         "choose the element with a parameter of the action, or test `any(...)`",
     )
-    LOOP_TARGET = (
+    LOOP_TARGET = _Limit(
         "BP211",
         "this loop variable is outside the specification language",
         "use one name, or a tuple of names to unpack an element",
     )
-    RETURN_IN_LOOP = (
+    RETURN_IN_LOOP = _Limit(
         "BP212",
         "{domain} is unordered, so it is not defined which iteration reaches this `return` first",
         "search with any(...), all(...), min(...), max(...) or the(...)",
     )
-    MATCH_PATTERN = (
+    MATCH_PATTERN = _Limit(
         "BP213",
         "this pattern is outside the specification language",
         "use class patterns `case Promise(ballot=b)`, enum members, None, names, `|` and `_`; "
         "test a sequence or a dict with `if`",
     )
-    MATCH_SUBJECT = (
+    MATCH_SUBJECT = _Limit(
         "BP214",
         "{type} is never a {cls}",
         "remove the test, or apply it to a value whose type includes {cls}",
     )
-    EXPRESSION_STATEMENT = (
+    EXPRESSION_STATEMENT = _Limit(
         "BP215",
         "this expression has no effect",
         "write `require(...)` for a guard, `return ...` for a result, or assign the value",
     )
-    SET_METHOD = (
+    SET_METHOD = _Limit(
         "BP216",
         "{type} has no operation `{method}`",
         "{operations}",
     )
-    METHOD_ON_NON_FIELD = (
+    METHOD_ON_NON_FIELD = _Limit(
         "BP217",
         "`.{method}()` cannot change anything here",
         "write `{example}`",
     )
-    UNDEFINED_LOCAL = (
+    UNDEFINED_LOCAL = _Limit(
         "BP218",
         "{name} may be unassigned here",
         "assign it before the branches, or in each of them",
     )
-    LOCAL_TYPE_CHANGES = (
+    LOCAL_TYPE_CHANGES = _Limit(
         "BP219",
         "{name} was {old} and becomes {new}",
         "use another name: a name keeps one meaning and one type",
@@ -357,53 +366,53 @@ class Diagnostic(Enum):
         "require() is allowed only in actions",
         "return a bool: `return implies(premise, conclusion)`",
     )
-    SUPER_CALL = (
+    SUPER_CALL = _Limit(
         "BP221",
         "super() cannot be used like this: {problem}",
         "write `super().{method}(...)`, in a method that overrides another {method}",
     )
-    AUGMENTED = (
+    AUGMENTED = _Limit(
         "BP222",
         "the operator `{operator}=` is outside the specification language",
         "use +=, -=, *=, //= and %= on int, += on sequences, |=, &= and -= on frozensets",
     )
-    MISSING_RETURN = (
+    MISSING_RETURN = _Limit(
         "BP223",
         "{name}() may end without returning a value",
         "return a value on every path, with `return None` where there is none",
     )
-    ALIAS = (
+    ALIAS = _Limit(
         "BP224",
         "{name} would be an alias of self.{field}, and change with it",
         "write `self.{field}` where it is needed{copy}",
     )
-    ASSIGN_TO_ELEMENT = (
+    ASSIGN_TO_ELEMENT = _Limit(
         "BP225",
         "an element of {type} cannot be replaced",
         "build a new sequence, as in `log[:i] + (x,) + log[i + 1:]`",
     )
-    SHARED_SET = (
+    SHARED_SET = _Limit(
         "BP226",
         "`{operator}=` changes the set {name} in place, and {other} may be the same set",
         "write `{name} = {name} {operator} ...`, which creates a new set",
     )
-    SHARED_OBJECT = (
+    SHARED_OBJECT = _Limit(
         "BP227",
         "this changes a {type} in place that {other} may also refer to",
         "copy it where it is shared, as in `{copy}`",
     )
-    STALE_REFERENCE = (
+    STALE_REFERENCE = _Limit(
         "BP228",
         "{name} names a part of {root} that may have been replaced since",
         "write `{place}` here instead of {name}; only to read the old value, copy it earlier",
     )
-    READ_ONLY = (
+    READ_ONLY = _Limit(
         "BP229",
         "`{target}` cannot be changed in place here",
         "{advice}",
     )
     # ------------------------------------------------------------------- BP3xx expressions
-    EXPRESSION = (
+    EXPRESSION = _Limit(
         "BP301",
         "{what} is outside the specification language",
         "{advice}",
@@ -413,209 +422,209 @@ class Diagnostic(Enum):
         "the name {name} is not defined",
         "define or import it; locals must be assigned before they are used",
     )
-    FOREIGN_OBJECT = (
+    FOREIGN_OBJECT = _Limit(
         "BP303",
         "{name} is {kind}, which a specification cannot use as a value",
         "from outside the class, a specification can use sorts, records, enumerations, functions, "
         "and immutable constants: an int, bool, str or member, or a tuple or frozenset of them",
     )
-    FOREIGN_CALL = (
+    FOREIGN_CALL = _Limit(
         "BP304",
         "{name}() cannot be called in a specification",
         "write a function or method with annotations; the language reference lists the supported "
         "built-in functions",
     )
-    LAMBDA = (
+    LAMBDA = _Limit(
         "BP305",
         "a lambda is supported only as the `key` of sorted, min or max",
         "write a helper method",
     )
-    LIST_DISPLAY = (
+    LIST_DISPLAY = _Limit(
         "BP306",
         "this is a list, but a tuple is needed here",
         "write a tuple `(x, y)` or `tuple(... for ...)`, or declare the type as `list[...]`",
     )
-    DICT_DISPLAY = (
+    DICT_DISPLAY = _Limit(
         "BP307",
         "this is a dict, but a Map is needed here",
         "write `fill(Server, 0)`, or `Map({{k: ... for k in Server}})`",
     )
-    FLOAT = (
+    FLOAT = _Limit(
         "BP308",
         "{value} is not a value of the specification language",
         "write an int, and count in smaller units if necessary",
     )
-    ARITHMETIC = (
+    ARITHMETIC = _Limit(
         "BP309",
         "`{operator}` is not defined for {left} and {right}",
         "use +, -, *, // and % on int, + on sequences, |, & and - on sets, `and` and `or` on bools",
     )
-    IS_NOT_NONE = (
+    IS_NOT_NONE = _Limit(
         "BP310",
         "`is` compares identity, which values do not have",
         "write == or !=; `is` is only for None and members of enumerations",
     )
-    CONDITION_NOT_BOOL = (
+    CONDITION_NOT_BOOL = _Limit(
         "BP311",
         "expected a bool, found {type}",
         "write an explicit comparison, such as `x is not None`, `x > 0` or `len(x) > 0`",
     )
-    NOT_ITERABLE = (
+    NOT_ITERABLE = _Limit(
         "BP312",
         "{type} is not iterable",
         "iterate over a sort, an enumeration, a set, a quorum, a sequence or range(...)",
     )
-    COMPREHENSION_TARGET = (
+    COMPREHENSION_TARGET = _Limit(
         "BP313",
         "this comprehension variable is outside the specification language",
         "use one name, or a tuple of names to unpack an element",
     )
-    SLICE = (
+    SLICE = _Limit(
         "BP314",
         "this slice is outside the specification language",
         "write `log[:n]`, `log[n:]` or `log[m:n]` with indices counted from the start",
     )
-    NEGATIVE_INDEX = (
+    NEGATIVE_INDEX = _Limit(
         "BP315",
         "a negative index must be written as a number",
         "write `log[-1]` for the last element",
     )
-    KEYWORD_ARGUMENTS = (
+    KEYWORD_ARGUMENTS = _Limit(
         "BP316",
         "{name}() cannot take this argument by keyword",
         "give the arguments by position, in the order of the definition",
     )
-    ARGUMENT_COUNT = (
+    ARGUMENT_COUNT = _Limit(
         "BP317",
         "{name}() takes {expected}, not {found}",
         "give one argument for each parameter",
     )
-    RECORD_FIELDS = (
+    RECORD_FIELDS = _Limit(
         "BP318",
         "{record} has the fields {fields}",
         "give each of them once, in order or by name",
     )
-    MIN_MAX = (
+    MIN_MAX = _Limit(
         "BP319",
         "{name}() needs two values or a comprehension, of an ordered type",
         "write `max(a, b)` or `max((m.ballot for m in ...), default=None)`; a sort is "
         "ordered if it extends TotalOrder",
     )
-    SUM_OF = (
+    SUM_OF = _Limit(
         "BP320",
         "sum() adds int, not {type}",
         "count with `sum(1 for x in ... if ...)`",
     )
-    LEN_OF = (
+    LEN_OF = _Limit(
         "BP321",
         "{type} has no length",
         "len() is for sequences, sets, bags and sorts",
     )
-    ENUM_MEMBER = (
+    ENUM_MEMBER = _Limit(
         "BP322",
         "{cls} has no member {name}",
         "its members are {members}",
     )
-    STRING = (
+    STRING = _Limit(
         "BP323",
         "strings cannot be built: they only serve as names",
         "write a string literal, or keep the parts in a tuple or record",
     )
-    GENERATOR_ALONE = (
+    GENERATOR_ALONE = _Limit(
         "BP324",
         "a generator expression must be the argument of a built-in function such as all or sum",
         "write a set `{{... for ...}}` for a collection of values",
     )
-    WALRUS = (
+    WALRUS = _Limit(
         "BP325",
         "`:=` is supported only for what a statement evaluates first",
         "assign to the name in a separate statement",
     )
-    TUPLE_FROM_SET = (
+    TUPLE_FROM_SET = _Limit(
         "BP326",
         "{type} is unordered, so its elements cannot form a sequence",
         "write `frozenset(...)` if the order does not matter, or `sorted(...)` to define one",
     )
-    METHOD_NOT_CALLED = (
+    METHOD_NOT_CALLED = _Limit(
         "BP327",
         "self.{name} is a method",
         "call it: `self.{name}(...)`",
     )
-    FIELD_CALLED = (
+    FIELD_CALLED = _Limit(
         "BP328",
         "self.{name} is a state field, not a method",
         "read it as `self.{name}`, or an entry of it as `self.{name}[key]`",
     )
-    UNKNOWN_METHOD = (
+    UNKNOWN_METHOD = _Limit(
         "BP329",
         "{protocol} has no method {name}",
         "its methods are {methods}",
     )
-    NO_COMPREHENSION = (
+    NO_COMPREHENSION = _Limit(
         "BP330",
         "{name}() needs a collection or a comprehension here",
         "write `{name}(... for x in ...)`",
     )
-    NETWORK_VALUE = (
+    NETWORK_VALUE = _Limit(
         "BP331",
         "the messages in self.{name} cannot be read as a value",
         "write `self.{name}.send(m)`, `self.{name}.receive(m)`, `m in self.{name}`, `for m in "
         "self.{name}` or `for m in self.{name}.of(Message)`; declare a Set to inspect messages in "
         "other ways",
     )
-    SORT_AS_VALUE = (
+    SORT_AS_VALUE = _Limit(
         "BP332",
         "{name} is a sort, not a value",
         "write `frozenset({name})` for the set of its elements, or choose one with a parameter",
     )
-    STATE_OPERATOR = (
+    STATE_OPERATOR = _Limit(
         "BP333",
         "self.{name} is a {kind}, which changes in place and has no `{operator}`",
         "write `frozenset(self.{name})` for the elements it has now",
     )
-    NO_VALUE = (
+    NO_VALUE = _Limit(
         "BP334",
         "{name}() is declared `-> None` and has no value",
         "call it as a separate statement",
     )
-    PARTIAL_MAP = (
+    PARTIAL_MAP = _Limit(
         "BP335",
         "this does not give exactly one entry to every {key}",
         "write `{example}`, without a condition",
     )
-    SET_DISPLAY = (
+    SET_DISPLAY = _Limit(
         "BP336",
         "a set is mutable, but an immutable value is needed here",
         "write `frozenset({text})`",
     )
-    WHOLE_STATE = (
+    WHOLE_STATE = _Limit(
         "BP337",
         "{name} is a whole state, not a value",
         "read its fields, as in `{name}.f`, and compare them one by one",
     )
-    NOT_A_TRUTH_VALUE = (
+    NOT_A_TRUTH_VALUE = _Limit(
         "BP338",
         "this may not be a bool: `and` and `or` give one of their operands",
         "write `len(x) > 0` for each operand x that is a collection, or `x if x else y` to choose "
         "between two",
     )
-    ORDER_DEPENDENT = (
+    ORDER_DEPENDENT = _Limit(
         "BP339",
         "the result of {name}() depends on the order of `{values}`, which is not defined",
         "{advice}",
     )
-    UNHASHABLE = (
+    UNHASHABLE = _Limit(
         "BP340",
         "{type} is mutable, so it cannot be an element of a set or a key",
         "use a tuple, a frozenset or `@dataclass(frozen=True)` instead",
     )
-    UNBOUNDED_TYPE = (
+    UNBOUNDED_TYPE = _Limit(
         "BP341",
         "all_values() cannot list the values of {type}",
         "write a `Literal[...]` for a string, and a frozenset for a set or a dict",
     )
     # ------------------------------------------------------------------------- BP4xx sorts
-    NO_ORDER = (
+    NO_ORDER = _Limit(
         "BP401",
         "there is no order on {types}",
         "compare int, or elements of one TotalOrder; on frozensets, <= and >= test for a subset",
@@ -630,57 +639,57 @@ class Diagnostic(Enum):
         "{element} is never an element of {collection}",
         "look in a collection whose elements have this type",
     )
-    EXPECTED = (
+    EXPECTED = _Limit(
         "BP404",
         "expected {expected}, found {found}",
         "give a value of the declared type",
     )
-    NO_FIELD = (
+    NO_FIELD = _Limit(
         "BP405",
         "{type} has no field {name}",
         "{advice}",
     )
-    KEY_TYPE = (
+    KEY_TYPE = _Limit(
         "BP406",
         "the key must be {expected}, not {found}",
         "{advice}",
     )
-    NOT_INDEXABLE = (
+    NOT_INDEXABLE = _Limit(
         "BP407",
         "{type} cannot be indexed",
         "index a map or a sequence; for a set, write `sorted(...)[i]`",
     )
-    BRANCHES_DIFFER = (
+    BRANCHES_DIFFER = _Limit(
         "BP408",
         "the branches have different types, {left} and {right}",
         "give both the same type; None and T together have the type T | None",
     )
-    ELEMENT_TYPE = (
+    ELEMENT_TYPE = _Limit(
         "BP409",
         "{found} is not the element type of {collection}",
         "give an element of the declared type, or declare the field with this type too",
     )
-    ISINSTANCE = (
+    ISINSTANCE = _Limit(
         "BP410",
         "{name} needs the name of one record class",
         "write `{example}`",
     )
-    UNION_FIELD = (
+    UNION_FIELD = _Limit(
         "BP411",
         "not every record in {type} has the field {name}",
         "test the record class first: `isinstance({expression}, {record}) and ...`, or `match`",
     )
-    EMPTY_COLLECTION_TYPE = (
+    EMPTY_COLLECTION_TYPE = _Limit(
         "BP412",
         "the type of this value cannot be inferred",
         "annotate the name, as in `{example}`",
     )
-    TUPLE_INDEX = (
+    TUPLE_INDEX = _Limit(
         "BP413",
         "{type} has no element `{index}`",
         "write a literal index from 0 to {last}, or use a record with named fields",
     )
-    STATE_AS_VALUE = (
+    STATE_AS_VALUE = _Limit(
         "BP414",
         "self.{name} is a {kind}, which changes in place, but an immutable value is needed here",
         "{advice}",
@@ -1038,6 +1047,8 @@ class Diagnostic(Enum):
 
     def error(self, span: Span | None = None, **values: Any) -> SpecError:
         """Build the error to raise, at ``span`` if it is known, with the placeholders filled."""
-        return SpecError(
+        error = SpecError(
             self.code, self.message.format(**values), self.advice.format(**values), span
         )
+        error.is_mistake = not isinstance(self.value, _Limit)
+        return error

@@ -94,6 +94,8 @@ class SpecError(BallotproofError):
     """
 
     again: tuple[Span, ...] = ()
+    is_mistake = True
+    """False for Python that may be correct, but is outside the specification language."""
 
     def __init__(self, code: str, message: str, advice: str, span: Span | None) -> None:
         super().__init__(message)

@@ -40,6 +40,7 @@ __all__ = [
     "NegativeBound",
     "instrument_class",
     "instrument_statements",
+    "instrumented_code",
     "instrumented_globals",
     "negative_literal",
 ]
@@ -53,6 +54,7 @@ ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silen
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
 
+Edit = Callable[[ast.Module], None]
 Limit = tuple[int, int, int]
 Namespace = TypeVar("Namespace", ast.Module, ast.ClassDef)
 
@@ -276,31 +278,39 @@ def instrument_class(cls: type[Any]) -> None:
     for method in reachable_functions(cls):
         if method not in _prepared and RENAMING not in method.__globals__:  # it is not as its file
             _prepared.add(method)
-            _instrument_method(method)
+            method.__code__ = instrumented_code(method) or method.__code__
 
 
-def _instrument_method(method: FunctionType) -> None:
+def instrumented_code(method: FunctionType, edit: Edit | None = None) -> CodeType | None:
+    """Return a method's instrumented code. ``edit`` changes the tree of its file first."""
     try:
         text = module_text(method)
     except SpecError:  # run it unchanged; the front end refuses it if it is used
-        return
+        return None
     old, depth = method.__code__, getattr(method, "__depth__", None)
     flags = old.co_flags & __future__.annotations.compiler_flag
     limit = None if depth is None else (old.co_firstlineno, id(method), depth)
     functions = _compile_instrumented(
-        old.co_filename, text, flags, _aliases_of_implies(method), limit
+        old.co_filename, text, flags, _aliases_of_implies(method), limit, edit
     )
     new = functions.get((old.co_name, old.co_firstlineno))
     if new is not None and new.co_freevars == old.co_freevars:
         instrumented_globals(method)
-        method.__code__ = new
+        return new
+    return None
 
 
 @lru_cache(maxsize=128)
 def _compile_instrumented(
-    file: str, text: str, flags: int, implications: frozenset[str], limit: Limit | None
+    file: str,
+    text: str,
+    flags: int,
+    implications: frozenset[str],
+    limit: Limit | None,
+    edit: Edit | None,
 ) -> dict[tuple[str, int], CodeType]:
     """Instrument and compile a file, and index its functions by name and first line."""
-    return compiled_functions(
-        _Instrumenter(implications, limit).visit(ast.parse(text)), file, flags
-    )
+    tree = ast.parse(text)
+    if edit is not None:
+        edit(tree)
+    return compiled_functions(_Instrumenter(implications, limit).visit(tree), file, flags)

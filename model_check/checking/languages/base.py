@@ -151,6 +151,9 @@ class LoadedModel(ABC, Generic[S]):
         return found
 
     # -------------------------------------------------------------------------------- validate
+    def has_result_to_validate(self, found: Exploration) -> bool:
+        return bool(found.expanded)
+
     @abstractmethod
     def cross_check_search(self, found: Exploration) -> None:
         """Compare a sample of the run with the reference semantics (translation validation).

@@ -12,7 +12,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from ....spec.lang.cluster import check_requests
-from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import InternalError, SpecError, Unsupported
 from ....spec.lang.execute import Execution
 from ....spec.lang.model import Holds as ExpectHolds
@@ -35,11 +34,12 @@ from ...explore.search import (
 )
 from ...explore.system import Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ...nodes.determinism import DictOrderMatters
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
 from ...nodes.replay import replay_in_cluster_model, replay_on_live_nodes, take_snapshot
 from ...nodes.system import ClusterState, TabulatedSystem
+from ...nodes.validation import validate_tables
+from ...passes.strict_quantifiers import order_dependent_spans
 from ...support.resources import NO_RESOURCES, count_processors
 from ..search_plan import Plan
 from .base import LoadedModel, search_interpreted
@@ -57,18 +57,6 @@ SMALL_STATES, SMALL_STEPS = 50_000, 400_000
 """A search within both numbers is not reduced, so it has exact counts and shortest counterexamples.
 """
 
-MISTAKES = (
-    Diagnostic.NOT_A_PROTOCOL, Diagnostic.FIELD_NOT_INITIALISED, Diagnostic.INVARIANT_PARAMETERS,
-    Diagnostic.STEP_INVARIANT_PARAMETERS, Diagnostic.PROPERTY_WRITES, Diagnostic.NO_SELF,
-    Diagnostic.OVERRIDE_NOT_MARKED, Diagnostic.CONST_WITHOUT_TYPE, Diagnostic.RESTART_DEFINED,
-    Diagnostic.ASSUMPTION_READS_STATE, Diagnostic.LIVENESS_PARAMETER, Diagnostic.SAME_NAME,
-    Diagnostic.DEFINED_TWICE, Diagnostic.HIDDEN_BY_BASE, Diagnostic.SAME_MEMBER,
-    Diagnostic.SOURCE_DIFFERS, Diagnostic.REQUIRE_IN_PROPERTY,
-    Diagnostic.UNKNOWN_NAME, Diagnostic.METHOD_NOT_CALLED, Diagnostic.NOT_A_TRUTH_VALUE,
-    Diagnostic.INCOMPARABLE, Diagnostic.NEVER_MEMBER, Diagnostic.TOO_DEEP,
-)  # fmt: skip
-"""The refusals that point at a mistake, which plain Python would hide or report only late."""
-
 
 class LoadedCluster(LoadedProtocol):
     """A model of a :class:`Cluster`."""
@@ -78,16 +66,10 @@ class LoadedCluster(LoadedProtocol):
         self._refusal: SpecError | None = None
         self._tables: TabulatedSystem | None = None
         self._reduced: ReducedSearch | None = None
-        self._ordered_dicts = False
         self._contexts = ExitStack()
         self._vacuous: list[str] = []
 
     def run(self, stages: Callable[[], T]) -> T:
-        try:
-            with self._contexts:
-                return stages()
-        except DictOrderMatters:
-            self._ordered_dicts = True
         with self._contexts:
             return stages()
 
@@ -103,11 +85,11 @@ class LoadedCluster(LoadedProtocol):
         try:
             super().compile()
         except SpecError as refusal:
-            codes = {x.value[0] for x in MISTAKES}
-            is_mistake = any(x.code in codes or x.code > "BP5" for x in refusal.each)
-            is_mistake |= any("cannot carry out" in x.message for x in refusal.each)  # an effect
-            if is_mistake or not self._has_choice_of_engine() or why_not_tabulated(self.model):
+            if not self._has_choice_of_engine() or why_not_tabulated(self.model):
                 raise
+            from .untranslated import raise_mistakes  # noqa: PLC0415  # only for such code
+
+            raise_mistakes(self.model, refusal)
             check_requests(self.model.protocol)
             try:
                 self.system = self._tabulate(is_translated=False)
@@ -127,7 +109,9 @@ class LoadedCluster(LoadedProtocol):
             self.model,
             self.universe,
             is_translated=is_translated,
-            ordered_dicts=self._ordered_dicts,
+            order_dependent=order_dependent_spans(self._interpreter.inlined_spec)
+            if is_translated
+            else (),
             permutations=permutations,
         )
         self._contexts.enter_context(self._tables.graph.checks.applying())
@@ -315,8 +299,13 @@ class LoadedCluster(LoadedProtocol):
         return RuntimeErrorFound(error, found.path)
 
     def cross_check_search(self, found: Exploration) -> None:
-        if self._refusal is None:
+        if self._refusal is None and found.expanded:
             super().cross_check_search(found)
+        if self._tables is not None and not found.findings:
+            found.cross_checked = validate_tables(self._tables.graph)
+
+    def has_result_to_validate(self, found: Exploration) -> bool:
+        return self._tables is not None or super().has_result_to_validate(found)
 
     # ---------------------------------------------------------------------------------- report
     def build_search_evidence(self, found: Exploration) -> Evidence:
@@ -332,6 +321,12 @@ class LoadedCluster(LoadedProtocol):
             for finding in found.findings:
                 if finding.path is not None:
                     replay_on_live_nodes(self._tables, finding.path)
+            from .untranslated import review_search  # noqa: PLC0415  # only for such code
+
+            review = review_search(self.model, graph, self.claims.invariants, found)
+            found.vacuous = review.vacuous
+            warnings += review.warnings
+            notes += review.notes
             first = self._refusal.each[0]
             notes += [
                 f"run as plain Python; `prove` and `bound` stop at {first.span} ({first.code})"

@@ -242,12 +242,14 @@ def _default_field_values(
                 if callable(made) and isinstance(made(), defaultdict):
                     advice = f"write `default_factory=dict` for the defaultdict; {DEFAULT_DICT}"
             if is_node:
-                raise Diagnostic.NODE_CLASS.error(
+                error = Diagnostic.NODE_CLASS.error(
                     member_span(cls, f.name) or class_span(cls),
                     cls=cls.__name__,
                     problem=f"gives {f.name} a default that cannot be translated",
                     advice=advice,
                 )
+                error.is_mistake = False
+                raise error
             raise m.unsupported_error(node, f"the default of {cls.__name__}.{f.name}", advice)
 
 

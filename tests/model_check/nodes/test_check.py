@@ -281,17 +281,20 @@ def test_the_order_of_a_dict_counts_where_a_handler_observes_it(run, first):
         (plain("self.weight = random.random() > 1e-9"), "reads a random source through `random`"),
         (plain("SEEN.append(1)", before="SEEN = []"), "not in a field of the node"),
         (plain("global SEEN\nSEEN = 1", before="SEEN = 0"), "assigns the global `SEEN`"),
-        (plain("self.other = self.heard", "other: object = None"), "one set in two places"),
         (plain("self.weight = next(IDS)", before="IDS = iter(range(9999))"), "uses an iterator"),
         (plain("Ids.last += 1", before="class Ids:\n    last = 0"), "assigns Ids.last"),
         (plain("Ids.take()", before=TAKE), "not in a field of the node"),
         (plain("self.weight = DICE.random()", before="DICE = random.Random()"), "a random source"),
         (
-            plain("self.log = EMPTY", "log: object = None", before=f"{OBJECT}\nEMPTY = Log()"),
-            "two places",
+            plain(
+                "self.log = EMPTY; self.log.add(1)",
+                "log: object = None",
+                before=f"{OBJECT}\nEMPTY = Log()",
+            ),
+            "changes `EMPTY.items`",
         ),
         (plain("self.typo = 1"), "declares no such field"),
-        (plain("x = [1]\nself.send(sender, x)\nx.append(2)"), "after it has sent it"),
+        (plain("self.send(sender, [1])"), "expected str, found the list [1]"),
     ],
 )
 def test_a_handler_that_is_no_function_of_its_node_is_refused(run, text, said):

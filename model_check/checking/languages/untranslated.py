@@ -1,0 +1,97 @@
+"""What a check adds for node code that runs as plain Python: its mistakes, and its omissions."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import NamedTuple
+
+from ....spec.lang.errors import ErrorCollector, SpecError
+from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import description_of, is_in_cluster_model
+from ....spec.lang.nodes.life_cycle import nested_hints
+from ....spec.lang.source import class_span
+from ...explore.search import Exploration
+from ...explore.system import UnusedCodeWarning
+from ...frontend.annotations import AnnotationTranslator, error_factory
+from ...frontend.diagnostics.unchecked_code_warnings import (
+    warn_of_unlisted_models,
+    warn_of_unselected_properties,
+)
+from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_parts
+from ...nodes.any_python import PythonChecks, own_files
+from ...nodes.local_graph import LocalGraph
+
+__all__ = ["Review", "raise_mistakes", "review_search"]
+
+
+def raise_mistakes(model: Model, refusal: SpecError) -> None:
+    """Raise the mistakes among the front end's errors, and those in classes that it has not come
+    to. A library is not the user's to correct, so it fails only where it runs."""
+    description, found, mistakes = (
+        description_of(model.protocol),
+        ErrorCollector(),
+        ErrorCollector(),
+    )
+    found.add(refusal)
+    files = own_files(model.protocol)
+    for kind in nested_hints(*description.roles, *description.types):
+        if (
+            isinstance(kind, type)
+            and getattr(sys.modules.get(kind.__module__), "__file__", None) in files
+        ):
+            with found.catching():
+                AnnotationTranslator().translate_value_type(kind, error_factory(class_span(kind)))
+    is_outside_language = not all(x.is_mistake for x in refusal.each)
+    try:
+        found.raise_if_any()
+    except SpecError as errors:
+        for x in errors.each:
+            is_own = x.span is None or x.span.file in files or is_in_cluster_model(x.span)
+            if x.is_mistake and (is_own or not is_outside_language):
+                mistakes.add(x)
+    mistakes.raise_if_any()
+
+
+class Review(NamedTuple):
+    vacuous: tuple[str, ...]
+    warnings: list[UnusedCodeWarning]
+    notes: list[str]
+
+
+def review_search(
+    model: Model, graph: LocalGraph, invariants: Sequence[str], found: Exploration
+) -> Review:
+    """Return what the probes and the sandbox have seen.
+
+    **Errors** SpecError if the search found nothing, and that says nothing of the real code.
+    """
+    checks, cluster = graph.checks, model.protocol
+    assert isinstance(checks, PythonChecks)
+    sandbox, probes = checks.sandbox, checks.probes
+    warnings, notes = [*warn_of_unselected_properties(model)], list[str]()
+    with suppress(SpecError):  # a class without a source text
+        warnings += warn_of_unused_parts(cluster)
+    if model.span is not None:
+        warnings += warn_of_unlisted_models(model.span.file)
+    if any(x.path is not None for x in found.findings):
+        return Review((), warnings, notes)
+    if error := sandbox.omission or (probes.find_mistake() if found.complete else None):
+        raise error
+    if found.complete:
+        places = {x.place.line for x in warnings if x.place}
+        warnings += [
+            x for x in probes.warn_of_misspelt_strings() if x.place and x.place.line not in places
+        ]
+    if len(sandbox.readings_ms) == 1:
+        message = "the handlers read the clock, but it never advances"
+        advice = "add to `self.now` in a handler, or write `max_drift_percent = 0`"
+        warnings.append(UnusedCodeWarning(message, class_span(graph.classes[0]), advice))
+    elif sandbox.readings_ms and graph.timing is None:
+        notes.append("a node's clock is its field `now`, which only its handlers advance")
+    if sandbox.samples is not None:
+        notes.append(
+            f"a wide random draw gives only {', '.join(map(str, sandbox.samples))} of its range"
+        )
+    return Review(tuple(x for x in invariants if probes.is_vacuous(cluster, x)), warnings, notes)

@@ -1,0 +1,70 @@
+"""Check the effects of untranslated code against its declarations, as a host does."""
+
+from __future__ import annotations
+
+import reprlib
+from typing import Any
+
+from ...spec.lang.diagnostics import Diagnostic
+from ...spec.lang.errors import SpecError
+from ...spec.lang.node import node_types, operation_types
+from ...spec.lang.nodes.life_cycle import find_mistyped_part, stored_copy
+from ...spec.lang.nodes.objects import find_path
+from ...spec.lang.nodes.roles import cluster_types
+from ...spec.lang.nodes.shapes import NotUnderstood
+from ...spec.lang.source import show_type
+from .values import Values
+
+__all__ = ["DeclaredTypes", "find_type_error"]
+
+NEEDED = {"set_timer": "define on_timeout()", "reply": "write `linearizable_as = ...`"}
+
+
+def find_type_error(value: Any, kind: Any) -> SpecError | None:
+    if (found := find_mistyped_part(value, kind)) is None:
+        return None
+    part, expected = found
+    if isinstance(part, type):
+        error = Diagnostic.FOREIGN_OBJECT.error(name=part.__name__, kind="a class")
+        return error.advised(f"make an instance: `{part.__name__}(...)`")
+    shown = f"the {type(part).__name__} {reprlib.repr(part)}"
+    return Diagnostic.EXPECTED.error(expected=show_type(expected), found=shown)
+
+
+class DeclaredTypes:
+    """Numbers the values that leave the nodes of one role."""
+
+    def __init__(self, cls: type[Any], classes: tuple[type[Any], ...], values: Values) -> None:
+        own, operations = node_types(cls), operation_types(cls)
+        self._cls, self._values = cls, values
+        self._kinds = {"send": cluster_types(classes).message, "output": own.output or Any}
+        if own.timer is not None:
+            self._kinds["set_timer"] = own.timer
+        if operations is not None:
+            self._kinds["reply"] = operations[1]
+        self._accepted: dict[tuple[str, int], int] = {}
+        self._timers: dict[Any, int] = {}
+
+    def number(self, effect: str, value: Any) -> int:
+        """Return the number of a value as it arrives. **Errors** SpecError."""
+        try:
+            key = effect, self._values.number(value)
+        except NotUnderstood as error:
+            path = find_path({"value": value}, error.culprit)
+            raise self._error(f"gives {effect}() {error} in `{path}`", "give plain data") from None
+        if key not in self._accepted:
+            self._check(effect, value)
+            number = self._values.number(stored_copy(value, self._kinds[effect]))
+            if effect == "set_timer":  # a host tells timers apart by ==
+                number = self._timers.setdefault(value, number)
+            self._accepted[key] = number
+        return self._accepted[key]
+
+    def _check(self, effect: str, value: Any) -> None:
+        if effect not in self._kinds:
+            raise self._error(f"cannot carry out {effect}()", f"{NEEDED[effect]} in the node class")
+        if error := find_type_error(value, self._kinds[effect]):
+            raise error
+
+    def _error(self, problem: str, advice: str) -> SpecError:
+        return Diagnostic.NODE_CLASS.error(cls=self._cls.__name__, problem=problem, advice=advice)

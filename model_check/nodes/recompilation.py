@@ -1,0 +1,84 @@
+"""Let the user's functions run a rewritten text for the time of a search."""
+
+from __future__ import annotations
+import __future__
+
+import ast
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager
+from functools import lru_cache
+from types import CodeType, FunctionType
+
+from ...spec.lang.bytecode import compiled_functions
+from ...spec.lang.errors import SpecError
+from ...spec.lang.source import module_text
+from .iteration_orders import AskForOrder
+from .probes import AddProbes
+
+__all__ = ["GUARD", "recompile", "replacing_code"]
+
+GUARD = "__guard_callee__"
+
+
+@contextmanager
+def replacing_code(
+    functions: Iterable[FunctionType],
+    rewrite: Callable[[FunctionType], CodeType | None],
+    support: Mapping[str, object],
+) -> Iterator[None]:
+    """Inside the block, give each function its rewritten code, and the globals that this needs."""
+    with ExitStack() as stack:
+        for function in functions:
+            if (code := rewrite(function)) is not None:
+                names = function.__globals__
+                stack.callback(setattr, function, "__code__", function.__code__)
+                stack.callback(names.update, {x: names[x] for x in support if x in names})
+                function.__code__ = code
+                names.update(support)
+        yield
+
+
+def recompile(function: FunctionType, *, has_probes: bool) -> CodeType | None:
+    """Return code that asks for the order of its sets; None if the function has no clear text."""
+    try:
+        text = module_text(function)
+    except SpecError:  # typed in, and not read from a file
+        return None
+    old = function.__code__
+    if old.co_name == "<lambda>" and text.split("\n")[old.co_firstlineno - 1].count("lambda") > 1:
+        return None
+    flags = old.co_flags & __future__.annotations.compiler_flag
+    codes = _compile_file(old.co_filename, text, flags, has_probes)
+    new = codes.get((old.co_name, old.co_firstlineno))
+    return new if new is not None and new.co_freevars == old.co_freevars else None
+
+
+@lru_cache(maxsize=512)
+def _compile_file(
+    file: str, text: str, flags: int, has_probes: bool
+) -> dict[tuple[str, int], CodeType]:
+    tree = ast.parse(text)
+    if has_probes:
+        ast.fix_missing_locations(AddProbes(file).visit(tree))
+    return compiled_functions(_GuardCallees().visit(tree), file, flags)
+
+
+class _GuardCallees(AskForOrder):
+    """Also passes the functions that may read an address or the calendar to the sandbox."""
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
+        return node if node.name in ("__hash__", "__deepcopy__") else self.generic_visit(node)
+
+    def visit_Call(self, node: ast.Call) -> ast.AST:
+        node.func = self._guard(node.func)
+        for given in (x for x in node.keywords if x.arg == "key"):
+            given.value = self._guard(given.value)
+        return super().visit_Call(node)
+
+    def _guard(self, node: ast.expr) -> ast.expr:
+        match node:
+            case ast.Name("id" | "hash") | ast.Attribute(_, "now" | "utcnow" | "today"):
+                call = ast.Call(ast.Name(GUARD, ast.Load()), [node], [])
+                return ast.fix_missing_locations(ast.copy_location(call, node))
+            case _:
+                return node
