@@ -88,7 +88,7 @@ class ObjectGraphs(Values):
         self._known: dict[int, Any] = {}
         """The forms of the immutable objects in ``_kept``, by ``id``."""
         self._kept: list[object] = []
-        self._atoms: dict[Hashable, _Atom] = {}
+        self._atoms: dict[Hashable, Any] = {}
         self._graphs: dict[Hashable, _Graph] = {}
         self._objects: dict[_Object, _Object] = {}
         self._shown: dict[Any, Any] = {}
@@ -166,10 +166,9 @@ class ObjectGraphs(Values):
     def _refer_to(self, value: Any, shape: Shape | None) -> Any:
         if value is self._node:
             return _NODE
-        is_function, is_field = type(value) is FunctionType, self._node is not _MISSING
-        is_global = id(value) in self.constants and (
-            is_field or type(value).__eq__ is object.__eq__
-        )
+        cls: Any = type(value)
+        is_function, is_field = cls is FunctionType, self._node is not _MISSING
+        is_global = id(value) in self.constants and (is_field or cls.__eq__ is object.__eq__)
         if is_global or (is_function and "<locals>" not in value.__code__.co_qualname):
             return self._atoms.setdefault(id(value), _Atom(value))
         if shape is None:

@@ -203,7 +203,7 @@ def _is_confused(one: Any, other: Any) -> bool:
     if type(one) is MethodType:
         return other is not None and not callable(other)
     if (type(one), type(other)) == (list, tuple):
-        return tuple(one) == other
+        return bool(tuple(one) == other)
     return type(one) is other
 
 
@@ -236,7 +236,7 @@ def _member(*names: str) -> ast.expr:
     return found
 
 
-def _is_return_of(statement: ast.stmt, value: object) -> bool:
+def _is_return_of(statement: ast.AST, value: object) -> bool:
     return isinstance(statement, ast.Return) and getattr(statement.value, "value", None) is value
 
 
@@ -274,7 +274,7 @@ class AddProbes(ast.NodeTransformer):
 
     def visit(self, node: ast.AST) -> Any:
         if isinstance(node, ast.FunctionDef):
-            first = min(x.lineno for x in (node, *node.decorator_list))
+            first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
             self._ends = _conclusions[self._file, first] = []
             self._mark_block(node.body, is_guarded=False)
         if isinstance(node, ast.Expr) and isinstance(node.value, UNUSED):

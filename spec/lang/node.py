@@ -16,6 +16,8 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
+from enum import Enum
+from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, dataclass_transform, get_args
 
 from .callees import names_in, reachable_functions
@@ -173,9 +175,12 @@ class CopyOf(NamedTuple):
     """The factory of a field whose default is mutable."""
 
     value: Any
+    kept: frozenset[int] = frozenset()  # the `id` of each global that the copies refer to as well
 
     def __call__(self) -> Any:
-        return copy.deepcopy(self.value)
+        from .nodes.objects import copy_graph  # noqa: PLC0415  # few classes need it
+
+        return copy_graph(self.value, self.kept)
 
 
 def _error(cls: type[Any], problem: str, advice: str, member: str = "") -> SpecError:
@@ -190,6 +195,21 @@ def _may_be_mutable(value: Any) -> bool:
     if isinstance(value, tuple):
         return any(map(_may_be_mutable, value))
     return type(value).__hash__ is None or dataclasses.is_dataclass(value)
+
+
+def _copy_of_object(default: Any) -> CopyOf | None:
+    """Return the factory for an object of any other class, unless it is a named constant."""
+    if isinstance(default, int | str | bytes | Enum | dataclasses.Field | FunctionType | None):
+        return None
+    if type(default) in (tuple, frozenset) and not default:
+        return None
+    from .nodes.life_cycle import global_objects  # noqa: PLC0415  # few classes need it
+    from .nodes.objects import copy_graph, reachable_objects  # noqa: PLC0415  # likewise
+
+    if copy_graph(default) is default:
+        return None
+    kept = global_objects().intersection(map(id, reachable_objects([default])))
+    return None if id(default) in kept else CopyOf(default, kept)
 
 
 def _declare_fields(cls: type[Any]) -> None:
@@ -209,6 +229,8 @@ def _declare_fields(cls: type[Any]) -> None:
             setattr(cls, name, dataclasses.field(default_factory=type(default)))
         elif _may_be_mutable(default):
             factory: Any = CopyOf(default)
+            setattr(cls, name, dataclasses.field(default_factory=factory))
+        elif factory := _copy_of_object(default):
             setattr(cls, name, dataclasses.field(default_factory=factory))
     if "__init__" in vars(cls):
         raise _error(cls, "defines __init__()", "use field defaults and on_start()", "__init__")

@@ -147,7 +147,7 @@ def _typed_parts(value: Any, cls: Any, arguments: tuple[Any, ...]) -> list[tuple
 
 def global_objects() -> frozenset[int]:
     """Return the ``id`` of each object that a user's module, or a class in one, has a name for."""
-    modules = [x for k, x in sys.modules.items() if is_user_module(k)]
+    modules = [x for k, x in [*sys.modules.items()] if is_user_module(k)]
     named = [x for module in modules for x in getattr(module, "__dict__", {}).values()]
     named += [y for x in named if issubclass(type(x), type) for y in vars(x).values()]
     return frozenset(map(id, named))

@@ -63,7 +63,9 @@ def copy_graph(
         if cls is object or (cls is FunctionType and "<locals>" not in value.__code__.co_qualname):
             return value
         alive.append(value)
-        layout, parts = shape.split(value)
+        layout, parts = _split(value)
+        if layout is NotUnderstood:
+            return value
         if not (isinstance(shape, Instance) and shape.has_identity):
             copies = [*map(copy, parts)]
             is_same = not shape.has_identity and all(map(is_, parts, copies))

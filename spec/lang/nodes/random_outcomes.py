@@ -20,8 +20,9 @@ MAX_OUTCOMES = 128
 """The most random outcomes of a handler. Each of its steps is tried once for each."""
 
 
-def draws_of(node_class: type[Any], handler: str) -> list[ast.Call]:
-    """Return the calls of ``random`` in a handler, and in the functions that it may call."""
+def draws_of(node_class: type[Any], handler: str, *, is_own: bool = False) -> list[ast.Call]:
+    """Return the calls of ``random`` in a handler, and in the functions that it may call; with
+    ``is_own``, only those in the methods of the node."""
     functions = reachable_functions(node_class)
     if not any(DRAWS.keys() & set(names_in(f.__code__)) for f in functions):
         return []
@@ -30,9 +31,11 @@ def draws_of(node_class: type[Any], handler: str) -> list[ast.Call]:
         names, objects = set(names_in(caller.__code__)), named_objects(caller)
         called = (f for f in functions if f.__name__ in names or f in objects)
         reached += [f for f in called if f not in reached]
+    methods = {id(x) for cls in node_class.__mro__ for x in vars(cls).values()}
     return [
         call
         for f in reached
+        if id(f) in methods or not is_own
         for statement in statements_in(method_ast(f))
         if isinstance(statement, ast.stmt)
         for call in draws_in(statement, method_ast(f))
@@ -41,9 +44,11 @@ def draws_of(node_class: type[Any], handler: str) -> list[ast.Call]:
 
 
 def count_outcomes(node_class: type[Any]) -> int:
-    """Return how many outcomes a handler can have if it evaluates each of its draws once."""
+    """Return how many outcomes a handler can have if it evaluates each of its draws once. A
+    library's draws may never run, so too many of those are an error only in a step."""
     count = max(prod(map(count_options, draws_of(node_class, x))) for x in HANDLERS)
-    if count > MAX_OUTCOMES:
+    own = (prod(map(count_options, draws_of(node_class, x, is_own=True))) for x in HANDLERS)
+    if count > MAX_OUTCOMES and max(own) > MAX_OUTCOMES:
         raise Diagnostic.NODE_CLASS.error(
             class_span(node_class),
             cls=node_class.__name__,
@@ -51,7 +56,7 @@ def count_outcomes(node_class: type[Any]) -> int:
             advice="draw from fewer options; draw a delay in the call of set_timer(), where the "
             "model ignores it",
         )
-    return count
+    return min(count, MAX_OUTCOMES)
 
 
 def refuse_random_delays(node_class: type[Any]) -> None:

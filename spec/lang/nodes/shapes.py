@@ -477,8 +477,7 @@ ACTIVE = frozenset({
 """Classes in Python that stand for something outside it."""
 
 
-@cache
-def shape_of(cls: Any) -> Shape | None:
+def _find_shape(cls: Any) -> Shape | None:
     """Return how the objects of exactly this class are taken apart; None if that is not known."""
     if cls in SHAPES:
         return SHAPES[cls]
@@ -492,6 +491,9 @@ def shape_of(cls: Any) -> Shape | None:
     if names[0] in REDUCIBLE:
         return _Reducible(cls)
     return _shape_by_base(cls) if ACTIVE.isdisjoint(names) else None
+
+
+shape_of: Callable[[type], Shape | None] = cache(_find_shape)
 
 
 def _shape_by_base(cls: Any) -> Shape | None:
