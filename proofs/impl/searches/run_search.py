@@ -22,7 +22,7 @@ from ....impl.core import Receive
 from ....impl.host.simulator.minimise import minimise
 from .random_runs import RESTART, Event, Violation, World, show
 
-__all__ = ["RULE", "Run", "Trail", "find_trail", "search", "shrink"]
+__all__ = ["RULE", "Run", "search"]
 
 RULE = "rule"
 """What a run has violated if it breaks a rule, but not the theorem."""
