@@ -616,6 +616,8 @@ class Replica:
         self.refresh_committed_log_summary()
         self.log_bytes, config = 0, self.core.config
         if not keeps_entries:
-            self.core = replace(self.core, config=replace(config, keep_entries=0))
+            progress = tuple((n, replace(p, allowance=0)) for n, p in self.core.progress)
+            bare = replace(config, keep_entries=0)
+            self.core = replace(self.core, config=bare, progress=progress)
         self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))
         self.core = replace(self.core, config=config)

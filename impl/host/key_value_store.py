@@ -3,6 +3,8 @@
 A command is *client, number, name, key, argument*. For each client the store keeps the number and
 the result of its last command. This is part of every snapshot, so all replicas agree on what is a
 duplicate (D. Ongaro, thesis, section 6.3). A client has one outstanding command at a time.
+
+The result of a read is not kept, because it may be large, and a repeated read can run again.
 """
 
 from __future__ import annotations
@@ -14,6 +16,9 @@ import msgspec
 __all__ = ["Command", "KeyValueStore", "decode_command", "encode_command"]
 
 Command = tuple[int, int, str, str, Any]
+
+_SUPERSEDED = ""
+"""Stands for the result of the command before a read, which must not run after that read."""
 
 _encode = msgspec.msgpack.Encoder().encode
 _decode = msgspec.msgpack.Decoder(Command).decode
@@ -53,9 +58,15 @@ class KeyValueStore:
         last, answer = self.sessions.get(client, (0, None))
         if number < last:
             return None  # long since answered, or given up
+        if name == "read":
+            if number - 1 > last:
+                self.sessions[client] = (number - 1, _SUPERSEDED)
+            return client, number, self.execute(name, key, argument)
         if number > last:
             answer = self.execute(name, key, argument)
             self.sessions[client] = (number, answer)
+        elif answer == _SUPERSEDED:
+            return None
         return client, number, answer
 
     def execute(self, name: str, key: str, argument: Any) -> Any:

@@ -284,10 +284,17 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
 
 
 def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
-    """Give up a refused ballot (section 2.3). The next must be above the one that blocked it."""
+    """Give up a refused ballot (section 2.3). The next must be above the one that blocked it.
+
+    At the longest timeout it comes sooner. Otherwise a rival that hears nobody, and retries at the
+    same pace, would be a round ahead each time.
+    """
     if s.leading is None or s.leading.ballot != m.ballot:
         return s, ()
-    return replace(s, leading=None, seen=max(s.seen, m.promised.round)), ()
+    s = replace(s, leading=None, seen=max(s.seen, m.promised.round))
+    if s.attempts < MOST_DOUBLINGS:
+        return s, ()
+    return s, (SetTimer(Retry(), RETRY_TICKS, RETRY_TICKS << (MOST_DOUBLINGS - 1)),)
 
 
 # --------------------------------------------------------------------------------- acceptors

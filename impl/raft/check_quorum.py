@@ -62,7 +62,7 @@ def quorum_timeout(s: Server) -> tuple[Server, Effects]:
     """Step down unless a quorum has been heard since the last check (6.2)."""
     if s.role is not Role.LEADER:
         return s, ()  # an old timer
-    active = frozenset(n for n, p in s.progress if p.active or n == s.me)
+    active = frozenset(n for n, p in s.progress if (p.active and p.counts) or n == s.me)
     if not s.configuration.quorum(active):
         return replace(s, role=Role.FOLLOWER, leader=None), ()
     progress = tuple((n, replace(p, active=False)) for n, p in s.progress)

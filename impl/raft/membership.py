@@ -14,6 +14,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from ..core import Deliver, NodeId
+from .check_quorum import quorum_timer
 from .configuration import Configuration
 from .log import Entry
 from .placed import Placed, followed_by, latest
@@ -50,7 +51,8 @@ def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effec
         return s, rejected(s, asked, Reason.INVALID)
     index = s.log.last_index + 1
     s, sent = append_configuration(s, new)
-    return s, (*sent, Deliver(Accepted(index, s.term)))
+    # The next quorum check may need a new voter, which gets a whole timeout to reply.
+    return s, (*quorum_timer(s), *sent, Deliver(Accepted(index, s.term)))
 
 
 def changed(

@@ -57,6 +57,9 @@ class Progress(Struct, frozen=True):
     """The latest round of leadership confirmation that it has acknowledged."""
     counts: bool = True
     """False if it has lost a disk, so that its replies count towards no quorum."""
+    allowance: int = 0
+    """Compaction keeps the entries that it needs while it is fewer than this many behind the last
+    snapshot. It is 0 until the follower acknowledges a part of a snapshot."""
 
 
 def probing(p: Progress, following: Index) -> Progress:

@@ -25,7 +25,7 @@ from .server import (
     rejected,
     with_progress,
 )
-from .snapshots import chunks, lacking
+from .snapshots import _renew_allowance, chunks, lacking
 from .terms import adopt
 
 __all__ = [
@@ -140,6 +140,8 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
 def progress_after_append_reply(s: Server, p: Progress, m: AppendReply) -> Progress:
     """Return a follower's progress after its reply."""
     if m.success:
+        if p.flow is Flow.SNAPSHOT:
+            p = _renew_allowance(s, p, m.match)
         if s.config.window or p.flow is Flow.SNAPSHOT:
             return succeeded(p, m.match, s.log.base)
         match = max(p.match, m.match)
@@ -149,6 +151,8 @@ def progress_after_append_reply(s: Server, p: Progress, m: AppendReply) -> Progr
     if p.flow is Flow.REPLICATE:
         stale = m.refused is not None and m.refused.prev_index <= p.match
         return p if stale else probing(p, p.match + 1)
+    if m.refused is not None and p.next <= m.refused.prev_index < s.reads.first - 1:
+        return p  # in a search of many steps, a probe for each stale rejection would multiply them
     return probing(p, next_index_after_rejection(s, p, m.refused))
 
 

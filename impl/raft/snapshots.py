@@ -25,12 +25,31 @@ __all__ = ["chunks", "compact", "lacking", "on_install_snapshot", "on_snapshot_r
 
 def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
     """Discard the log entries that a snapshot covers (7). The last few are kept, so that a slightly
-    lagging follower can still be sent entries."""
+    lagging follower can still be sent entries. So are those that follow a snapshot in transit:
+    otherwise a slow follower would need one snapshot after another."""
     index = given.index
     if not s.snapshot_index < index <= s.commit:
         return s, ()
     snapshot = Snapshot(index, s.log.term_at(index), configuration_at(s, index), given.data)
-    return apply_snapshot_to_log(s, snapshot, index - s.config.keep_entries), ()
+    needed = min((_resumes_after(p) for _, p in s.progress if _is_awaited(s, p)), default=index)
+    return apply_snapshot_to_log(s, snapshot, min(needed, index - s.config.keep_entries)), ()
+
+
+def _resumes_after(p: Progress) -> Index:
+    """Return the index after which a follower will need entries."""
+    return p.match if p.sending is None else p.sending.snapshot.index
+
+
+def _is_awaited(s: Server, p: Progress) -> bool:
+    """Whether a leader keeps its log for a follower that is catching up from a snapshot."""
+    n = _resumes_after(p)
+    return s.role is Role.LEADER and n >= s.log.base and 0 <= s.snapshot_index - n < p.allowance
+
+
+def _renew_allowance(s: Server, p: Progress, index: Index) -> Progress:
+    """Let the backlog double after a reply about the snapshot at this index. So a slow follower is
+    awaited, but the log stays bounded if it fails, or cannot keep up."""
+    return replace(p, allowance=2 * (s.log.last_index - index) + 1)
 
 
 def apply_snapshot_to_log(s: Server, snapshot: Snapshot, base: int) -> Server:
@@ -106,7 +125,8 @@ def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Serv
     p = None if here is None else progress_at(here, sender)
     if here is None or p is None:
         return s, ()
-    s, sending = here, p.sending
+    p = _renew_allowance(s, p, m.last_index)
+    s, sending = with_progress(here, sender, p), p.sending
     if sending is None or sending.snapshot.index != m.last_index:
         return s, ()
     if m.received == sending.arrived:

@@ -34,6 +34,7 @@ DUEL = FaultProfile(
     ticks=1500, longest=30, clients=30, calls=1, crashes=40, cuts=8, loss=300, copies=200, spread=60
 )
 LEASED = replace(RESTLESS, election_ticks=30, lease_ticks=26)
+RIVALS = replace(HURRIED, pre_vote=False, check_quorum=False)  # so that many ballots overlap
 SINGLE = ("transfer", "learner", "voter", "remove", "unreachable")
 
 VALIDATED_KINDS: Sequence[Kind] = (
@@ -60,17 +61,17 @@ VALIDATED_KINDS: Sequence[Kind] = (
     ),
     Kind(
         "multi-paxos, 5 servers with changes and compaction, in a storm",
-        lambda: MultiPaxosProgram(4, HURRIED, spares=1, compact_every=3),
+        lambda: MultiPaxosProgram(4, RIVALS, spares=1, compact_every=3),
         STORM,
     ),
     Kind(
         "multi-paxos, 5 servers and messages that outlive their ballots",
-        lambda: MultiPaxosProgram(5, HURRIED, compact_every=9),
+        lambda: MultiPaxosProgram(5, RIVALS, compact_every=9),
         replace(STORM, spread=30, copies=200, asks=0),
     ),
     Kind(
         "multi-paxos, 5 servers that miss half of all messages",
-        lambda: MultiPaxosProgram(5, HURRIED),
+        lambda: MultiPaxosProgram(5, RIVALS),
         replace(STORM, clients=24, calls=3, crashes=2, cuts=24, loss=450, asks=0),
     ),
     Kind(

@@ -33,8 +33,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from importlib import import_module
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING
 
+from msgspec.structs import replace
+
+from .impl.buffers import freeze_bytes
 from .impl.core import (
     Deliver,
     NodeId,
@@ -238,11 +241,12 @@ class Node:
     def give(self, given: Input) -> Sequence[Effect]:
         """Anything else: :class:`Read`, :class:`ChangeMembership`, :class:`Transfer`,
         :class:`Compact`. **Errors** TypeError unless a command or snapshot is ``bytes``; it could
-        be stored, but not read back."""
-        data = b""
-        if isinstance(given, Propose | Compact):
-            data = given.command if isinstance(given, Propose) else given.data
-        if not isinstance(cast("object", data), bytes | bytearray):
-            raise TypeError(f"{type(given).__name__} takes bytes, not {type(data).__name__}")
+        be stored, but not read back. A :class:`Read` without ``now`` uses no lease."""
+        if isinstance(given, Propose):
+            given = Propose(freeze_bytes(given.command, "Propose"))
+        elif isinstance(given, Compact):
+            given = Compact(given.index, freeze_bytes(given.data, "Compact"))
+        elif isinstance(given, Read) and given.now == 0:
+            self.state = replace(self.state, reads=replace(self.state.reads, lease=None))
         self.state, effects = step(self.state, given)
         return (*self.start(), *effects)

@@ -32,6 +32,8 @@ PACKAGES = (
     "proofs",
     "examples",
     "raft",
+    "paxos",
+    "recovery",
     "strategies",
     "impl.core",
     "impl.detector",

@@ -13,12 +13,12 @@ from typing import Any
 from msgspec.structs import replace
 
 from ...address import format_server_name
-from ...core import NodeId, Persist, Send
+from ...core import NodeId, Persist, Receive, Send
 from ...raft import turn
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.log import Term
-from ...raft.messages import AppendEntries, AppendReply, Message
+from ...raft.messages import AppendEntries, AppendReply, Message, PreVote, PreVoteReply
 from ...raft.records import Durable
 from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Rejected, Restored
 from ...raft.restart import recovered
@@ -40,9 +40,9 @@ log = logging.getLogger(__name__)
 CONFIG = replace(FIGURE_2, most_uncommitted=1_000)
 """Figure 2, with a bound on the commands that a leader collects while it cannot commit."""
 
-PIPELINED = replace(CONFIG, window=64)
-"""The same messages, but a leader sends an entry without waiting for the reply to the last one. So
-the entries of many clients share one sync. A trace follows Figure 2, and uses CONFIG."""
+PIPELINED = replace(CONFIG, window=64, pre_vote=True, check_quorum=True)
+"""A leader sends an entry without waiting for the reply to the last one, so the entries of many
+clients share one sync. A trace follows Figure 2, and uses CONFIG."""
 
 
 def _is_superseded(m: Message, later: Any) -> bool:
@@ -73,6 +73,8 @@ class Host(CoreHost[Server]):
         self.writes: dict[tuple[int, int], Reply] = {}
         self.reads: dict[int, tuple[Call, Reply]] = {}
         self.read_names = 0
+        self.answers_polls: dict[NodeId, bool] = {}
+        """What each peer's latest packet has said. A server of 0.3.0 answers no poll."""
         given = Environment(me, servers, disk, journal, send, failed, tick, belonging, new)
         super().__init__(given)
 
@@ -91,7 +93,16 @@ class Host(CoreHost[Server]):
 
     def send_message(self, to: NodeId, message: Message) -> None:
         assert turn.may_send(self.turn, self.core), "a message leaves before its record is synced"
-        super().send_message(to, message)
+        if isinstance(message, PreVote) and not self.answers_polls.get(to, True):
+            grant = Receive(to, PreVoteReply(message.term, True), self.now_ticks)
+            self.loop.call_soon(self.attempt, self.step_core, grant)  # a grant promises nothing
+        else:
+            super().send_message(to, message)
+
+    def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
+        if isinstance(packet, Packet):
+            self.answers_polls[sender] = packet.polls
+        super().receive(sender, packet)
 
     def drop_superseded(self, held: list[Any]) -> list[Any]:
         """Leave out a heartbeat or an acknowledgement if a later message says at least as much."""
@@ -116,7 +127,7 @@ class Host(CoreHost[Server]):
         return after, effects
 
     def pack(self, message: Message) -> Packet:
-        return Packet(self.journal.clock, message)
+        return Packet(self.journal.clock, message, self.core.config.pre_vote)
 
     def unpack(self, frame: Packet | Envelope) -> Message:
         if isinstance(frame, Envelope):

@@ -13,7 +13,15 @@ import msgspec
 from msgspec import UNSET, Meta, Struct, UnsetType
 
 from ...raft.log import Entry
-from ...raft.messages import AppendEntries, AppendReply, Message, RequestVote, VoteReply
+from ...raft.messages import (
+    AppendEntries,
+    AppendReply,
+    Message,
+    PreVote,
+    PreVoteReply,
+    RequestVote,
+    VoteReply,
+)
 from ..transport.frames import (
     FRAME_BYTES,
     ControlFrame,
@@ -52,13 +60,14 @@ Key = Annotated[str, Meta(max_length=NAME_LENGTH)]
 Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
 
 
-class Packet(Struct, frozen=True, tag=True):
+class Packet(Struct, frozen=True, tag=True, omit_defaults=True):
     """A Raft message. ``at`` is the sender's Lamport clock: the receiver logs its reaction with a
     later timestamp (L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System",
-    CACM 1978)."""
+    CACM 1978). ``polls`` says that the sender takes part in PreVote."""
 
     at: Natural
     message: Message
+    polls: bool = False
 
 
 class Envelope(Struct, frozen=True, tag=True, omit_defaults=True):
@@ -113,6 +122,10 @@ def decode_frame(data: bytes) -> Frame:
     """Deserialise and validate the payload of a frame. **Errors** MalformedFrame."""
     frame = decode_payload(_decoder, data)
     match frame:
+        case Packet(_, PreVote(term, last_index, last_term), True):
+            require_basic_raft_message(RequestVote(term, last_index, last_term))
+        case Packet(_, PreVoteReply(term, granted), True):
+            require_basic_raft_message(VoteReply(term, granted))
         case Packet(_, message):
             require_basic_raft_message(message)
         case Call(name="write", value=None):

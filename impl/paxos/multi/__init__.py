@@ -6,7 +6,7 @@ window. The specification is ``spec/paxos/reconfiguration.py``.
 
 Each server is proposer, acceptor and learner. One of them is the leader: it has run phase 1 once
 for all slots, so a command needs only phase 2. A server that hears from no leader for some time
-starts its own ballot.
+polls the others, and starts its own ballot if a quorum has lost its leader too.
 
 **Reconfiguration** A change of the group is an ordinary entry. Executed in slot *s*, it determines
 who decides the slots from *s* + ``window`` on. So nobody may propose in a slot before all slots at

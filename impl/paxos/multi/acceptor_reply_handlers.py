@@ -39,6 +39,7 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
         leading,
         promised_by=leading.promised_by | {sender},
         reported=by_slot(reported | higher),
+        silent=leading.silent - {sender},
     )
     return replace(s, leading=leading), ()
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from ...core import Deliver, Send
+from ...core import Deliver, NodeId, Send
 from ..ballot import Ballot
 from .messages import Accept, Entry, Heartbeat, Missing, Noop, Prepare, Refused, Slot
 from .server import (
@@ -35,14 +35,40 @@ __all__ = [
 
 # ------------------------------------------------------------------------------ becoming leader
 def on_election_timeout(s: Server) -> tuple[Server, Effects]:
-    """Start a ballot above all known ones, because no leader was heard. A server outside the
-    current group only asks what was decided."""
-    if s.is_leader:
+    """Poll the group, because no leader was heard. A server outside it only asks what was decided.
+
+    For a leader this is the quorum check: it stays if a quorum has promised since the last one.
+    """
+    leading, first = s.leading, s.last_executed_slot + 1
+    if leading is not None and s.is_quorum(first, leading.promised_by - leading.silent):
+        if s.options.check_quorum:
+            s = replace(s, leading=replace(leading, silent=leading.promised_by))
         return s, (make_election_timer_effect(s),)
-    s, effects = step_down(s)
-    if s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
-        ask = tuple(Send(to, Missing(s.last_executed_slot + 1)) for to in s.other_members)
-        return s, (*effects, make_election_timer_effect(s), *ask)
+    is_first_timeout = s.durable.round == 0 and s.me not in s.backers
+    knows_no_ballot = is_first_timeout and s.durable.promised is None and s.leader is None
+    s, effects = step_down(replace(s, leader=None))
+    is_member, alone = s.me in s.acceptors_for_slot(first), frozenset({s.me})
+    if is_member and (knows_no_ballot or not s.options.pre_vote or s.is_quorum(first, alone)):
+        s, asked = _start_ballot(s)
+        return s, (*effects, *asked)
+    s = replace(s, backers=alone if is_member else frozenset[NodeId]())
+    ask = tuple(Send(to, Missing(first, is_member)) for to in s.other_members)
+    return s, (*effects, make_election_timer_effect(s), *ask)
+
+
+def _on_poll_granted(s: Server, sender: NodeId) -> tuple[Server, Effects]:
+    """Start a ballot once a quorum has granted the poll. A server that cannot hear a quorum never
+    does, so it deposes no leader (D. Ongaro's thesis, section 9.6)."""
+    if s.me not in s.backers or s.leading is not None:
+        return s, ()  # the poll is over
+    s = replace(s, backers=s.backers | {sender})
+    if not s.is_quorum(s.last_executed_slot + 1, s.backers):
+        return s, ()
+    return _start_ballot(s)
+
+
+def _start_ballot(s: Server) -> tuple[Server, Effects]:
+    """Phase 1a: start a ballot above all known ones."""
     promised = s.durable.promised
     above = max(s.durable.round, s.seen, 0 if promised is None else promised.round)
     ballot = Ballot(above + 1, s.me)
@@ -51,9 +77,10 @@ def on_election_timeout(s: Server) -> tuple[Server, Effects]:
         durable=replace(s.durable, round=ballot.round),
         leader=None,
         leading=LeaderState(ballot),
+        backers=frozenset[NodeId](),
     )
     asked = tuple(Send(to, Prepare(ballot, s.last_executed_slot + 1)) for to in s.all_members)
-    return s, (*effects, make_election_timer_effect(s), make_heartbeat_timer_effect(s), *asked)
+    return s, (make_election_timer_effect(s), make_heartbeat_timer_effect(s), *asked)
 
 
 def send_prepare_to_new_members(before: Server, s: Server) -> Effects:
@@ -91,16 +118,16 @@ def queue_entry_for_proposal(s: Server, entry: Entry) -> tuple[Server, Effects]:
 
 def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     """Phase 2a: propose in each free slot whose group is known, while there is anything to
-    propose."""
+    propose. No-ops fill the slots before a new group, so that it takes over without clients."""
     leading = s.leading
     if leading is None:
         return s, ()
     if leading.overtaken or s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
         return step_down(s)
-    if not leading.waiting and not dict(leading.reported):
+    free, handover = s.last_executed_slot + len(leading.proposals) + 1, max(dict(s.groups))
+    if not leading.waiting and not dict(leading.reported) and handover <= free:
         return s, ()
-    free = s.last_executed_slot + len(leading.proposals) + 1
-    fresh = max(free, max(dict(leading.reported), default=0) + 1)
+    fresh = max(free, handover, max(dict(leading.reported), default=0) + 1)
     limit = min(fresh + len(leading.waiting), s.last_executed_slot + s.options.window + 1)
     end = next((at for at in range(free, limit) if not s.is_quorum(at, leading.promised_by)), limit)
     if end <= free:
@@ -140,15 +167,26 @@ def request_votes(s: Server, leading: LeaderState, start: Slot) -> Effects:
 
 
 def on_heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
-    """Resend the messages that may have been lost."""
+    """Resend the messages that may have been lost, and ask the silent for their promise again."""
     leading = s.leading
     if leading is None:
         return s, ()
     prepare = Prepare(leading.ballot, s.last_executed_slot + 1)
-    prepares = tuple(Send(to, prepare) for to in s.all_members if to not in leading.promised_by)
+    heard = leading.promised_by - leading.silent
+    prepares = tuple(Send(to, prepare) for to in s.all_members if to not in heard)
     heartbeats = build_heartbeats(s, leading.ballot) if s.is_leader else ()
     accepts = request_votes(s, leading, s.last_executed_slot + 1)
-    return s, (make_heartbeat_timer_effect(s), *prepares, *heartbeats, *accepts)
+    recount = _request_recount(s, leading)
+    return s, (make_heartbeat_timer_effect(s), *prepares, *heartbeats, *accepts, *recount)
+
+
+def _request_recount(s: Server, leading: LeaderState) -> Effects:
+    """Vote again if the first proposal already has a quorum, because only a vote executes it. That
+    happens when the slots below it were learned from another server."""
+    last, proposals = s.last_executed_slot, leading.proposals
+    if not proposals or not s.is_quorum(last + 1, proposals[0].votes):
+        return ()
+    return (Send(s.me, Accept(leading.ballot, last + 1, proposals[0].entry, last)),)
 
 
 def build_heartbeats(s: Server, ballot: Ballot) -> Effects:

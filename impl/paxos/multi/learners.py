@@ -81,7 +81,13 @@ def on_heartbeat(s: Server, sender: NodeId, m: Heartbeat) -> tuple[Server, Effec
 
 
 def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
-    """Send a batch of chosen entries, or the snapshot if they have been compacted."""
+    """Send a batch of chosen entries, or the snapshot if they have been compacted.
+
+    If the sender knows more, ask it in turn: it may be the only server of an earlier group that is
+    left, and this one may never have heard of it.
+    """
+    if m.start > s.last_executed_slot + 1:
+        return s, (Send(sender, Missing(s.last_executed_slot + 1)),)
     behind = m.start - 1 - s.durable.snapshot.through
     if behind < 0:
         return s, (Send(sender, Install(s.durable.snapshot)),)
@@ -89,6 +95,21 @@ def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[S
     if not entries:
         return s, ()
     return s, (Send(sender, Chosen(m.start, entries, s.last_executed_slot)),)
+
+
+def _on_poll(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
+    """Tell the sender what it lacks, and grant its poll unless another leader seems alive. A grant
+    promises nothing."""
+    _, told = on_missing_entries_request(s, sender, m)
+    last, leader = s.last_executed_slot, s.leader
+    follows_another = (
+        leader is not None
+        and leader not in (s.me, sender)
+        and leader in s.acceptors_for_slot(last + 1)
+    )
+    if s.options.check_quorum and (s.is_leader or follows_another):
+        return s, told
+    return s, (*told, Send(sender, Chosen(last + 1, (), last, granted=True)))
 
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:

@@ -74,7 +74,7 @@ class Execute(Struct, frozen=True, tag=True):
 
 
 class Noop(Struct, frozen=True, tag=True):
-    """An empty entry, which fills a gap below slots that may have been decided."""
+    """An empty entry, which fills a gap below reported votes, or before a new group takes over."""
 
 
 class Reconfigure(Struct, frozen=True, tag=True):
@@ -160,18 +160,22 @@ class Heartbeat(Struct, frozen=True, tag=True):
     through: Slot
 
 
-class Missing(Struct, frozen=True, tag=True):
-    """The sender asks what is chosen from slot ``start`` on."""
+class Missing(Struct, frozen=True, tag=True, omit_defaults=True):
+    """The sender asks what is chosen from slot ``start`` on. In a ``poll`` it also asks whether the
+    receiver would follow it in a new ballot."""
 
     start: Slot
+    poll: bool = False
 
 
-class Chosen(Struct, frozen=True, tag=True):
-    """The entries chosen from slot ``start`` on. The sender knows all up to slot ``through``."""
+class Chosen(Struct, frozen=True, tag=True, omit_defaults=True):
+    """The entries chosen from slot ``start`` on. The sender knows all up to slot ``through``. With
+    ``granted`` it has no entries, and says yes to a poll."""
 
     start: Slot
     entries: tuple[Entry, ...]
     through: Slot
+    granted: bool = False
 
 
 class Install(Struct, frozen=True, tag=True):

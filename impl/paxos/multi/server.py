@@ -64,6 +64,10 @@ class Options(Struct, frozen=True):
     a ballot; the maximum is twice that. ``window`` is the number of slots that may be open at a
     time, and the delay in slots before a change of the group takes effect. ``most_entries`` limits
     the chosen entries in one message, and ``most_waiting`` the commands that a leader queues.
+
+    With ``pre_vote``, a server polls its group before it starts a ballot. With ``check_quorum``, a
+    leader that hears from no quorum steps down, and a server that hears a leader grants no poll.
+    Without both, one server that can send but not receive stops the cluster.
     """
 
     heartbeat_ticks: int = 10
@@ -71,6 +75,8 @@ class Options(Struct, frozen=True):
     window: int = 16
     most_entries: int = 64
     most_waiting: int = 1024
+    pre_vote: bool = True
+    check_quorum: bool = True
 
     def __post_init__(self) -> None:
         if not 0 < self.heartbeat_ticks < self.election_ticks:
@@ -160,6 +166,8 @@ class LeaderState(Struct, frozen=True):
     overtaken: bool = False
     """Whether another entry was chosen where it had proposed. It then steps down in the same
     step."""
+    silent: frozenset[NodeId] = frozenset()
+    """Those of ``promised_by`` that have not repeated their promise since the last quorum check."""
 
 
 def members_of(groups: Groups) -> tuple[NodeId, ...]:
@@ -185,6 +193,8 @@ class Server(Struct, frozen=True):
     """Its own ballot, from the start of phase 1 until it steps down."""
     seen: int = 0
     """The highest round that has blocked its own ballots."""
+    backers: frozenset[NodeId] = frozenset()
+    """The servers that have granted its poll. It is among them exactly while it polls."""
 
     @property
     def last_executed_slot(self) -> Slot:

@@ -18,6 +18,7 @@ from ...core import NodeId, Persist, Receive, Send, TimerExpired
 from .acceptor_reply_handlers import on_accepted, on_promise
 from .acceptors import on_accept, on_prepare
 from .leaders import (
+    _on_poll_granted,
     build_heartbeats,
     on_election_timeout,
     on_heartbeat_timeout,
@@ -26,7 +27,13 @@ from .leaders import (
     queue_entry_for_proposal,
     send_prepare_to_new_members,
 )
-from .learners import on_chosen, on_heartbeat, on_install_snapshot, on_missing_entries_request
+from .learners import (
+    _on_poll,
+    on_chosen,
+    on_heartbeat,
+    on_install_snapshot,
+    on_missing_entries_request,
+)
 from .messages import (
     Accept,
     Accepted,
@@ -73,7 +80,8 @@ def finish_step(before: Server, s: Server) -> tuple[Server, Effects, Effects, Ef
     after, proposed = propose_in_free_slots(s)
     has_proposed = any(isinstance(effect, Send) for effect in proposed)
     news = () if has_proposed else announce_chosen_slots(before, after)
-    messages = (*send_prepare_to_new_members(before, after), *proposed, *news)
+    handover = _announce_handover(before, s)
+    messages = (*send_prepare_to_new_members(before, after), *proposed, *news, *handover)
     first = build_persist_effects(before, after)
     if before.leading is not None and after.leading is None:
         first += (make_election_timer_effect(after),)  # it waits for another leader now
@@ -112,8 +120,12 @@ def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effec
             return on_refused(s, m)
         case Heartbeat():
             return on_heartbeat(s, sender, m)
+        case Missing() if m.poll:
+            return _on_poll(s, sender, m)
         case Missing():
             return on_missing_entries_request(s, sender, m)
+        case Chosen() if m.granted:
+            return _on_poll_granted(s, sender)
         case Chosen():
             return on_chosen(s, sender, m)
         case Install():
@@ -139,6 +151,19 @@ def announce_chosen_slots(before: Server, s: Server) -> Effects:
     if s.leading is None or s.last_executed_slot == before.last_executed_slot or not s.is_leader:
         return ()
     return build_heartbeats(s, s.leading.ballot)
+
+
+def _announce_handover(before: Server, s: Server) -> Effects:
+    """Tell the old and the new group when the old one's last slot is decided. No later heartbeat
+    goes to a server that has left, or comes from one."""
+    leading = s.leading
+    if leading is None or leading.overtaken or s.groups == before.groups:
+        return ()
+    news = Heartbeat(leading.ballot, s.last_executed_slot)
+    left = tuple(Send(to, news) for to in before.other_members if to not in s.all_members)
+    if s.me in s.acceptors_for_slot(s.last_executed_slot + 1):
+        return left
+    return (*left, *build_heartbeats(s, leading.ballot))
 
 
 def build_persist_effects(before: Server, after: Server) -> Effects:

@@ -15,7 +15,7 @@ from itertools import combinations, product
 from typing import Any
 
 from ....spec import voting
-from ....spec.lang import Map, Model, Set, any_set, explicit
+from ....spec.lang import Map, Model, Set, action, any_set, explicit, require
 from ....spec.paxos import multi, single_decree
 from ....spec.paxos import reconfiguration as text
 from ...core import NodeId, Receive, TimerExpired
@@ -27,6 +27,27 @@ from ..specification_oracle import Action, SpecificationOracle
 from .value_mapping import ValueToSpecMapping
 
 __all__ = ["MultiPaxosRefinement", "MultiPaxosSimulationRefinement"]
+
+
+class CompletingChanges(text.Reconfigurable):
+    """The specification, whose leader may also propose the no-op wherever it may propose any
+    command, once it has executed a change of the group."""
+
+    @action
+    def fill_gap(self, b: voting.Ballot, s: multi.Slot) -> None:
+        """Phase 2a in a slot without votes, below one with votes or before a new group's first."""
+        if self.precedes_handover(b, s) and self.is_free(b, s):
+            require(self.is_next(b, s))
+            self.sent.add(text.Accept(b, s, text.Noop()))
+        else:
+            super().fill_gap(b, s)
+
+    def precedes_handover(self, b: voting.Ballot, s: multi.Slot) -> bool:
+        return any(
+            self.leader[b] == n and self.is_change(n, t) and not self.takes_effect(t, s)
+            for n in text.Server
+            for t in multi.Slot
+        )
 
 
 class MultiPaxosRefinement:
@@ -61,7 +82,7 @@ class MultiPaxosRefinement:
         self.ballots = tuple(Ballot(r + 1, n) for r in range(rounds) for n in sorted(leaders))
         self.model = Model(
             name=f"{servers} servers, {len(self.ballots)} ballots, {slots} slots",
-            protocol=text.Reconfigurable,
+            protocol=CompletingChanges,
             sizes=self.sort_sizes(),
             quorums={
                 text.Founders: explicit({n + 1 for n in self.founders}),
@@ -122,7 +143,7 @@ class MultiPaxosRefinement:
             yield TimerExpired(server.Timer.HEARTBEAT)
         promised = core.durable.promised
         above = max(core.durable.round, core.seen, 0 if promised is None else promised.round)
-        if above < self.rounds:
+        if above < self.rounds:  # while it polls, only a message that ends the poll raises this
             yield TimerExpired(server.Timer.ELECTION)
         if leading is None or not core.is_leader:
             return
@@ -132,6 +153,8 @@ class MultiPaxosRefinement:
         command = self.commands_of[core.me]
         if mine.count(messages.Execute(command)) < self.commands:
             yield server.Propose(command)
+        if core.last_executed_slot + len(mine) + self.options.window > self.slots:
+            return  # the no-ops after a change would not fit
         for group in self.groups:
             if messages.Reconfigure(group) not in mine:
                 yield server.ChangeMembership(group)

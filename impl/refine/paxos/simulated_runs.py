@@ -25,7 +25,7 @@ from ...paxos.multi import messages as said
 from ...paxos.multi.server import Server
 from ..recorded_runs import Started
 from ..refinement import Packet
-from .multi import MultiPaxosSimulationRefinement
+from .multi import CompletingChanges, MultiPaxosSimulationRefinement
 
 __all__ = ["validate_multi_paxos_run"]
 
@@ -48,7 +48,7 @@ def validate_multi_paxos_run(
     )
     known: dict[tuple[Slot, Slot], bool] = {}
 
-    class Memoised(text.Compacting):
+    class Memoised(CompletingChanges, text.Compacting):
         def takes_effect(self, t: Slot, s: Slot) -> bool:
             if (t, s) not in known:
                 known[t, s] = super().takes_effect(t, s)

@@ -32,8 +32,9 @@ class AllFeatures(Deployed, JointConsensus):
         self.log[s] = (*self.log[s], Entry(self.term[s], v))
 
     @action
-    def hear_diskless(self, s: Server, r: Server, t: Term, alive: bool) -> None:
-        """A reply of a server without its disk tells a term, and at most that it is alive."""
+    def hear_diskless(self, s: Server, r: Server, t: Term, alive: bool, admits: bool) -> None:
+        """A reply of a server without its disk tells a term, and at most that it is alive. Once
+        it admits the loss, it counts in no quorum check."""
         self.adopt(s, t)
         if alive and self.leads(s, t):
-            self.active[s] = self.active[s] | {r}
+            self.active[s] = self.active[s] - {r} if admits else self.active[s] | {r}

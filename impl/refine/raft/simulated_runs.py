@@ -125,7 +125,10 @@ class SimulationConverter(GroupTraceConverter):
             acknowledges = isinstance(m, said.AppendReply | said.SnapshotReply)
             if id(m) in self.diskless_replies:
                 r, alive = format_server_name(given.sender), acknowledges and progress is not None
-                yield make_log_line("hear_diskless", s=s, r=r, t=f"t{m.term}", alive=alive)
+                admits = alive and not (m.counts and before.progress_of(given.sender).counts)
+                yield make_log_line(
+                    "hear_diskless", s=s, r=r, t=f"t{m.term}", alive=alive, admits=admits
+                )
                 given = None
             elif acknowledges and m.term <= before.term and not (progress and progress.counts):
                 given = None  # the reply of a non-member counts as lost

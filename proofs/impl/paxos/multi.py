@@ -28,6 +28,8 @@ cluster refines :mod:`ballotproof.proofs.impl.service.specification`.
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from ....spec.lang import (
     Map,
     Model,
@@ -132,8 +134,10 @@ class MultiPaxosCoreProof(MultiPaxosCore):
     @invariant
     def configured(self) -> bool:
         """A server keeps its number and options. Holds because no handler changes them."""
+        # No lemma reads the two switches, so the induction covers all their values.
         return self.options_valid() and all(
-            s.me == n and s.options == self.options for n, s in self.servers.items()
+            s.me == n and replace(s.options, pre_vote=True, check_quorum=True) == self.options
+            for n, s in self.servers.items()
         )
 
     @invariant
@@ -749,6 +753,9 @@ PROOFS = [
                     ("overtaking_noticed", ("proposals_remembered",)),
                 )
             },
+            "on_chosen/overtaking_noticed": (
+                *("proposals_remembered", "entries_sent", "configured", "own_ballots"),
+            ),
             "on_accepted/log_chosen": ("counted_voted'", "logs_agree"),
             "any state/groups_known": (
                 "logs_agree",

@@ -39,7 +39,7 @@ def tables(chance: Random) -> None:
 
 def settings(chance: Random) -> None:
     """The model assumes only what ``Options`` and ``Reconfigure`` check."""
-    sizes = [chance.randint(0, 3) for _ in range(5)]
+    sizes: list[Any] = [chance.randint(0, 3) for _ in range(5)]
     members = tuple(chance.choices(range(3), k=chance.randrange(4)))
     try:
         options: Any = real.Options(*sizes)
@@ -135,7 +135,9 @@ def make_abstraction() -> Abstraction:
         vars(wire) | vars(core),
         {
             **dict.fromkeys(("me", "leader", "sender", "to"), Id.element),
-            **dict.fromkeys(("votes", "reported", "promised_by"), convert_votes),
+            **dict.fromkeys(
+                ("votes", "reported", "promised_by", "silent", "backers"), convert_votes
+            ),
             "members": convert_group,
             "groups": lambda x: convert_table(x, convert_group),
             bytes: lambda x: Command.element(numbers.setdefault(x, len(numbers))),

@@ -117,6 +117,7 @@ def chunked_log(chance: Random) -> None:
             assert raises(IndexError, log.at, outside)
             assert raises(IndexError, log.with_entries, outside, ())
         for i in (log.base - 1, m, log.last_index + 1):
+            assert model.holds(i, term) == log.holds(i, term)
             t.choices = Choices(hint=replication.backtrack(s, i, term))
             assert contract.backtrack(t, i, term) == t.choices.hint
         if chance.random() < 0.3:

@@ -1,7 +1,8 @@
 """A finite cluster that runs the Multi-Paxos core's ``step``, with compaction and changing groups.
 
 A timer may fire at any time. A crash within a step is a restart before it, or one after it with the
-loss of messages. The core is the instance that the proof reads.
+loss of messages. The core is the instance that the proof reads. Polls and quorum checks are off,
+since they only delay ballots or end them.
 """
 
 # pyright: reportInvalidTypeForm=false
@@ -85,7 +86,9 @@ class MultiPaxosCluster(Protocol):
     def init(self, founders: Group) -> None:
         require(all(len(founders) >= len(group) for group in Group))
         disk = core.initial_durable_state(founders)
-        options = core.Options(window=self.window, most_entries=1)
+        options = core.Options(
+            window=self.window, most_entries=1, pre_vote=False, check_quorum=False
+        )
         self.servers = Map({n: core.recover(n, disk, options)[0] for n in Id})
         self.sent = Map({(a, b): frozenset() for a in Id for b in Id})
         self.ballots = self.restarts = self.requests = 0

@@ -107,7 +107,10 @@ class MultiPaxosWorld(World):
         self.nodes = tuple(range(1, count + 1))
         self.founders = self.nodes[:3] if changes else self.nodes
         self.options = server.Options(
-            window=chance.choice((1, 2, 4)), most_entries=chance.choice((1, 64))
+            window=chance.choice((1, 2, 4)),
+            most_entries=chance.choice((1, 64)),
+            pre_vote=False,
+            check_quorum=False,
         )
         self.weights = {
             "elect": chance.choice((2, 5)),

@@ -84,7 +84,9 @@ class MultiPaxosNode(PaxosNode):
 
     def on_start(self) -> None:
         self.disk = self.disk or server.initial_durable_state(tuple(range(len(Id))))
-        options = server.Options(window=1, most_entries=1, most_waiting=1)
+        options = server.Options(
+            window=1, most_entries=1, most_waiting=1, pre_vote=False, check_quorum=False
+        )
         self.carry_out(*server.recover(self.me.index, self.disk, options))
 
     def handle(self, given: Any) -> None:

@@ -213,6 +213,8 @@ def test_a_refused_leader_starts_above_what_was_in_its_way() -> None:
     assert s.leading is None
     assert any(isinstance(e, SetTimer) and e.timer is Timer.ELECTION for e in effects)
     s, effects = given(s, TIME_OUT)
+    assert sent(effects, to=1) == [Missing(1, poll=True)]
+    s, effects = given(s, *heard((1, Chosen(1, (), 0, granted=True))))
     assert sent(effects, to=1) == [Prepare(Ballot(8, 0), 1)]
 
 
@@ -449,3 +451,53 @@ def test_what_a_step_persists_is_what_it_changed() -> None:
         net.run(10)
         for n in net.nodes:
             assert net.disks[n] == net.servers[n].durable
+
+
+# ------------------------------------------------------------------------------------ progress
+BEAT = TimerExpired(Timer.HEARTBEAT)
+POLL, GRANT = Missing(1, poll=True), Chosen(1, (), 0, granted=True)
+
+
+def test_a_proposal_for_an_executed_slot_is_always_answered() -> None:
+    snapshot = Snapshot(1, ((1, MEMBERS),))
+    s = server(Durable(snapshot, chosen=(A, B)), 1, Options(most_entries=1))
+    assert sent(given(s, *heard((0, Accept(MINE, 1, A, 0))))[1]) == [Install(snapshot)]
+    assert sent(given(s, *heard((0, Accept(MINE, 2, A, 0))))[1]) == [Chosen(2, (A,), 3)]
+
+
+def test_a_quorum_that_waited_behind_a_learned_slot_is_counted_again() -> None:
+    votes = heard((0, Accepted(MINE, 2)), (1, Accepted(MINE, 2)), (1, Chosen(1, (A,), 1)))
+    s, effects = given(leader()[0], Propose(b"a"), Propose(b"b"), *votes, BEAT)
+    assert sent(effects, to=0) == [Accept(MINE, 2, B, 1)]
+    assert told(given(s, votes[0])[1]) == [SlotChosen(2, B)]
+
+
+def test_a_server_asks_back_if_the_sender_knows_more() -> None:
+    assert given(server(me=7), *heard((4, Missing(40))))[1] == (Send(4, Missing(1)),)
+
+
+def test_a_poll_is_granted_only_without_a_leader_and_ends_when_one_is_heard() -> None:
+    s, effects = given(server(me=1), *heard((0, Heartbeat(MINE, 0)), (2, POLL)))
+    assert effects == ()
+    s, effects = given(s, TIME_OUT, TIME_OUT, *heard((2, POLL)))
+    assert (s.durable.round, sent(effects)) == (0, [GRANT])
+    assert given(s, *heard((2, GRANT)))[0].leading is not None
+    assert given(s, *heard((0, Heartbeat(MINE, 0)), (2, GRANT)))[0].leading is None
+
+
+def test_a_leader_stays_only_while_a_quorum_repeats_its_promise() -> None:
+    s, effects = given(leader()[0], TIME_OUT, BEAT)
+    assert sent(effects).count(Prepare(MINE, 1)) == 3
+    own, other = heard((0, Promise(MINE, 0, (), ())), (2, Promise(MINE, 0, (), ())))
+    assert given(s, own, other, TIME_OUT)[0].is_leader
+    assert not given(s, own, TIME_OUT)[0].is_leader
+    _, effects = given(s, *heard((0, Accept(MINE, 1, A, 0))))
+    assert not any(isinstance(e, SetTimer) for e in effects)
+
+
+def test_noops_complete_a_change_and_the_retiring_leader_announces_it() -> None:
+    s, _ = given(leader(options=Options(window=2))[0], ChangeMembership((3,)))
+    s, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
+    assert sent(effects, to=1) == [Accept(MINE, 2, Noop(), 1)]
+    s, effects = given(s, *heard((0, Accepted(MINE, 2)), (1, Accepted(MINE, 2))))
+    assert [sent(effects, to) for to in (1, 2, 3)] == [[Heartbeat(MINE, 2)]] * 3

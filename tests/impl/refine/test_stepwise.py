@@ -91,21 +91,15 @@ MULTI = [x for x in JUDGED.values() if x.specification == "paxos.reconfiguration
 
 
 @pytest.mark.sampled(1)
-@pytest.mark.parametrize(
-    ("judged", "runs", "never"),
-    [(DECREE, 6, set[str]()), (MULTI, 2, {"fill_gap"})],
-    ids=["one", "many"],
-)
-def test_every_step_of_paxos(
-    judged: list[RefinementCheckedSimulation], runs: int, never: set[str]
-) -> None:
-    """With crashes, lost messages and groups that change; gaps are left to smaller clusters."""
+@pytest.mark.parametrize(("judged", "runs"), [(DECREE, 6), (MULTI, 2)], ids=["one", "many"])
+def test_every_step_of_paxos(judged: list[RefinementCheckedSimulation], runs: int) -> None:
+    """With crashes, lost messages and groups that change."""
     taken: Counter[str] = Counter()
     for seed in range(runs):
         there = judged[seed % 2].run(seed)
         assert there.steps > 20
         taken += there.taken
-    assert set(taken) == {*judged[0].make_stepwise_refinement_checker().spec.action_names} - never
+    assert set(taken) == {*judged[0].make_stepwise_refinement_checker().spec.action_names}
 
 
 def deviates(judged: RefinementCheckedSimulation) -> Deviates:

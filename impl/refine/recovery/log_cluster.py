@@ -1,0 +1,178 @@
+"""The goals of a replicated log with a leader, snapshots and changing members."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Collection
+from random import Random
+from typing import Any
+
+from .timed_cluster import Stalled, TimedCluster
+
+__all__ = ["LogCluster"]
+
+QUIET_TIMEOUTS = 5
+"""Longer than two quorum checks, and so than any leader without a quorum lasts."""
+
+
+class LogCluster(TimedCluster):
+    """A subclass calls :meth:`execute` for each entry and snapshot that a server delivers."""
+
+    def __init__(self, rng: Random) -> None:
+        founders, spares = rng.choice(((3, 0), (3, 0), (3, 0), (3, 2), (3, 2), (1, 3), (5, 0)))
+        self.founders = tuple(range(founders))
+        self.changes_members = spares > 0 or rng.random() < 0.2
+        self.compacts = rng.random() < 0.7
+        self.executed: dict[int, int] = {}
+        """The last index that each server has delivered since its start."""
+        self.indices: dict[object, int] = {}
+        """Where each command was first executed."""
+        super().__init__(rng, founders + spares)
+
+    @abstractmethod
+    def reign(self, n: int) -> Any:
+        """Return the term or ballot that a server leads, or None."""
+
+    @abstractmethod
+    def members(self, n: int) -> Collection[int]:
+        """Return those that must receive the log, as a server knows them."""
+
+    @abstractmethod
+    def is_idle(self, n: int) -> bool:
+        """Whether a leader has completed all that it has begun."""
+
+    @abstractmethod
+    def propose(self, n: int, command: bytes) -> None: ...
+
+    @abstractmethod
+    def compact(self, n: int) -> None: ...
+
+    @abstractmethod
+    def change_voters(self, n: int, voters: tuple[int, ...]) -> None: ...
+
+    @abstractmethod
+    def has_voters(self, n: int, voters: tuple[int, ...]) -> bool:
+        """Whether a server knows that these alone decide from now on."""
+
+    def use_leader(self, leader: int) -> None:
+        """Reach the protocol's own goals under a stable leader."""
+
+    def execute(self, n: int, index: int, command: object = None) -> None:
+        self.executed[n] = index
+        self.indices.setdefault(command, index)
+
+    def leaders(self) -> list[int]:
+        return [n for n in self.nodes if n in self.up and self.reign(n) is not None]
+
+    def draw_voters(self) -> tuple[int, ...]:
+        size = min(len(self.nodes), self.rng.choice((1, 2, 3, 3, 3, 4)))
+        return tuple(sorted(self.rng.sample(self.nodes, size)))
+
+    def request_at_random(self) -> None:
+        rng = self.rng
+        n, kind = rng.choice(self.leaders() or self.nodes), rng.random()
+        if kind < 0.3 and self.compacts:
+            self.compact(rng.choice((n, *self.nodes)))
+        elif kind > 0.85 and self.changes_members:
+            self.change_voters(n, self.draw_voters())
+        else:
+            for _ in range(rng.choice((1, 1, 1, 4))):
+                self.propose(n, bytes(rng.choice((0, 1, 20))))
+
+    # ------------------------------------------------------------------------------------- goals
+    def serve(self) -> None:
+        if self.up == self.healthy and self.rng.random() < 0.2:
+            self.reach("finish what was begun, without clients", self.is_settled)
+        self.commit("commit a retried command")
+
+    def commit(self, goal: str) -> None:
+        command = goal.encode()
+
+        def retry() -> None:
+            for n in self.leaders():
+                self.propose(n, command)
+
+        self.reach(goal, lambda: command in self.indices, retry)
+
+    def is_settled(self) -> bool:
+        """Whether a healthy leader is idle, and its healthy members have executed as much."""
+        last = max(self.executed.values())
+        return any(
+            self.is_idle(n)
+            and all(self.executed[m] == last for m in (n, *self.members(n)) if m in self.healthy)
+            for n in self.leaders()
+            if n in self.healthy
+        )
+
+    def converge(self, is_thorough: bool) -> None:
+        self.reach("catch up, without further commands", self.is_settled)
+        if not is_thorough:
+            return
+        leader = self.await_stable_leader()
+        self.propose(leader, b"once")
+        self.lose_messages()
+        self.reach("commit a command whose messages were lost", lambda: b"once" in self.indices)
+        self.use_leader(leader)
+        self.heal()
+        self.reach("bring the returning servers up to date", self.is_settled)
+        self.rng.choice((self.replace_voters, self.isolate_follower))()
+
+    def await_stable_leader(self) -> int:
+        since: dict[tuple[int, Any], int] = {}
+
+        def list_stable() -> list[int]:
+            latest = self.now - QUIET_TIMEOUTS * self.timeout
+            reigns = [(n, self.reign(n)) for n in self.leaders() if n in self.healthy]
+            return [x[0] for x in reigns if since.setdefault(x, self.now) <= latest]
+
+        self.reach(f"keep one leader for {QUIET_TIMEOUTS} timeouts", list_stable)
+        return list_stable()[0]
+
+    def heal(self) -> None:
+        down = [n for n in self.nodes if n not in self.up]
+        self.up = self.healthy = frozenset(self.nodes)
+        self.passes = lambda _a, _b, _m: True
+        for n in down:
+            self.restart(n)
+
+    def replace_voters(self) -> None:
+        """Change the voters, and switch the others off."""
+        voters = self.draw_voters()
+        if not all(map(self.counts, voters)):
+            return
+
+        def retry() -> None:
+            for n in self.leaders():
+                if not self.has_voters(n, voters):
+                    self.change_voters(n, voters)
+
+        def is_done() -> bool:
+            return self.is_settled() and all(self.has_voters(n, voters) for n in voters)
+
+        self.reach(f"make {voters} the voters", is_done, retry)
+        self.up = self.healthy = frozenset(voters)
+        self.commit("commit without the retired servers")
+
+    def counts(self, n: int) -> bool:
+        """Whether a server still has its first disk."""
+        return True
+
+    def isolate_follower(self) -> None:
+        """Cut one server off from the leader while that compacts. It must not depose the leader,
+        and must catch up afterwards."""
+        leader = self.await_stable_leader()
+        reign, away = self.reign(leader), self.rng.choice(self.nodes)
+        if away == leader or not self.suffices(self.healthy - {away}):
+            return
+        self.passes = lambda a, b, _: {a, b} != {leader, away}
+        for _ in range(self.rng.choice((0, 6, 40))):
+            self.propose(leader, b"missed")
+            self.run(self.timeout // 10)
+        if self.compacts:
+            self.compact(leader)
+        self.run(3 * self.timeout)
+        self.heal()
+        self.run(self.timeout)
+        self.reach(f"bring server {away} up to date", self.is_settled)
+        if self.reign(leader) != reign:
+            raise Stalled(f"lose their leader, although only server {away} was cut off from it")

@@ -1,0 +1,167 @@
+"""Multi-Paxos inside your program: the bare protocol, for a host that owns sockets and disks.
+
+A :class:`Node` does no I/O, and returns effects to carry out in order; :mod:`ballotproof.impl.core`
+has the contract. Unlike a node of Raft, it also sends messages to itself.
+
+>>> from ballotproof.paxos import Deliver, Node, Send, Timer
+>>> node = Node(1, voters=(1,))
+>>> def carry_out(effects):
+...     for effect in effects:
+...         if isinstance(effect, Send):
+...             carry_out(node.receive(1, effect.message))
+...         elif isinstance(effect, Deliver):
+...             print(effect.value)
+>>> carry_out(node.timeout(Timer.ELECTION))
+>>> carry_out(node.propose(b"x = 1"))
+SlotChosen(slot=1, entry=Execute(command=b'x = 1'))
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from .impl.buffers import freeze_bytes
+from .impl.core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
+from .impl.paxos.multi.messages import Entry, Execute, Message, Noop, Reconfigure, Snapshot
+from .impl.paxos.multi.server import (
+    ChangeMembership,
+    Compact,
+    Durable,
+    DurableStateUpdate,
+    Effect,
+    Input,
+    Options,
+    Propose,
+    Rejected,
+    Server,
+    SlotChosen,
+    SnapshotInstalled,
+    Timer,
+    apply_record,
+    initial_durable_state,
+    recover,
+)
+from .impl.paxos.multi.step import step
+
+__all__ = [
+    "ChangeMembership",
+    "Compact",
+    "Config",
+    "Deliver",
+    "Durable",
+    "Effect",
+    "Entry",
+    "Execute",
+    "Input",
+    "Message",
+    "Node",
+    "NodeId",
+    "Noop",
+    "Persist",
+    "Reconfigure",
+    "Record",
+    "Rejected",
+    "Send",
+    "SetTimer",
+    "SlotChosen",
+    "Snapshot",
+    "SnapshotInstalled",
+    "Timer",
+    "initial_durable_state",
+    "written",
+]
+
+Config = Options
+Record = DurableStateUpdate
+written = apply_record
+
+_DEFAULT = Config()
+
+
+class Node:
+    """One server of a cluster. Each call tells it what has happened, and returns what is now to be
+    done, in order: :class:`Persist`, :class:`Send`, :class:`SetTimer`, :class:`Deliver`.
+
+    ``voters`` are the founders, the same on all nodes, also on one that joins later. ``saved`` is
+    what an earlier run has persisted: its records, in order. ``config.window`` must be the same on
+    all nodes, for ever. A server that has lost its disk must return under a new number.
+
+    **Errors** ValueError without voters, or with ``lost``.
+    """
+
+    def __init__(
+        self,
+        me: NodeId,
+        *,
+        voters: Iterable[NodeId],
+        saved: Durable | Iterable[Record] | None = None,
+        config: Config = _DEFAULT,
+        lost: bool = False,
+    ) -> None:
+        founders = tuple(sorted(set(voters)))
+        if not founders:
+            raise ValueError("voters is empty; pass the founders, also to a node that joins later")
+        if lost:
+            raise ValueError(
+                f"server {me} has forgotten its promises; start it under a new number, and put "
+                "that into the group with ChangeMembership"
+            )
+        if isinstance(saved, Durable):
+            disk = saved
+        else:
+            disk = initial_durable_state(founders)
+            for record in saved or ():
+                disk = written(disk, record)
+        self.state: Server
+        """All that the node knows."""
+        self._first: Sequence[Effect]
+        self.state, self._first = recover(me, disk, config)
+
+    @property
+    def leads(self) -> bool:
+        """Whether the node takes itself for the leader."""
+        return self.state.is_leader
+
+    @property
+    def leader(self) -> NodeId | None:
+        """Whom the node takes for the leader."""
+        if self.leads:
+            return self.state.me
+        return None if self.state.leader == self.state.me else self.state.leader
+
+    @property
+    def voters(self) -> tuple[NodeId, ...]:
+        """The group that decides this node's next slot. Once a majority of a new group shows that
+        group here, the servers that have left may be stopped."""
+        return self.state.acceptors_for_slot(self.state.last_executed_slot + 1)
+
+    def start(self) -> Sequence[Effect]:
+        """What is to be done before anything happens: restore what was saved, and wait for a
+        leader. Without this call it comes with the answer to the next one."""
+        first, self._first = self._first, ()
+        return first
+
+    def receive(self, sender: NodeId, message: Message, now: int = 0) -> Sequence[Effect]:
+        """A message has arrived, perhaps from this node. Paxos does not read ``now``."""
+        return self.give(Receive(sender, message, now))
+
+    def propose(self, command: bytes) -> Sequence[Effect]:
+        """A client wants a command executed: delivers :class:`SlotChosen` on each node, or
+        :class:`Rejected` here. If the leader changes, it may deliver neither."""
+        return self.give(Propose(command))
+
+    def timeout(self, timer: Timer, now: int = 0) -> Sequence[Effect]:
+        """A timer has expired that a :class:`SetTimer` has asked for."""
+        return self.give(TimerExpired(timer, now))
+
+    def give(self, given: Input) -> Sequence[Effect]:
+        """Anything else: :class:`ChangeMembership`, :class:`Compact`. **Errors** TypeError unless a
+        command or snapshot is ``bytes``; ValueError for an empty group."""
+        if isinstance(given, Propose):
+            given = Propose(freeze_bytes(given.command, "Propose"))
+        elif isinstance(given, Compact):
+            given = Compact(given.through, freeze_bytes(given.state, "Compact"))
+        elif isinstance(given, ChangeMembership):
+            given = ChangeMembership(tuple(sorted(set(given.members))))
+        self.state, effects = step(self.state, given)
+        return (*self.start(), *effects)

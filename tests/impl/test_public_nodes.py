@@ -1,0 +1,52 @@
+"""The edges of ``ballotproof.raft.Node`` and ``ballotproof.paxos.Node``."""
+
+import pytest
+
+from ballotproof import paxos, raft
+
+
+def settle(nodes, first, effects):
+    work = [(first, e) for e in effects]
+    for n, e in work:
+        if isinstance(e, raft.Send) and e.to in nodes:
+            work += [(e.to, x) for x in nodes[e.to].receive(n, e.message)]  # a queue
+    return [e.value for _, e in work if isinstance(e, raft.Deliver)]
+
+
+def elect(api, **options):
+    nodes = {n: api.Node(n, voters=(1, 2), **options) for n in (1, 2)}
+    for n in (1, 2, 1):
+        settle(nodes, n, nodes[n].timeout(api.Timer.ELECTION))
+    settle(nodes, 1, nodes[1].timeout(api.Timer.HEARTBEAT))
+    assert [(x.leads, x.leader) for x in nodes.values()] == [(True, 1), (False, 1)]
+    return nodes
+
+
+@pytest.mark.parametrize("api", [raft, paxos])
+def test_a_callers_buffer_is_copied(api):
+    nodes, buffer = elect(api), bytearray(b"old")
+    for _ in range(2):
+        settle(nodes, 1, nodes[1].propose(buffer))
+    nodes[1].give(api.Compact(1, buffer))
+    before = repr(nodes[1].state)
+    buffer[:] = b"new"
+    assert repr(nodes[1].state) == before
+    assert before.count("old") >= 2
+    with pytest.raises(TypeError, match="Propose takes bytes, not str"):
+        nodes[1].propose("text")
+
+
+@pytest.mark.critical
+def test_a_read_without_a_clock_uses_no_lease():
+    nodes = elect(raft, config=raft.Config(lease_ticks=50))
+    assert settle({}, 1, nodes[1].give(raft.Read(1, now=5))) == [raft.ReadReady(1, 1)]
+    effects = nodes[1].give(raft.Read(2))
+    assert settle({}, 1, effects) == []
+    assert settle(nodes, 1, effects) == [raft.ReadReady(2, 1)]
+
+
+def test_paxos_refuses_what_only_raft_allows():
+    with pytest.raises(ValueError, match="pass the founders"):
+        paxos.Node(4, voters=())
+    with pytest.raises(ValueError, match="under a new number"):
+        paxos.Node(1, voters=(1, 2, 3), lost=True)
