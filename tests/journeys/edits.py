@@ -309,7 +309,6 @@ def edited_copy(p):
     is_broken = p.base.bug[0] not in p.text
     p.text = re.sub(r"Holds\([^()]*\)", "Holds()", inspect.getsource(module))
     p.replace(original, original.replace(*p.base.bug) if is_broken else original)
-    p.text += "\nMODELS = [x for x in MODELS if x.protocol is MODELS[0].protocol]\n"
 
 
 EDITS = {

@@ -55,11 +55,12 @@ def serve_a_request(base, folder):
     with LocalCluster(
         str(folder / "mine.py"), None, folder / "data", timeout=120, sizes=["Id=3"]
     ) as nodes:
+        nodes.timeout = 2
         end_s = time.monotonic() + 120
         for node in itertools.cycle(("s1", "s2", "s3")):
             assert time.monotonic() < end_s
             with suppress(NoAnswer):
-                return nodes.request(base.typed, to=node, timeout=1)
+                return nodes.request(base.typed, to=node)
 
 
 def list_journeys():

@@ -58,7 +58,7 @@ def changed_base_of(protocol: type[Protocol]) -> type[Protocol] | None:
     field. The change may be inherited."""
     base = base_protocol_of(protocol)
     while base is not None and not _changed_actions_and_helpers(protocol, base):
-        redeclares = any(fields_of(protocol)[name] != x for name, x in fields_of(base).items())
+        redeclares = any(fields_of(protocol).get(name) != x for name, x in fields_of(base).items())
         if redeclares or restart_hook(protocol) is not restart_hook(base):
             break
         base = base_protocol_of(base)
