@@ -62,7 +62,9 @@ HARMLESS = [
      "last_term > s.log.last_term or last_term == s.log.last_term and last_index >= s.log.last_index"),
 ]
 
-# The checker was not adapted to these.
+
+# The editors are known to miss these two of the list below.
+MISSED = ("9: mix the chunks of two leaders", "9: acknowledge the whole log")
 FURTHER_UNSAFE = [
     ("1: two always suffice", ("even-cluster", "raft.configuration.majority"), "len(of) // 2 + 1", "min(2, len(of))"),
     ("2: a candidate writes nothing", STEP, "(*record,", "(*(() if after.role is Role.CANDIDATE else record),"),

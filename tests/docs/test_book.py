@@ -21,7 +21,7 @@ sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
 from book import Experiment, find_lemma, state_lemma
 from book_checker import check_edit, check_scenario, edited, find_function
-from book_scenarios import SCENARIOS
+from book_scenarios import SCENARIOS, WITHOUT_A_CHAPTER
 
 SITE = DOCS / "_build" / "html"
 CHAPTERS = sorted(DOCS.glob("book/[0-9]*.md"))
@@ -57,7 +57,8 @@ def test_a_chapter_has_code_a_lemma_and_an_experiment(page):
 
 
 def test_each_scenario_is_used_once():
-    assert sorted(x.scenario for page in CHAPTERS for x in experiments(page)) == sorted(SCENARIOS)
+    used = [x.scenario for page in CHAPTERS for x in experiments(page)]
+    assert sorted([*used, *WITHOUT_A_CHAPTER]) == sorted(SCENARIOS)
 
 
 @each_chapter
@@ -173,6 +174,20 @@ def test_a_python_error_is_shown_at_its_line(editor, old, new):
     (error,) = answer["diagnostics"]
     assert "misspelt" in edit_source(editor, old, new).splitlines()[error["line"] - 1]
     assert answer["headline"].startswith(f"line {error['line']}: NameError")
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("scenario", "name"),
+    [
+        ("contested-transfer", "3: a transfer overrides the vote"),
+        ("two-leaders", "14: do not note the promise"),
+    ],
+)
+def test_a_scenario_without_a_chapter_catches_its_race(scenario, name):
+    _, editor, old, new = next(x for x in book_edits.FURTHER_UNSAFE if x[0] == name)
+    answers = [check_scenario(edit_source(editor, old, x), editor[1], scenario) for x in (old, new)]
+    assert [x["status"] for x in answers] == ["passed", "violated"]
 
 
 def test_an_internal_error_is_not_blamed_on_the_reader(monkeypatch):

@@ -248,3 +248,20 @@ SCENARIOS = {
         MultiPaxosServers,
     ),
 }
+
+WITHOUT_A_CHAPTER = {
+    "contested-transfer": Scenario(
+        "s1 leads term 1 and may hand over to s2; s3 may stand in term 2",
+        (Limits((Transfer(2),), (1,)), Limits(terms=(2,), entries=2), stands(2, entries=2)),
+        (*elect(1, 2), (1, 3, "AppendEntries"), *copy(1, 2)),
+    ),
+    "two-leaders": Scenario(
+        "s1 and then s3 have each won a ballot, and may each get a command",
+        (Limits((multi.Propose(b"a"),), (1,)), Limits(), Limits((multi.Propose(b"b"),), (1,))),
+        ((1, MULTI_ELECTION), *ballot(1, 2), (3, MULTI_ELECTION), *ballot(3, 2)),
+        MULTI,
+        MultiPaxosServers,
+    ),
+}
+"""Races that random runs seldom complete."""
+SCENARIOS |= WITHOUT_A_CHAPTER
