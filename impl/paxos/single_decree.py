@@ -61,6 +61,9 @@ RETRY_TICKS = 20
 MOST_DOUBLINGS = 6
 """The timeout doubles with each attempt, at most this many times."""
 
+_REFUSED_TICKS = (RETRY_TICKS << MOST_DOUBLINGS) // 2
+"""The longest wait after a refusal, once the timeout has stopped doubling."""
+
 
 # ---------------------------------------------------------------------------------- messages
 @dataclass(frozen=True, slots=True)
@@ -294,7 +297,7 @@ def on_refused(s: Server, m: Refused) -> tuple[Server, Effects]:
     s = replace(s, leading=None, seen=max(s.seen, m.promised.round))
     if s.attempts < MOST_DOUBLINGS:
         return s, ()
-    return s, (SetTimer(Retry(), RETRY_TICKS, RETRY_TICKS << (MOST_DOUBLINGS - 1)),)
+    return s, (SetTimer(Retry(), RETRY_TICKS, _REFUSED_TICKS),)
 
 
 # --------------------------------------------------------------------------------- acceptors

@@ -27,7 +27,7 @@ def refuse_lower_ballot(s: Server, sender: NodeId, ballot: Ballot) -> Effects:
 
 def abandon_own_lower_ballot(s: Server, ballot: Ballot) -> tuple[Server, Effects]:
     """Give up this server's own ballot if it is lower than the given one, and any poll."""
-    if s.me in s.backers:
+    if s.me in s.backers and ballot.leader != s.me:
         s = replace(s, backers=frozenset[NodeId]())
     if s.leading is None or s.leading.ballot >= ballot:
         return s, ()
