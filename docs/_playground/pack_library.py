@@ -35,7 +35,7 @@ SPECIFICATIONS = (f"{PACKAGES}/ballotproof/spec/", f"{PACKAGES}/ballotproof/exam
 READ_AND_RUN = tuple(
     f"{PACKAGES}/{start}"
     for start in ("ballotproof/spec/lang/", "ballotproof/impl/raft/", "ballotproof/impl/paxos/",
-                  "ballotproof/impl/core.py", "book_hosts.py")
+                  "ballotproof/impl/core.py", "ballotproof/impl/testing/", "book_hosts.py")
 )  # fmt: skip
 """These are needed both as source and as bytecode."""
 

@@ -13,8 +13,9 @@ from collections.abc import Iterable, Iterator
 from random import Random
 from typing import Any
 
-from ..core import NodeId, Persist, Receive, Send
+from ..core import NodeId, Receive
 from ..host.observed import Observed
+from ..testing.world import UntimedWorld
 from .paxos.multi import MultiPaxosRefinement
 from .paxos.single_decree import RefinementWithNonMember, SingleDecreeRefinement
 from .raft.replication import ReplicationCluster
@@ -58,12 +59,30 @@ def validate_walks(cluster: Refinement, seeds: Iterable[int]) -> Counter[str]:
     return taken
 
 
+class _LossyWorld(UntimedWorld):
+    """``sent`` has every message, and ``waiting`` those that were neither lost nor delivered."""
+
+    def __init__(self, cluster: Refinement, rng: Random) -> None:
+        self.cluster, self.rng = cluster, rng
+        self.disks = {n: cluster.blank() for n in cluster.nodes}
+        self.sent: list[tuple[NodeId, Any]] = []
+        self.waiting: list[tuple[NodeId, Any]] = []
+        self.loss: dict[type, float] = defaultdict(lambda: rng.choice((0, 0, 0.2, 0.7)))
+
+    def written(self, disk: Any, record: Any) -> Any:
+        return self.cluster.written(disk, record)
+
+    def _transmit(self, a: int, to: int, message: Any) -> None:
+        if to != CLIENTS:
+            self.sent.append((to, Receive(a, message)))
+            if self.rng.random() >= self.loss[type(message)]:
+                self.waiting.append(self.sent[-1])
+
+
 def _walk(cluster: Refinement, chance: Random) -> Iterator[Observed]:
-    disks = {n: cluster.blank() for n in cluster.nodes}
+    world = _LossyWorld(cluster, chance)
+    disks, sent, waiting = world.disks, world.sent, world.waiting
     cores = {n: cluster.recovered(n, disks[n]) for n in cluster.nodes}
-    sent: list[tuple[NodeId, Any]] = []
-    waiting: list[tuple[NodeId, Any]] = []
-    loss: dict[type, float] = defaultdict(lambda: chance.choice((0, 0, 0.2, 0.7)))
     crashes, repeats = cluster.crashes, chance.choice((0.1, 0.7))
     for time in range(STEPS):
         inputs = [(n, x) for n in cluster.nodes for x in cluster.inputs(cores[n])]
@@ -78,11 +97,6 @@ def _walk(cluster: Refinement, chance: Random) -> Iterator[Observed]:
         after, effects = cluster.step(before, given)
         if crashes and chance.random() < 0.03:
             crashes, crashed = crashes - 1, chance.randint(0, len(effects))
-        for effect in effects[:crashed]:
-            if isinstance(effect, Persist):
-                disks[node] = cluster.written(disks[node], effect.record)
-            elif isinstance(effect, Send) and effect.to != CLIENTS:
-                sent.append((effect.to, Receive(node, effect.message)))
-                waiting += sent[-1:] * (chance.random() >= loss[type(effect.message)])
+        world.perform(node, effects[:crashed])
         cores[node] = after if crashed is None else cluster.recovered(node, disks[node])
         yield Observed(time, node, given, before, cores[node], tuple(effects), crashed)

@@ -7,7 +7,7 @@ from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.node import Node
-from ...spec.lang.nodes.description import is_node_class, roles_of
+from ...spec.lang.nodes.description import is_layer, is_node_class, roles_of
 from ...spec.lang.values import Map
 from .value_formatting import element_multiplicities, is_record, record_fields, render
 
@@ -85,9 +85,13 @@ def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:
 
 def list_messages(state: Mapping[str, Any]) -> dict[tuple[Any, Any, Any], int]:
     """Return the sender, recipient and value of each message in a cluster, with its copies."""
-    if not isinstance(network := state.get("network"), Network):
+    networks = [x for x in state.values() if isinstance(x, Network)]
+    counts = [
+        x for y in networks for x in element_multiplicities(y).items() if is_layer(type(x[0]))
+    ]
+    if not counts:
         return dict.fromkeys(state["sent"], 1)
-    return {(x.source, x.dest, x.message): n for x, n in element_multiplicities(network).items()}
+    return {(x.source, x.dest, x.message): n for x, n in counts}
 
 
 def format_cluster_element(field: str, element: Any) -> str:
@@ -95,7 +99,7 @@ def format_cluster_element(field: str, element: Any) -> str:
     match field, element:
         case "sent", (source, to, message):
             return f"{render(source)} -> {render(to)}: {render_named(message)}"
-        case "network", _ if type(element).__name__ == "Envelope":
+        case _ if is_layer(type(element)):  # an envelope
             return format_cluster_element("sent", (element.source, element.dest, element.message))
         case "timers" | "outputs", (node, value):
             return f"{render(node)}: {render_named(value)}"

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 from ...spec.lang.model import Model
-from ...spec.lang.network import SetNetwork
+from ...spec.lang.network import FifoNetwork, SetNetwork
 from ...spec.lang.nodes.description import description_of, is_cluster
 
 __all__ = ["apply_faults_to_cluster", "restart_limit_of"]
@@ -27,5 +27,6 @@ def apply_faults_to_cluster(model: Model, restarts: int | None) -> Model:
     from ...spec.lang.nodes.options import with_faults  # noqa: PLC0415  # only for node code
 
     written: Any = model.protocol
-    cluster = with_faults(written, restarts=restarts, has_network=has_network)
+    is_fifo = isinstance(model.network, FifoNetwork)
+    cluster = with_faults(written, restarts=restarts, has_network=has_network, is_fifo=is_fifo)
     return replace(model, protocol=cluster, restarts=0)

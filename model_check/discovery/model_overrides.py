@@ -31,6 +31,7 @@ from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import Protocol, can_restart, methods_of
 from ...spec.lang.quorum import QuorumSystem
 from ...spec.lang.values import Map, Sort, SubsetOf
+from .cluster_overrides import apply_faults_to_cluster
 
 __all__ = [
     "Overrides",
@@ -103,7 +104,7 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
         name, value = _split_name_value_option(option, "--const max_requests=2")
         _lookup_or_suggest(name, declared, "constant", model)
         constants[name] = parse_constant(value, declared[name].annotation(), option)
-    return replace(
+    changed = replace(
         model,
         name=f"{model.name} with {overrides.describe()}",
         sizes=sizes,
@@ -113,6 +114,9 @@ def apply_overrides(model: Model, overrides: Overrides) -> Model:
         restarts=model.restarts if overrides.restarts is None else overrides.restarts,
         expect=None,
     )
+    if overrides.network is None and overrides.restarts is None:
+        return changed
+    return apply_faults_to_cluster(changed, overrides.restarts)
 
 
 def refuse_faults_without_effect(protocol: type[Protocol], overrides: Overrides) -> None:

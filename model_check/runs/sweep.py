@@ -11,6 +11,7 @@ from typing import Literal
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, UsageError
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.instance_bounds import liveness_property_names
 from ..answers.phrases import pluralise
@@ -19,6 +20,7 @@ from ..checking.check import override_model_check_options, property_names
 from ..discovery.discover import FoundModel, find_models
 from ..discovery.model_overrides import (
     Overrides,
+    apply_overrides,
     format_network,
     parse_network,
     refuse_faults_without_effect,
@@ -136,7 +138,10 @@ def _run_portfolio(
     for network in settings.networks or (None,):
         faults = Overrides(network=network, restarts=0 if settings.restarts else None)
         for found in models if faults else ():
-            refuse_faults_without_effect(found.model.protocol, faults)
+            if is_cluster(found.model.protocol):
+                apply_overrides(found.model, faults)  # it refuses what has no meaning
+            else:
+                refuse_faults_without_effect(found.model.protocol, faults)
     swept = Portfolio(
         models,
         [found for found in models if not found.model.slow] or models,

@@ -14,6 +14,7 @@ from ...spec.lang.network import SetNetwork
 from ...spec.lang.protocol import can_restart, methods_of
 from ...spec.lang.values import SubsetOf
 from ..answers.instance_bounds import liveness_property_names
+from ..discovery.cluster_overrides import restart_limit_of
 from ..discovery.model_overrides import Overrides, apply_overrides, format_network
 from ..frontend.read import read
 from ..ir import nodes as n
@@ -47,7 +48,7 @@ class ParameterRange:
     def value_in_model(self, model: Model) -> int:
         """Return this parameter of a model; ``low`` if the model does not have it."""
         if self.kind == "restarts":
-            return model.restarts
+            return restart_limit_of(model)
         sizes = {sort.__name__: size for sort, size in model.sizes.items()}
         value = (sizes if self.kind == "size" else model.constants).get(self.name)
         return value if isinstance(value, int) else self.low

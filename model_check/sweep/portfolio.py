@@ -16,6 +16,7 @@ from functools import partial
 from itertools import chain
 
 from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.quorum import majority
 from ...spec.lang.values import SubsetOf
@@ -334,6 +335,8 @@ def _is_within_ranges(
     in_ranges = all(
         axis.clamp(axis.value_in_model(model)) == axis.value_in_model(model) for axis in given
     )
+    if is_cluster(model.protocol) and any(x.kind == "restarts" for x in given):
+        return False  # as written, its nodes restart without limit
     return in_ranges and (not networks or (format_network(model.network) or "set") in networks)
 
 

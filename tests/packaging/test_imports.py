@@ -23,7 +23,7 @@ ALLOWED = {
     "spec.lang": {"spec.lang"},
     "model_check": {"model_check", "spec"},
     "proofs": {"proofs", "model_check", "spec"},
-    "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft"},
+    "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft", "impl.testing"},
     "proofs.impl.raft_turn.storms": CORES | {"proofs", "impl.cluster"},  # tests the real host
     "proofs.impl.raft_turn.monitor": CORES | {"proofs", "impl.cluster"},
     "proofs.impl.searches.run_search": CORES | {"proofs", "impl.host.simulator.minimise"},

@@ -10,18 +10,23 @@ from typing import Any
 
 from msgspec import Struct
 
-from ballotproof.impl.core import Deliver, Persist, Receive, Send
-from ballotproof.impl.paxos import single_decree
+from ballotproof.impl.core import Persist, Receive
 from ballotproof.impl.paxos.multi import server as multi
-from ballotproof.impl.paxos.multi import step as multi_step
-from ballotproof.impl.raft import records, restart, sessions, step
-from ballotproof.impl.raft.configuration import Configuration
-from ballotproof.impl.raft.log import Entry
+from ballotproof.impl.raft import sessions
 from ballotproof.impl.raft.requests import Applied, ReadReady, Restored
 from ballotproof.impl.raft.server import Role
+from ballotproof.impl.testing.cores import (
+    Adapter,
+    MultiPaxosAdapter,
+    RaftAdapter,
+    SingleDecreeAdapter,
+)
+from ballotproof.impl.testing.monitors import are_distinct, histories_agree, logs_match, term_of
+from ballotproof.impl.testing.node_host import perform_as_node
 from ballotproof.spec.lang import Map, Sort, invariant, require
 from ballotproof.spec.lang.cluster import Cluster
 from ballotproof.spec.lang.node import Node
+from ballotproof.spec.lang.nodes.description import roles_of
 
 
 class Id(Sort, prefix="s"):
@@ -53,6 +58,8 @@ class Limits(Struct, frozen=True):
 class Host(Node[Id, Any]):
     """A server with its disk and its state machine."""
 
+    founders: tuple[int, ...] = ()
+    settings: Any = None
     server: Any = None
     disk: Any = None
     applied: tuple[Any, ...] = ()
@@ -85,37 +92,35 @@ class Host(Node[Id, Any]):
 
     def carry_out(self, server: Any, effects: tuple[Any, ...]) -> None:
         self.server = server
-        for effect in effects:
-            match effect:
-                case Persist() if self.will_crash:
-                    self.start_again()
-                    return
-                case Persist(record):
-                    self.store(record)
-                case Send(to, message):
-                    self.send(Id.element(to - 1), message)
-                case Deliver(value):
-                    self.deliver(value)
-                case _:  # a timer may fire at any time
-                    pass
+        writes = (i for i, x in enumerate(effects) if isinstance(x, Persist))
+        crash = next(writes, None) if self.will_crash else None
+        perform_as_node(self, effects[:crash], first_number=1, has_timers=False)
+        if crash is not None:
+            self.start_again()
 
     def start_again(self) -> None:
         self.will_crash, self.applied = False, ()
-        self.carry_out(*self.recover(self.server))
+        self.carry_out(
+            *self.core().recover(self.me.index + 1, self.founders, self.disk, self.settings)
+        )
 
     def start(self, founders: tuple[int, ...], settings: Any) -> None:
         """Start for the first time."""
-        raise NotImplementedError
+        self.founders, self.settings, self.disk = (
+            founders,
+            settings,
+            self.core().empty_disk(founders),
+        )
+        self.start_again()
 
-    def recover(self, old: Any) -> tuple[Any, tuple[Any, ...]]:
-        """Rebuild the server from the disk, with the number and the settings of the old one."""
+    def core(self) -> Adapter:
         raise NotImplementedError
 
     def step(self, given: Any) -> tuple[Any, tuple[Any, ...]]:
-        raise NotImplementedError
+        return self.core().step(self.server, given)
 
     def store(self, record: Any) -> None:
-        self.disk = record
+        self.disk = self.core().written(self.disk, record)
 
     def deliver(self, value: Any) -> None:
         self.applied += (value,)
@@ -127,23 +132,15 @@ class Host(Node[Id, Any]):
 class RaftHost(Host):
     """A snapshot has one byte for each applied entry: its term."""
 
-    founders: Any = None
     applied_in: tuple[int, ...] = ()
     """The server's term when it applied each entry."""
 
-    def start(self, founders: tuple[int, ...], settings: Any) -> None:
-        self.founders, self.disk = Configuration(founders), records.Durable()
-        self.carry_out(*restart.recovered(self.me.index + 1, self.founders, self.disk, settings))
+    def core(self) -> Adapter:
+        return RaftAdapter
 
-    def recover(self, old: Any) -> tuple[Any, tuple[Any, ...]]:
+    def start_again(self) -> None:
         self.applied_in = ()
-        return restart.recovered(old.me, self.founders, self.disk, old.config)
-
-    def step(self, given: Any) -> tuple[Any, tuple[Any, ...]]:
-        return step.step(self.server, given)
-
-    def store(self, record: Any) -> None:
-        self.disk = records.written(self.disk, record)
+        super().start_again()
 
     def deliver(self, value: Any) -> None:
         """A read is named after the last index that was applied anywhere before it arrived."""
@@ -194,33 +191,16 @@ def run_command(commands: tuple[bytes, ...], command: bytes) -> tuple[tuple[byte
 
 
 class PaxosHost(Host):
-    def start(self, founders: tuple[int, ...], settings: Any) -> None:
-        self.disk = single_decree.Durable()
-        self.server = single_decree.recover(self.me.index + 1, founders, self.disk)
-
-    def recover(self, old: Any) -> tuple[Any, tuple[Any, ...]]:
-        return single_decree.recover(old.me, old.members, self.disk), ()
-
-    def step(self, given: Any) -> tuple[Any, tuple[Any, ...]]:
-        return single_decree.step(self.server, given)
+    def core(self) -> Adapter:
+        return SingleDecreeAdapter
 
     def deliver(self, value: Any) -> None:
         self.applied = (value,)
 
 
 class MultiPaxosHost(Host):
-    def start(self, founders: tuple[int, ...], settings: Any) -> None:
-        self.disk = multi.initial_durable_state(founders)
-        self.carry_out(*multi.recover(self.me.index + 1, self.disk, settings))
-
-    def recover(self, old: Any) -> tuple[Any, tuple[Any, ...]]:
-        return multi.recover(old.me, self.disk, old.options)
-
-    def step(self, given: Any) -> tuple[Any, tuple[Any, ...]]:
-        return multi_step.step(self.server, given)
-
-    def store(self, record: Any) -> None:
-        self.disk = multi.apply_record(self.disk, record)
+    def core(self) -> Adapter:
+        return MultiPaxosAdapter
 
     def deliver(self, value: Any) -> None:
         if isinstance(value, multi.SlotChosen):
@@ -230,15 +210,6 @@ class MultiPaxosHost(Host):
         leading = self.server.leading
         pending = 0 if leading is None else len(leading.proposals) + len(leading.waiting)
         return super().is_within(limits) and len(self.applied) + pending <= limits.entries
-
-
-def term_of(entry: Entry | int) -> int:
-    return entry.term if isinstance(entry, Entry) else entry
-
-
-def is_same(one: Any, other: Any) -> bool:
-    """Of an entry in a Raft snapshot, only the term is known."""
-    return bool(one == other if type(one) is type(other) else term_of(one) == term_of(other))
 
 
 INITIAL_FIELDS: list[dict[str, Any]] = []
@@ -252,7 +223,7 @@ class Servers(Cluster[Host]):
 
     def init(self) -> None:
         super().init()
-        host: Any = self.node_class
+        (host,) = roles_of(type(self))
         self.nodes = Map({x: host(x, **INITIAL_FIELDS[x.index]) for x in Id})
 
     def requests(self, node: Id) -> frozenset[Any]:
@@ -270,8 +241,7 @@ class Servers(Cluster[Host]):
     @invariant
     def agreement(self) -> bool:
         """All servers deliver the same values, in the same order."""
-        histories = [n.applied for n in self.nodes.values()]
-        return all(all(map(is_same, a, b)) for a in histories for b in histories)
+        return histories_agree([n.applied for n in self.nodes.values()])
 
 
 class PaxosServers(Servers, Cluster[PaxosHost]):
@@ -291,20 +261,12 @@ class RaftServers(Servers, Cluster[RaftHost]):
     @invariant
     def election_safety(self) -> bool:
         """No two servers lead one term."""
-        terms = [s.term for s in self.leaders()]
-        return len(terms) == len(set(terms))
+        return are_distinct([s.term for s in self.leaders()])
 
     @invariant
     def log_matching(self) -> bool:
         """Two logs with the same term at an index have the same entries up to there."""
-        logs = [n.server.log for n in self.nodes.values()]
-        return all(
-            all(a.at(j) == b.at(j) for j in range(max(a.base, b.base) + 1, i + 1))
-            for k, a in enumerate(logs)
-            for b in logs[:k]
-            for i in range(max(a.base, b.base) + 1, a.last_index + 1)
-            if b.holds(i, a.term_at(i))
-        )
+        return logs_match([n.server.log for n in self.nodes.values()])
 
     @invariant
     def leader_completeness(self) -> bool:

@@ -17,6 +17,7 @@ from ...ir.object_fields import split_object_fields
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
+from ..analysis.commuting_sends import without_commuting_sends
 from ..analysis.loop_dependence import find_order_dependence
 from ..analysis.narrowing import narrow_by_test
 from ..analysis.signature_inference import RESULT, record_possible_sort
@@ -194,6 +195,7 @@ def _translate_for_without_else(
 def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) -> str | None:
     """Explain why the iterations of a loop interfere, or return None."""
     function = m.declared.functions.__getitem__
+    loop = without_commuting_sends(m.declared, loop)
     body = rewrite_dicts_as_maps(m.declared, loop)
     reason = find_order_dependence(loop.name, body, kept, function)
     if reason is not None and (split := split_object_fields(loop, function)) is not None:

@@ -18,6 +18,7 @@ from ....spec.lang.source import span_of
 from ...ir import nodes as n
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set
+from ..analysis.commuting_sends import has_channels
 from ..analysis.local_uses import MUTATING
 from ..builders import fresh_variable, widen_to_sort
 from ..coercion import has_unknown_element_sort, unwrap_optional
@@ -31,6 +32,7 @@ from ..functions import (
     note_argument_sorts_for_inference,
     read_signature,
     resolve_super_call,
+    translate_effect_call,
 )
 from ..jumps import replace_jumps
 from ..places import make_alias_to_place
@@ -190,6 +192,9 @@ def _translate_call_with_side_effect(
         done = translate_node_method(m, function, receiver, node, scope)
         if isinstance(done, list):
             return done, None
+        is_send = done[0].function.__name__ == "send" and has_channels(m.declared)
+        if is_send and not _must_inline_call(m, *done, unused=True):  # so that loops recognise it
+            return translate_effect_call(m, done[0].function, done[1], scope), None
         return _inline_helper_call(m, done[0], None, done[1], scope)
     callee = callee and bind_class_arguments(m, callee, node, scope, receiver)
     if callee is None or only_methods or not _must_inline_call(m, callee, node, unused=unused):

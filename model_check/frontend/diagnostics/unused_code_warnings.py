@@ -15,8 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from ....spec.lang.model import Model, constants_of, sorts_of
+from ....spec.lang.network import has_network_field
 from ....spec.lang.node import EFFECTS
-from ....spec.lang.nodes.description import is_cluster, is_model_method, roles_of
+from ....spec.lang.nodes.description import is_cluster, is_layer, is_model_method, roles_of
 from ....spec.lang.nodes.roles import node_fields
 from ....spec.lang.protocol import RESTART_HOOK, Protocol, field_names
 from ....spec.lang.source import (
@@ -139,6 +140,9 @@ def _warn_of_unread_fields(
     classes = [c for c in protocol.__mro__ if c not in (Protocol, object)]
     read = {x.attr for _, attributes in parts for x in attributes if isinstance(x.ctx, ast.Load)}
     read.update(node_fields(roles_of(protocol)).values())
+    read.update(
+        x for c in classes if is_layer(c) and has_network_field(c) for x in annotated_names(c)
+    )
     for name in [*field_names(protocol), *constants_of(protocol)]:
         owner = next((c for c in classes if name in {*vars(c), *annotated_names(c)}), protocol)
         if name not in read and not _is_attribute_used_in_sibling_file(

@@ -11,6 +11,7 @@ from typing import Any
 
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import description_of, is_cluster, is_layer
+from ....spec.lang.nodes.extensions import extensions_of
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.source import hints_of
 from .read import LogLine
@@ -30,7 +31,10 @@ def admit_logged_requests(model: Model, lines: Sequence[LogLine]) -> Model:
         return model
     kind, logged = hints_of(cluster.request).get("request"), set[Any]()
     with model.universe() as universe:
-        values = TypedJson({x: repr(x) for sort in universe.elements.values() for x in sort})
+        values = TypedJson(
+            {x: repr(x) for sort in universe.elements.values() for x in sort},
+            extensions=extensions_of(cluster),
+        )
         for line in lines:
             with suppress(KeyError, TypeError, ValueError):  # validation reports a wrong value
                 logged.add(values.decode(line.arguments["request"], kind))

@@ -155,6 +155,10 @@ def _sequence_type_errors(said: Any, parts: Sequence[Any], place: str) -> Iterat
 def _record_type_errors(said: Any, kinds: Sequence[Any], place: str) -> Iterator[str]:
     """Yield the errors for a value that must be one of these records; ``is`` selects which."""
     names = [kind.__name__ for kind in kinds]
+    if isinstance(said, dict) and "is" in said:  # in node code, it may name a subclass
+        kinds = list(kinds)
+        for kind in kinds:  # the list grows during iteration
+            kinds += (x for x in kind.__subclasses__() if x not in kinds)
     if not isinstance(said, dict):
         yield f'{place} is a record, {{"is": "{names[0]}", ...}}, not {_describe_json(said)}'
         return

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from random import Random
+from typing import Any
 
-from ....impl.core import Persist, Receive, Send, TimerExpired
-from ....impl.raft import requests, restart, step
+from ....impl.core import Receive, TimerExpired
+from ....impl.raft import requests, step
 from ....impl.raft.config import Config
-from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE
-from ....impl.raft.records import Durable, written
+from ....impl.raft.records import Durable
 from ....impl.raft.server import Effects, Input, Role, Server, Timer
 from ....impl.raft.snapshots import MOST_AHEAD
+from ....impl.testing.cores import RaftAdapter
+from ....impl.testing.world import UntimedWorld
 from ..side_by_side import Wire
 
 __all__ = ["Storm"]
@@ -39,7 +41,7 @@ def draw_config(chance: Random) -> Config:
     )
 
 
-class Storm:
+class Storm(UntimedWorld):
     """Servers numbered from 0, some of which found the cluster. ``run`` alternates between a random
     event and a period in which messages arrive."""
 
@@ -54,17 +56,19 @@ class Storm:
         self.observe: Observer = lambda *_: None
 
     def recover(self, a: int) -> tuple[Server, Effects]:
-        initial = Configuration(self.founders if a in self.founders else ())
-        return restart.recovered(a, initial, self.disks[a], self.config)
+        founders = self.founders if a in self.founders else ()
+        return RaftAdapter.recover(a, founders, self.disks[a], self.config)
+
+    def written(self, disk: Any, record: Any) -> Any:
+        return RaftAdapter.written(disk, record)
+
+    def _transmit(self, a: int, to: int, message: Any) -> None:
+        self.wire.send(a, to, message)
 
     def give(self, a: int, given: Input | None) -> None:
         before, disk = self.servers[a], self.disks[a]
         self.servers[a], effects = self.recover(a) if given is None else step.step(before, given)
-        for e in effects:
-            if isinstance(e, Persist):
-                self.disks[a] = written(self.disks[a], e.record)
-            elif isinstance(e, Send):
-                self.wire.send(a, e.to, e.message)
+        self.perform(a, effects)
         self.steps += 1
         self.observe(before, disk, given, self.servers[a], self.disks[a], effects)
 

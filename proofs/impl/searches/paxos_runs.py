@@ -11,6 +11,7 @@ from ....impl.paxos import single_decree
 from ....impl.paxos.ballot import Ballot
 from ....impl.paxos.multi import messages, server, step
 from ....impl.paxos.multi.messages import Execute, Noop, Reconfigure
+from ....impl.testing.cores import MultiPaxosAdapter, SingleDecreeAdapter
 from .paxos_rules import PaxosRules
 from .random_runs import RESTART, Violation, World, show
 
@@ -31,13 +32,13 @@ class SingleDecreeWorld(World):
         self.rules = PaxosRules()
 
     def empty_disk(self) -> single_decree.Durable:
-        return single_decree.Durable()
+        return SingleDecreeAdapter.empty_disk(self.nodes)
 
     def written(self, disk: Any, record: single_decree.Durable) -> single_decree.Durable:
         return record
 
     def recover(self, a: int) -> tuple[single_decree.Server, Sequence[Any]]:
-        return single_decree.recover(a, self.nodes, self.disks[a]), ()
+        return SingleDecreeAdapter.recover(a, self.nodes, self.disks[a], None)
 
     def step(self, a: int, what: Any) -> tuple[single_decree.Server, Sequence[Any]]:
         if isinstance(what, single_decree.Propose):
@@ -127,14 +128,14 @@ class MultiPaxosWorld(World):
         self.rules = PaxosRules()
 
     def empty_disk(self) -> server.Durable:
-        return server.initial_durable_state(self.founders)
+        return MultiPaxosAdapter.empty_disk(self.founders)
 
     def written(self, disk: server.Durable, record: server.DurableStateUpdate) -> server.Durable:
         return server.apply_record(disk, record)
 
     def recover(self, a: int) -> tuple[server.Server, Sequence[Any]]:
         self.executed[a] = 0
-        return server.recover(a, self.disks[a], self.options)
+        return MultiPaxosAdapter.recover(a, self.founders, self.disks[a], self.options)
 
     def step(self, a: int, what: Any) -> tuple[server.Server, Sequence[Any]]:
         if what is COMPACT:

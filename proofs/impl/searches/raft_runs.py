@@ -12,12 +12,12 @@ from typing import Any
 from msgspec.structs import replace
 
 from ....impl.core import Receive, SetTimer, TimerExpired
-from ....impl.raft import records, requests, restart, step
+from ....impl.raft import records, requests, step
 from ....impl.raft.config import Config
-from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE, Entry
 from ....impl.raft.requests import AddLearner, AddVoter, ChangeMembership, Remove
 from ....impl.raft.server import Role, Server, Timer
+from ....impl.testing.cores import RaftAdapter
 from .raft_rules import RaftRules
 from .random_runs import MOST_CHANGES, RESTART, Violation, World, show
 
@@ -75,15 +75,15 @@ class RaftWorld(World):
 
     # ------------------------------------------------------------------------------ the host
     def empty_disk(self) -> records.Durable:
-        return records.Durable()
+        return RaftAdapter.empty_disk(self.founders)
 
     def written(self, disk: records.Durable, record: records.Record) -> records.Durable:
         return records.written(disk, record)
 
     def recover(self, a: int) -> tuple[Server, Sequence[Any]]:
         self.machines[a], self.due[a] = 0, self.now
-        initial = Configuration(self.founders if a in self.founders else ())
-        return restart.recovered(a, initial, self.disks[a], self.config)
+        founders = self.founders if a in self.founders else ()
+        return RaftAdapter.recover(a, founders, self.disks[a], self.config)
 
     def step(self, a: int, what: Any) -> tuple[Server, Sequence[Any]]:
         if what is READ or what is WAIT:

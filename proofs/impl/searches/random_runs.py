@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import dataclasses
 import traceback
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Iterable, Sequence
 from enum import Enum
 from random import Random
@@ -20,7 +20,8 @@ from typing import Any, NamedTuple
 
 from msgspec import Struct, structs
 
-from ....impl.core import Deliver, Persist, Receive, Send, SetTimer
+from ....impl.core import Receive
+from ....impl.testing.world import UntimedWorld
 
 __all__ = ["MOST_CHANGES", "RESTART", "Event", "Violation", "World", "show"]
 
@@ -44,7 +45,7 @@ class Violation(Exception):
         self.name, self.text, self.raised_at = name, text, raised_at
 
 
-class World(ABC):
+class World(UntimedWorld):
     """Servers numbered from 1, their disks, and a network that keeps every message.
 
     A subclass draws its settings in its constructor, and checks the theorem in its hooks.
@@ -76,8 +77,6 @@ class World(ABC):
     @abstractmethod
     def empty_disk(self) -> Any: ...
     @abstractmethod
-    def written(self, disk: Any, record: Any) -> Any: ...
-    @abstractmethod
     def recover(self, a: int) -> tuple[Any, Sequence[Any]]: ...
     @abstractmethod
     def step(self, a: int, what: Any) -> tuple[Any, Sequence[Any]]:
@@ -98,21 +97,26 @@ class World(ABC):
     @abstractmethod
     def describe_setting(self) -> str: ...
 
-    def check(self, before: Any, after: Any) -> None:  # noqa: B027 - an optional hook
+    def check(self, before: Any, after: Any) -> None:
         """Check a step. ``before`` is None for a start."""
 
     def list_broken_rules(self, before: Any, after: Any, effects: Sequence[Any]) -> Iterable[str]:
         """State the rules that a step breaks. The theorem rests on them, but may still hold."""
         return ()
 
-    def draw_weights(self, chance: Random) -> None:  # noqa: B027 - an optional hook
+    def draw_weights(self, chance: Random) -> None:
         """Choose how often each kind of round occurs from now on."""
 
-    def exploit(self, chance: Random) -> None:  # noqa: B027 - an optional hook
+    def exploit(self, chance: Random) -> None:
         """After a round, take the steps that would turn a doubtful state into a violation."""
 
-    def set_timer(self, a: int, timer: SetTimer[Any]) -> None:  # noqa: B027 - an optional hook
-        """Note a timer. By default any timer may fire at any time."""
+    def _transmit(self, a: int, to: int, message: Any) -> None:
+        if to in self.nodes:
+            self.sent.setdefault((a, to, type(message)), []).append(message)
+            self.flying.append(Event(to, Receive(a, message)))
+
+    def _note_late_record(self, a: int) -> None:
+        raise Violation("record_first", f"an effect of s{a} precedes its record")
 
     def give(self, a: int, what: Any) -> None:
         """**Errors** Violation."""
@@ -130,19 +134,7 @@ class World(ABC):
 
     def carry_out(self, a: int, after: Any, effects: Sequence[Any], before: Any = None) -> None:
         self.servers[a], self.effects[a] = after, effects
-        for e in effects:
-            if type(e) is Send:
-                if e.to in self.nodes:
-                    self.sent.setdefault((a, e.to, type(e.message)), []).append(e.message)
-                    self.flying.append(Event(e.to, Receive(a, e.message)))
-            elif type(e) is Persist:
-                if e is not effects[0]:
-                    raise Violation("record_first", f"an effect of s{a} precedes its record")
-                self.disks[a] = self.written(self.disks[a], e.record)
-            elif type(e) is Deliver:
-                self.deliver(a, e.value)
-            else:
-                self.set_timer(a, e)
+        self.perform(a, effects)
         self.check(before, after)
         try:
             for rule in self.list_broken_rules(before, after, effects) if self.has_rules else ():

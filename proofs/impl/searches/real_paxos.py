@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ....impl.core import Deliver, Persist, Receive, Send, SetTimer, TimerExpired
+from ....impl.core import Receive, TimerExpired
 from ....impl.paxos import single_decree
 from ....impl.paxos.multi import server, step
+from ....impl.testing.node_host import assert_record_first, perform_as_node
 from ....spec.lang import Const, Durable, Holds, Model, Sort, invariant, reachable, require
 from ....spec.lang.cluster import Cluster
 from ....spec.lang.node import Node
@@ -52,19 +53,8 @@ class PaxosNode(Node[Id, Any, object]):
         """Do what ``impl.core`` requires of a host."""
         require(s.durable.round <= (self.me.index < self.proposers))
         self.server = s
-        for effect in effects:
-            match effect:
-                case Send(to, message):
-                    self.send(Id.element(to), message)
-                case SetTimer(timer):
-                    self.set_timer(timer)
-                case Persist(record):
-                    assert effect is effects[0], "an effect precedes the record"
-                    self.store(record)
-                case Deliver(value):
-                    self.deliver(value)
-                case _:
-                    pass
+        assert_record_first(effects)
+        perform_as_node(self, effects)
         assert self.disk == s.durable, "the disk differs from the memory"
 
 

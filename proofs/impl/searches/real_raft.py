@@ -11,12 +11,21 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from ....impl.core import Deliver, Persist, Receive, Send, SetTimer, TimerExpired
-from ....impl.raft import config, records, restart, step
-from ....impl.raft.configuration import Configuration
+from ....impl.core import Receive, TimerExpired
+from ....impl.raft import config, records
 from ....impl.raft.log import Entry, Log
 from ....impl.raft.requests import Applied, ChangeMembership, Compact, Propose, Remove, Restored
 from ....impl.raft.server import Effects, Input, Role, Server
+from ....impl.testing.cores import RaftAdapter
+from ....impl.testing.monitors import (
+    agree,
+    are_distinct,
+    histories_agree,
+    is_same,
+    logs_match,
+    term_of,
+)
+from ....impl.testing.node_host import assert_record_first, perform_as_node
 from ....spec.lang import Const, Durable, Holds, Model, Sort, invariant, reachable, require
 from ....spec.lang.cluster import Cluster
 from ....spec.lang.node import Node
@@ -54,8 +63,8 @@ class RaftNode(Node[Id, Any]):
 
     def on_start(self) -> None:
         chosen = settings(pre_vote=self.pre_vote, window=self.window)
-        founders = Configuration(tuple(range(len(Id))))
-        self.carry_out(*restart.recovered(self.me.index, founders, self.disk, chosen))
+        founders = tuple(range(len(Id)))
+        self.carry_out(*RaftAdapter.recover(self.me.index, founders, self.disk, chosen))
 
     def on_message(self, sender: Id, message: Any) -> None:
         self.handle(Receive(sender.index, message))
@@ -70,7 +79,7 @@ class RaftNode(Node[Id, Any]):
 
     def handle(self, given: Input) -> None:
         before: Server = self.server
-        after, effects = step.step(before, given)
+        after, effects = RaftAdapter.step(before, given)
         require(after.term <= self.max_term and after.log.last_index <= self.max_entries)
         if after.log is not before.log and before.role is after.role is Role.LEADER:
             is_kept = agree(before.log, after.log, before.log.last_index)
@@ -81,49 +90,32 @@ class RaftNode(Node[Id, Any]):
         """Do what ``impl.core`` requires of a host."""
         self.server, self.log = s, s.log
         self.leads = s.term if s.role is Role.LEADER else None
-        for effect in effects:
-            match effect:
-                case Send(to, message):
-                    self.send(Id.element(to), message)
-                case SetTimer(timer):
-                    self.set_timer(timer)
-                case Persist(record):
-                    assert effect is effects[0], "an effect precedes the record"
-                    self.disk = records.written(self.disk, record)
-                case Deliver(Applied(index, entry)):
-                    assert index == len(self.machine) + 1, "an entry is skipped or repeated"
-                    self.apply(entry)
-                case Deliver(Restored(snapshot)):
-                    assert len(snapshot.data) >= len(self.machine), "the state machine goes back"
-                    self.machine = b""
-                    for term in snapshot.data:
-                        self.apply(term)
-                case _:
-                    pass
+        assert_record_first(effects)
+        perform_as_node(self, effects)
         in_memory = records.Durable(s.term, s.voted_for, s.log, s.snapshot, s.counts)
         assert self.disk == in_memory, "the disk differs from the memory"
+
+    def store(self, record: Any) -> None:
+        self.disk = RaftAdapter.written(self.disk, record)
+
+    def deliver(self, value: Any) -> None:
+        match value:
+            case Applied(index, entry):
+                assert index == len(self.machine) + 1, "an entry is skipped or repeated"
+                self.apply(entry)
+            case Restored(snapshot):
+                assert len(snapshot.data) >= len(self.machine), "the state machine goes back"
+                self.machine = b""
+                for term in snapshot.data:
+                    self.apply(term)
+            case _:
+                pass
 
     def apply(self, entry: Entry | int) -> None:
         earlier = self.applied[len(self.machine) :]
         assert not earlier or is_same(earlier[0], entry), "a restart has changed an applied entry"
         self.applied += () if earlier else (entry,)
         self.machine += bytes([term_of(entry)])
-
-
-def term_of(entry: Entry | int) -> int:
-    return entry if isinstance(entry, int) else entry.term
-
-
-def is_same(one: Entry | int, other: Entry | int) -> bool:
-    return one == other if type(one) is type(other) else term_of(one) == term_of(other)
-
-
-def agree(a: Log, b: Log, n: int) -> bool:
-    """Whether two logs have the same entries up to index n, where neither is compacted."""
-    first = max(a.base, b.base) + 1
-    return n <= min(a.last_index, b.last_index) and all(
-        a.at(i) == b.at(i) for i in range(first, n + 1)
-    )
 
 
 class RealRaft(Cluster[RaftNode]):
@@ -141,26 +133,17 @@ class RealRaft(Cluster[RaftNode]):
     @invariant
     def election_safety(self) -> bool:
         """No two servers lead one term."""
-        terms = [n.leads for n in self.nodes.values() if n.leads is not None]
-        return len(terms) == len(set(terms))
+        return are_distinct([n.leads for n in self.nodes.values() if n.leads is not None])
 
     @invariant
     def log_matching(self) -> bool:
         """Two logs with the same term at an index have the same entries up to there."""
-        logs = [n.log for n in self.nodes.values()]
-        return all(
-            agree(a, b, i)
-            for k, a in enumerate(logs)
-            for b in logs[:k]
-            for i in range(max(a.base, b.base), a.last_index + 1)
-            if b.holds(i, a.term_at(i))
-        )
+        return logs_match([n.log for n in self.nodes.values()])
 
     @invariant
     def state_machine_safety(self) -> bool:
         """All servers apply the same entry at an index, directly or through a snapshot."""
-        histories = [n.applied for n in self.nodes.values()]
-        return all(all(map(is_same, a, b)) for a in histories for b in histories)
+        return histories_agree([n.applied for n in self.nodes.values()])
 
     @reachable
     def all_entries_applied(self) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator
 from copy import copy
 from functools import cache
 from inspect import getattr_static
@@ -12,9 +13,10 @@ from ..cluster import Cluster, cluster_of
 from ..instantiation import instantiate
 from ..node import HANDLERS, Node, node_types, operation_types, overrides
 from ..protocol import Protocol
+from ..stored_types import alternatives
 from ..values import Const
 from .description import ClusterDescription, built_from, register_cluster, register_layers
-from .layers import faults, role_channels
+from .layers import faults, role_channels, role_queues
 from .layers import model as cluster_model
 from .layers import roles as cluster_roles
 from .layers import time as cluster_time
@@ -46,11 +48,34 @@ def _make_layers_of_faults(description: ClusterDescription) -> list[Any]:
         receiving = (x for x in description.roles if overrides(x, "on_message"))
         each = [instantiate(role_channels, **_bind_role(x, description))[0] for x in receiving]
         layers += [*(x.Recipient for x in each), each[0].NoFurtherRecipient]
-    if description.has_network:
+    if description.is_fifo and description.has_roles:
+        layers += _make_routes(description)
+    elif description.has_network:
         layers.append(made.Channels)
+        register_layers(made.Envelope)
     if limit:
         layers.append(made.CrashLimit)
     return layers
+
+
+def _make_routes(description: ClusterDescription) -> Iterator[Any]:
+    """Yield a layer of queues for each role and each sort from which it receives."""
+    types, classes = description.types, description.roles
+    names = {sort: x.removesuffix("_nodes") for sort, x in node_fields(classes).items()}
+    for cls in (x for x in classes if overrides(x, "on_message")):
+        dest = node_types(cls).id
+        for source in alternatives(accepted_by(cls, classes)[0]):
+            (made,) = instantiate(
+                role_queues,
+                renaming={"own_network": f"network_{names[source]}_to_{names[dest]}"},
+                Id=types.id,
+                Message=types.message,
+                Source=source,
+                Dest=dest,
+            )
+            made.Envelope.__name__ = f"From{source.__name__}To{dest.__name__}"
+            register_layers(made.Envelope)
+            yield made.Route
 
 
 def _bind_role(cls: Any, description: ClusterDescription) -> dict[str, Any]:

@@ -46,6 +46,7 @@ class ClusterDescription(NamedTuple):
     # What options change.
     max_restarts: int | None = None  # of all nodes together; None for any number
     has_network: bool = False  # whether the model's network replaces the set `sent`
+    is_fifo: bool = False  # whether that network has queues
 
     # What the user's subclass of `Cluster[...]` changes.
     own_fields: tuple[str, ...] = ()

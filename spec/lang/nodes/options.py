@@ -17,7 +17,9 @@ __all__ = ["with_faults"]
 
 
 @cache
-def with_faults(cluster: type[Any], *, restarts: int | None, has_network: bool) -> type[Any]:
+def with_faults(
+    cluster: type[Any], *, restarts: int | None, has_network: bool, is_fifo: bool = False
+) -> type[Any]:
     """Return the user's class over a model that restarts at most that often, or sends its messages
     through the instance's network. **Errors** UsageError if that has no meaning for the cluster."""
     name, written = cluster.__name__, description_of(cluster)
@@ -28,8 +30,11 @@ def with_faults(cluster: type[Any], *, restarts: int | None, has_network: bool) 
     changed = describe_roles(written.roles)._replace(
         max_restarts=written.max_restarts if restarts is None else restarts,
         has_network=has_network or written.has_network,
+        is_fifo=is_fifo,
     )
     model = build_cluster(changed)
+    if next(filter(built_from, cluster.__mro__)) is model:
+        return cluster
     for field in set(written.own_fields) & set(field_names(model)):
         raise UsageError(f"--restarts or --network adds a field `{field}`; rename that of {name}")
     members: dict[str, Any] = {"restart": None} if restarts == 0 else {}

@@ -62,7 +62,7 @@ class Channels(Protocol):
 
     def broadcast(self, node: Id, message: Message) -> None:
         for to in Id:
-            self.network.send(Envelope(node, to, message))
+            self.send(node, to, message)
 
     def _on_message(self, node: Id, sender: Id, message: Message) -> None:
         self.network.receive(Envelope(sender, node, message))
