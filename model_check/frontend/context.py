@@ -14,7 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.nodes.description import is_cluster, is_node_class
 from ...spec.lang.nodes.extensions import signature_of
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.resolution import (
@@ -357,6 +357,9 @@ class MethodContext:
         error = self.make_error(Diagnostic.UNDECLARED_FIELD, node, name=name, fields=fields)
         if name.startswith("_"):
             return error.advised("a field's name cannot start with an underscore: rename it")
+        if name == "outputs" and is_cluster(self.declared.protocol):
+            advice = "give the node class the base `Node[Id, Message, Output]`, with your types"
+            return error.advised(f"a cluster records only outputs of a declared type; {advice}")
         return error.advised(suggest_close_name(name, self.declared.fields, text))
 
     def coerce(self, e: n.Expr, sort: ir.Sort, node: ast.AST) -> n.Expr:

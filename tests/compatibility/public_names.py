@@ -79,7 +79,7 @@ def documented_imports(checkout: Path) -> defaultdict[str, set[str]]:
     names: defaultdict[str, set[str]] = defaultdict(set)
     for page in [checkout / "README.md", *(checkout / "docs").rglob("*.md")]:
         for module, imported in IMPORT.findall(page.read_text(encoding="utf-8")):
-            names[module] |= set(re.findall(r"\w+", imported))
+            names[module] |= set(re.findall(r"\w+", re.sub(r" as \w+", "", imported)))
     return names
 
 

@@ -6,7 +6,8 @@ import re
 
 import pytest
 
-from ballotproof.model_check.runs.variant_checks.progress import MODULES
+from ballotproof.model_check.discovery.companions import companions_of
+from ballotproof.model_check.discovery.discover import shipped_models, shipped_modules
 from ballotproof.running import LocalCluster
 
 from .command import run_here
@@ -16,7 +17,9 @@ from .pages import DOCS, blocks
 def test_the_table_of_progress_models_has_every_base():
     page = (DOCS / "how_to" / "progress.md").read_text(encoding="utf-8")
     table = page.partition("| base | goals |\n")[2].partition("\n\n")[0]
-    assert set(re.findall(r"`([\w.]+)`", table)) == set(MODULES)
+    models = shipped_models(x for x in shipped_modules() if not x.startswith("broken."))
+    bases = {x.module for x in models if companions_of(x.model.protocol).progress}
+    assert set(re.findall(r"`([\w.]+)`", table)) == bases
 
 
 def test_a_constant_picks_one_node(tmp_path):

@@ -15,8 +15,8 @@ class Base(NamedTuple):
     bug: tuple[str, str]
     model: tuple[str, ...]
     cls: str  # the protocol, or the node class
-    request: str = ""  # of node code: its type, and one as it is typed
-    typed: str = ""
+    request: str = ""  # of node code: its type, and one in JSON
+    example: dict | None = None
     message: str = "Message"
 
     @property
@@ -36,7 +36,7 @@ BASES = [
         ("2-nodes-2-ballots",),
         "Paxos",
         "Propose",
-        "Propose(v1)",
+        {"is": "Propose", "value": "v1"},
     ),
     Base(
         "nodes.raft",
@@ -45,7 +45,7 @@ BASES = [
         ("2-servers-2-terms", "--const=max_term=1"),
         "Raft",
         "Submit",
-        "Submit(c1)",
+        {"is": "Submit", "command": "c1"},
     ),
     Base(
         "nodes.abd",
@@ -54,7 +54,7 @@ BASES = [
         ("3-replicas-2-calls", "--size=Id=2"),
         "Abd",
         "Read | Write",
-        "Write(v1)",
+        {"is": "Write", "value": "v1"},
     ),
     Base(
         "nodes.lease",
@@ -63,7 +63,7 @@ BASES = [
         ("3-nodes-short-ticks", "--size=Id=2"),
         "Lease",
         "Acquire",
-        "Acquire()",
+        {"is": "Acquire"},
         "Ask | Grant",
     ),
     Base("paxos.single_decree", "accept", NO_PROMISE, ("3-acceptors-2-ballots",), "SingleDecree"),

@@ -19,7 +19,7 @@ from ..docs.command import run_here
 from .edits import BASES, EDITS, Project
 
 COMMANDS = ("check", "simulate", "bound", "sweep", "compare", "ci", "prove", "run")
-HOLDS, VIOLATED, REFUSED = 0, 12, 64
+HOLDS, VIOLATED, UNKNOWN, REFUSED = 0, 12, 14, 64
 SEED = 1
 
 
@@ -53,14 +53,13 @@ def list_arguments(base, command, *, is_broken):
 def serve_a_request(base, folder):
     """A server may not lead yet, so each is asked until one answers."""
     with LocalCluster(
-        str(folder / "mine.py"), None, folder / "data", timeout=120, sizes=["Id=3"]
+        str(folder / "mine.py"), None, folder / "data", timeout=1, sizes=["Id=3"]
     ) as nodes:
-        nodes.timeout = 2
         end_s = time.monotonic() + 120
         for node in itertools.cycle(("s1", "s2", "s3")):
             assert time.monotonic() < end_s
             with suppress(NoAnswer):
-                return nodes.request(base.typed, to=node)
+                return nodes.request(base.example, to=node)
 
 
 def list_journeys():
@@ -92,6 +91,8 @@ def test_a_journey(base, edit, command, is_broken, tmp_path):
         cwd=tmp_path, capture_output=True, text=True, check=False,
     )  # fmt: skip
     expected = VIOLATED if is_broken else HOLDS
+    if command == "simulate" and not is_broken:
+        expected = UNKNOWN
     if command == "run" or (command, edit) == ("compare", "edited_copy"):
         expected = REFUSED  # a specification does not run, and a copy extends nothing
     assert done.returncode == expected, done.stdout[-1500:] + done.stderr[-1500:]
