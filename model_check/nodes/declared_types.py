@@ -54,7 +54,7 @@ class DeclaredTypes:
             raise self._error(f"gives {effect}() {error} in `{path}`", "give plain data") from None
         if key not in self._accepted:
             self._check(effect, value)
-            number = self._values.number(stored_copy(value, self._kinds[effect]))
+            number = self._values.number(stored_copy(value, self._kinds[effect], is_sent=True))
             if effect == "set_timer":  # a host tells timers apart by ==
                 number = self._timers.setdefault(value, number)
             self._accepted[key] = number

@@ -50,7 +50,7 @@ class LiveNode:
 
     # -------------------------------------------------------------------------------- the host
     def _copy(self, value: Any, kind: Any) -> Any:
-        return stored_copy(copy_graph(value), kind or Any)
+        return stored_copy(copy_graph(value), kind or Any, is_sent=True)
 
     def send(self, node: Any, to: Any, message: Any) -> None:
         self._sent.append((to, self._copy(message, self._types.message)))

@@ -13,6 +13,7 @@ from .nodes.inheritance import ClusterMeta
 from .nodes.roles import (
     describe_roles,
     is_enumerated,
+    prepares_nodes,
     roles_with_unrecorded_outputs,
 )
 from .protocol import Protocol
@@ -109,6 +110,8 @@ def _departures_from_model(cluster: type[Any]) -> Iterator[str]:
         yield f"clocks drift by at most {timing.drift_percent}%"
         if description.has_deadlines:
             yield f"no timer is over {timing.pause_ms} ms late"
+    if "init" in description.overrides and prepares_nodes(cluster):
+        yield "the nodes begin as init() leaves them"
     if "requests" in description.overrides:
         yield "clients send only the listed requests"
     for role in roles_with_unrecorded_outputs(cluster):

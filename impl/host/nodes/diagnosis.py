@@ -7,11 +7,9 @@ from contextlib import suppress
 from typing import Any
 
 from ....model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ....model_check.frontend.read import read
-from ....spec.lang.cluster import cluster_of
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import SpecError
-from ....spec.lang.model import Model, evaluate_assumptions
+from ....spec.lang.model import evaluate_assumptions
+from ....spec.lang.nodes.roles import prepares_nodes
 from ....spec.lang.protocol import Protocol, methods_of
 from ....spec.lang.source import class_span
 from .node_class import NodeClass
@@ -29,15 +27,12 @@ def list_warnings(code: NodeClass) -> Iterator[str]:
         )
     else:
         yield from _warn_of_conditions(code, cluster)
-    try:
-        model = code.find_model() or Model(name=name, protocol=cluster or cluster_of(*code.classes))
-        read(model.protocol, model)
-    except SpecError as errors:
-        for error in errors.each:
+    if code.refusal is not None:
+        for error in code.refusal.each:
             if cluster or error.code != Diagnostic.NODE_CLASS.code:  # it lists no requests
                 yield f"this runs, but the checker cannot translate it:\n{error}"
         return
-    for x in warn_of_unused_code(model) if cluster else ():
+    for x in warn_of_unused_code(code.make_model()) if cluster else ():
         yield f"{x.place or class_span(code.cls)}: {x.message}{'; ' * bool(x.advice)}{x.advice}"
 
 
@@ -45,6 +40,8 @@ def _warn_of_conditions(code: NodeClass, cluster: Any) -> Iterator[str]:
     at = f"{class_span(cluster)}: {cluster.__name__} is checked only"
     if cluster.restart is None:
         yield f"{at} without restarts; do not restart a node, or remove `restart = None`"
+    if prepares_nodes(cluster):
+        yield f"{at} after its init(), which no host runs; move that code to on_start()"
     holds = evaluate_assumptions(Protocol, code.universe)  # those of the quorums
     for assumption, method in methods_of(cluster, "assumption").items():
         with code.universe, suppress(Exception):  # only a model has the cluster's constants

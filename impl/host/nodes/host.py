@@ -12,10 +12,12 @@ from itertools import pairwise
 from types import FrameType
 from typing import Any
 
-from ....spec.lang.errors import shown_path
-from ....spec.lang.node import Node, durable_fields, hosted_by
+from ....spec.lang.errors import UsageError, shown_path
+from ....spec.lang.node import CopyOf, Node, durable_fields, hosted_by
+from ....spec.lang.nodes.life_cycle import construct_node
 from ....spec.lang.nodes.roles import has_clock, takes
 from ....spec.lang.protocol import Disabled
+from ....spec.lang.source import member_span
 from ...address import format_server_name
 from ...core import Deliver, Persist, Receive, Send, TimerExpired
 from ..live.core_host import Environment, Reply
@@ -27,12 +29,14 @@ from ..observed import Observed
 from ..transport.frames import MalformedFrame
 from .clock import Clock
 from .node_class import NodeClass
+from .object_fields import ObjectFields, require_restorable
 from .patches import Differ
 from .schema import explain_lost_meaning, has_own_equality, reachable_types
-from .stored_fields import FORM, read_fields, write_fields
+from .stored_fields import FORM, SettingChanged, read_fields, write_fields
 from .trace import AfterTime, NodeTraceFormat, Replied, Request
 from .tracked import may_bypass_barrier
 from .transactions import NodeFields
+from .tree_check import Departure, find_departures
 
 __all__ = ["NodeHost", "node_program"]
 
@@ -54,6 +58,7 @@ def node_program(
 ) -> HostedProgram:
     """Return the program of a file's node class. **Errors** UsageError, SpecError."""
     code = NodeClass(target, servers, constants, quorums, sizes)
+    _refuse_unrestorable_defaults(code)
     asked = (i for i in range(len(code.ids)) if code.of_node(i).types.request is not None)
     example = ""
     if (first := next(asked, None)) is not None:
@@ -77,6 +82,17 @@ def node_program(
         tuple(f"{x.__name__}={size}" for x, size in code.sizes.items() if code.classes[1:]),
         " with ".join(x.__name__ for x in code.classes),
     )
+
+
+def _refuse_unrestorable_defaults(code: NodeClass) -> None:
+    for cls in code.classes:
+        for name, kind in durable_fields(cls).items():
+            if isinstance(make := cls.__dataclass_fields__[name].default_factory, CopyOf):
+                try:
+                    require_restorable(make.value, kind, name)
+                except ValueError as error:
+                    if code.refusal is not None:
+                        raise UsageError(f"{member_span(cls, name)}: {error}") from None
 
 
 def _list_counts(code: NodeClass) -> list[str]:
@@ -159,26 +175,20 @@ class NodeHost(RequestHost[Node[Any, Any]]):
     def __init__(self, code: NodeClass, given: Environment) -> None:
         self.code, self.earlier_codec = code.of_node(given.me), code.make_codec(None)
         self.clock = Clock() if code.timing else None
-        self.fields: NodeFields
+        self.fields: NodeFields | ObjectFields
         self.delays_ms: dict[Hashable, int] = {}
         super().__init__(given)
 
     def recover(self, durable: str) -> tuple[Node[Any, Any], Sequence[Any]]:
         code = self.code
-        kinds = reachable_types(code.durable.values(), code.extensions)
-        differ = Differ(code.json, trusts_equality=not any(map(has_own_equality, kinds)))
         try:
             with code.universe:
                 stored, is_current = read_fields(code, self.disk.state.merge())
-                node = code.cls(code.ids[self.me], **stored)
+                node = construct_node(object.__new__(code.cls), code.ids[self.me], stored)
                 whole = [] if is_current else [write_fields(code, node)]
-                self.fields = NodeFields(
-                    node,
-                    code.fields,
-                    code.durable,
-                    differ,
-                    distrusts_barrier=may_bypass_barrier(code.cls),
-                )
+                self.fields = self._watch_fields(node)
+        except SettingChanged as error:
+            raise HandlerError(str(error)) from None
         except Exception as error:
             raise self.describe_failure(error, "recovery") from None
         try:
@@ -186,6 +196,39 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         except StepRefused as error:
             raise HandlerError(f"{error}, so the node cannot start") from None
         return node, [*map(Persist, whole), *effects]
+
+    def _watch_fields(self, node: Node[Any, Any]) -> NodeFields | ObjectFields:
+        code = self.code
+        typed = [(getattr(node, name), kind) for name, kind in code.fields.items()]
+        if self._needs_objects(find_departures(typed, ())):
+            return ObjectFields(node, code.durable, code.json)
+        kinds = reachable_types(code.durable.values(), code.extensions)
+        differ = Differ(code.json, trusts_equality=not any(map(has_own_equality, kinds)))
+        is_bypassed = may_bypass_barrier(code.cls)
+        return NodeFields(node, code.fields, code.durable, differ, distrusts_barrier=is_bypassed)
+
+    def _needs_objects(self, found: Departure) -> bool:
+        """Whether ``check`` tells some values from their copies. In the language it never does."""
+        if not found or (refusal := self.code.refusal) is None:
+            return False
+        return Departure.CLASS in found or not all(x.is_mistake for x in refusal.each)
+
+    def _commit(self, node: Node[Any, Any]) -> list[Persist[str]]:
+        code, fields = self.code, self.fields
+        if isinstance(fields, NodeFields) and self._needs_objects(fields.find_departures()):
+            for name, kind in code.durable.items():
+                fields.last_field = name
+                code.json.encode(getattr(node, name), kind)
+                require_restorable(getattr(node, name), kind, name)
+            self.fields = ObjectFields(node, code.durable, code.json)
+            return [Persist(write_fields(code, node))]
+        return [Persist(json.dumps(edits))] if (edits := fields.commit()) else []
+
+    def _undo(self, handler: str) -> None:
+        try:
+            self.fields.undo()
+        except ValueError as error:
+            raise self.describe_failure(error, f"{handler}()") from None
 
     def stamp_start(self, effects: Sequence[Any], *, new: bool) -> TimestampedTraceLines:
         return super().stamp_start(effects, new=not self.journal.last)  # until a step is logged
@@ -255,14 +298,13 @@ class NodeHost(RequestHost[Node[Any, Any]]):
                         node.now += elapsed_ms  # type: ignore[attr-defined]  # it has a clock
                     getattr(node, name)(*arguments)
             except Disabled as error:
-                self.fields.undo()
+                self._undo(name)
                 at = _locate(code, traceback.walk_tb(error.__traceback__))
                 raise StepRefused(f"{at}a condition of {name}() is false") from None
             except Exception as error:
                 raise self.describe_failure(error, f"{name}()") from None
             try:
-                edits = self.fields.commit()
-                records = [Persist(json.dumps(edits))] if edits else []
+                records = self._commit(node)
             except Exception as error:
                 place = f"the field {self.fields.last_field} after {name}()"
                 raise self.describe_failure(error, place) from None
@@ -311,7 +353,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         if kind is None:
             raise ValueError(f"{code.cls.__name__} has no on_request(); try --outputs")
         with code.universe:
-            value = self.decode(json.loads(text), kind) if is_json else code.json.parse(text, kind)
+            reader = code.json.constructing()
+            value = reader.decode(json.loads(text), kind) if is_json else reader.parse(text, kind)
             return Request(code.json.encode(value, kind))
 
     def output_to_json(self, value: Any) -> Any:

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from copy import copy
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from types import ModuleType
 from typing import Any
 
 from ....model_check.discovery.discover import find_models, import_target_module
 from ....model_check.discovery.model_overrides import Overrides, apply_overrides
 from ....model_check.observed.logs.typed_json import TypedJson, describe_type, field_types
-from ....spec.lang.errors import UsageError
+from ....spec.lang.cluster import cluster_of
+from ....spec.lang.errors import SpecError, UsageError
 from ....spec.lang.model import Model, constants_of, is_class, sorts_of
 from ....spec.lang.node import Node, durable_fields, node_types, operation_types
 from ....spec.lang.nodes.description import roles_of
@@ -24,7 +26,13 @@ from ....spec.lang.nodes.roles import describe_roles, node_fields
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
-from .schema import check_size, reachable_types, refuse_mutable_extensions, refuse_namesakes
+from .schema import (
+    check_size,
+    reachable_types,
+    refuse_mutable_extensions,
+    refuse_namesakes,
+    refuse_undeclared_attributes,
+)
 
 __all__ = ["SORT_SIZE", "NodeClass"]
 
@@ -102,6 +110,7 @@ class NodeClass:
         types, durable = node_types(cls), durable_fields(cls)
         kinds = [kind for x, kind in (field_types(cls) or {}).items() if x != "me"]
         check_size(cls, [*types[1:], *kinds])
+        refuse_undeclared_attributes(durable.values())
         refuse_namesakes([*types, self.whole.message, *durable.values()])
         refuse_mutable_extensions(durable.values(), self.extensions)
         describe = partial(describe_type, extensions=self.extensions)
@@ -146,19 +155,51 @@ class NodeClass:
         bases = [x.base() if issubclass(x, SubsetOf) else x for x in sorts]
         return {x.__name__: [x.prefix, x.origin] for x in bases}
 
-    def _describe_layout(self) -> str:
-        kinds = reachable_types([self.whole.message])
-        quorums = [
+    def _list_quorums(self) -> list[tuple[str, list[list[int]]]]:
+        return [
             (sort.__name__, sorted(sorted(y.index for y in x) for x in elements))
             for sort, elements in self.universe.elements.items()
             if issubclass(sort, SubsetOf)
         ]
+
+    @cached_property
+    def settings(self) -> dict[str, str]:
+        """The constants and quorums in force, as a store keeps them. An element is its number."""
+        names = {x: f"#{x.index + 1}" for x in self.json.names}
+        codec, found = TypedJson(names, extensions=self.extensions), dict[str, str]()
+        for name in self._constants:
+            value = self.universe.constants[name]
+            found[name] = json.dumps(
+                codec.encode({*value.items()} if isinstance(value, Map) else value)
+            )
+        for name, sets in self._list_quorums():
+            found[name] = f"{len(sets)} sets with the digest {_digest(repr(sets))}"
+        return found
+
+    def make_model(self) -> Model:
+        """Return the first model, or else one for the front end to read. **Errors** SpecError."""
+        cluster = self.cluster_class or cluster_of(*self.classes)
+        return self.find_model() or Model(name=self.cls.__name__, protocol=cluster)
+
+    @cached_property
+    def refusal(self) -> SpecError | None:
+        """Why the front end does not accept the code, if it does not."""
+        from ....model_check.frontend.read import read  # noqa: PLC0415  # slow to load
+
+        try:
+            read((model := self.make_model()).protocol, model)
+        except SpecError as error:
+            return error
+        return None
+
+    def _describe_layout(self) -> str:
+        kinds = reachable_types([self.whole.message])
         agreed = (
             " ".join(x.__name__ for x in self.classes),
             [*self.sizes.values()] if self.classes[1:] else len(self.ids),
             describe_type(self.whole.message, is_sorted=True, extensions=self.extensions),
             sorted(self._spell_sorts(kinds).items()),
-            sorted(quorums),
+            sorted(self._list_quorums()),
         )
         constants = sorted((x, repr(v)) for x, v in self.json_constants().items())
         return _digest(repr((agreed, constants) if constants else agreed))

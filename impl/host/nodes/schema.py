@@ -6,20 +6,22 @@ edit keeps their meaning if each value of the old type is read as the same value
 
 from __future__ import annotations
 
+import ast
 import dataclasses
 import inspect
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
+from opcode import opmap
 from types import NoneType
 from typing import Any, Literal, NamedTuple, Union
 
 from ....model_check.observed.logs.typed_json import describe_type, field_types, split_type
+from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.nodes.extensions import Extensions, with_extensions
-from ....spec.lang.source import class_span
+from ....spec.lang.nodes.extensions import NO_EXTENSIONS, Extensions, with_extensions
+from ....spec.lang.source import class_span, method_ast, span_of
 from ....spec.lang.values import Sort
-from ....spec.lang.nodes.extensions import NO_EXTENSIONS
 
 __all__ = [
     "check_size",
@@ -28,6 +30,7 @@ __all__ = [
     "reachable_types",
     "refuse_mutable_extensions",
     "refuse_namesakes",
+    "refuse_undeclared_attributes",
 ]
 
 MOST_DEPTH, MOST_PARTS = 60, 20_000
@@ -55,6 +58,36 @@ def reachable_types(kinds: Iterable[Any], extensions: Extensions = NO_EXTENSIONS
                 seen.add(part)
                 found.append(part)
     return found
+
+
+def refuse_undeclared_attributes(kinds: Iterable[Any]) -> None:
+    """Refuse a mutable record whose methods set an attribute that a store would not keep.
+
+    **Errors** BP134.
+    """
+    for kind in reachable_types(kinds):
+        cls, fields = split_type(kind)[0], field_types(kind)
+        members = () if fields is None else (x for base in cls.__mro__ for x in vars(base).values())
+        for method in filter(is_user_function, members):
+            for name in _list_assigned_attributes(method):
+                if name not in (fields or ()) and not isinstance(
+                    getattr(cls, name, None), property
+                ):
+                    what = f"the undeclared attribute {name}"
+                    error = Diagnostic.CLASS_WITH_BEHAVIOUR.error(
+                        span_of(method), cls=cls.__name__, what=what
+                    )
+                    raise error.advised(
+                        f"a restart would lose it; declare `{name}: ...` as a field"
+                    )
+
+
+def _list_assigned_attributes(method: Any) -> Iterator[str]:
+    if opmap["STORE_ATTR"] in method.__code__.co_code[::2]:
+        for node in ast.walk(method_ast(method)):
+            if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+                if ast.unparse(node.value) in method.__code__.co_varnames[:1]:
+                    yield node.attr
 
 
 def check_size(node_class: type[Any], kinds: Iterable[Any]) -> None:

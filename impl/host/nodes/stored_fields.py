@@ -1,7 +1,8 @@
 """The store of a node class. A record is all durable fields as a JSON object, or a patch of them.
 
-The key ``""`` of the object says how its values are written. Version 0.2 stored no patches and no
-such key, and wrote the nodes as ``s1``, ``s2``, ... whatever their sort.
+The key ``""`` of the object says how its values are written, and under which constants and quorums.
+Version 0.3 did not store those. Version 0.2 stored no patches and no such key, and wrote the nodes
+as ``s1``, ``s2``, ... whatever their sort.
 """
 
 from __future__ import annotations
@@ -16,9 +17,13 @@ from ..storage.kept import Format
 from .node_class import NodeClass
 from .patches import replay_patches
 
-__all__ = ["FORM", "StoredFields", "read_fields", "write_fields"]
+__all__ = ["FORM", "SettingChanged", "StoredFields", "read_fields", "write_fields"]
 
 HEADER = ""
+
+
+class SettingChanged(Exception):
+    """A store was written under another constant or quorum system, which no verdict covers."""
 
 
 class StoredFields(Struct, omit_defaults=True):
@@ -61,14 +66,25 @@ FORM = _MergingFormat(StoredFields("{}", TimestampedTraceLines()), _Step, _apply
 
 
 def _header(code: NodeClass) -> dict[str, Any]:
-    return {"types": code.identity, "sorts": code.spelling}
+    header = {"types": code.identity, "sorts": code.spelling}
+    return {**header, "settings": code.settings} if code.settings else header
 
 
 def read_fields(code: NodeClass, text: str) -> tuple[dict[str, Any], bool]:
     """Return the stored fields, and whether patches can follow them: whether this class would have
-    written them in the same way. Call it inside the universe. **Errors** ValueError."""
+    written them in the same way. Call it inside the universe.
+
+    **Errors** ValueError, SettingChanged.
+    """
     data = json.loads(text)
     header = data.pop(HEADER, None)
+    for name, stored in (header or {}).get("settings", {}).items():
+        if code.settings.get(name, stored) != stored:
+            raise SettingChanged(
+                f"its store was written with {name}={stored}, and now "
+                f"{name}={code.settings[name]}. Restore the first model of the file and the "
+                "options, or name a new folder with --data"
+            )
     values = code.make_codec(None if header is None else header["sorts"])
     fields = {name: values.decode(x, code.durable[name]) for name, x in data.items()}
     return fields, header == _header(code)

@@ -26,8 +26,9 @@ from ....spec.lang.values import Map
 from .patches import Differ, Edit, Path, alternative_of, keeps_order
 from .schema import has_own_equality, reachable_types
 from .tracked import ABSENT, TRACKED, Splice, WriteLog, items_between
+from .tree_check import Departure, find_departures
 
-__all__ = ["NodeFields"]
+__all__ = ["NodeFields", "defeats_patches"]
 
 
 def _is_mutable(cls: Any) -> bool:
@@ -42,7 +43,7 @@ def _holds_mutable(kind: Any) -> bool:
     return any(_is_mutable(split_type(x)[0]) for x in reachable_types([kind]))
 
 
-def _defeats_patches(kind: Any) -> bool:
+def defeats_patches(kind: Any) -> bool:
     """Return whether a key may be stored differently from an equal one, or the class of a mutable
     value may fit two members of a union."""
     cls, parts = split_type(kind)
@@ -93,7 +94,7 @@ class NodeFields:
         classes = {split_type(x)[0] for x in reachable_types(kinds.values())}
         self._record_classes = [x for x in classes if _is_mutable(x) and x not in TRACKED]
         self._stored_whole = {
-            x for x in durable if any(map(_defeats_patches, reachable_types([kinds[x]])))
+            x for x in durable if any(map(defeats_patches, reachable_types([kinds[x]])))
         }
         """The durable fields that stay outside the tree. Each step works on a copy of them."""
         self._places: dict[int, _Place] = {}
@@ -152,6 +153,27 @@ class NodeFields:
                 place.value[key] = place.value.pop(key)
         vars(self.node).clear()
         vars(self.node).update(self._before)
+
+    def find_departures(self) -> Departure:
+        """Before a commit, say how the step's new values differ from the copies that it makes."""
+        log, fields = self._log, vars(self.node)
+        new = [
+            (fields[x], kind) for x, kind in self.kinds.items() if fields[x] is not self._before[x]
+        ]
+        for at, splices in log.splices.items():
+            kind = split_type(self._places[at].kind)[1][0]
+            new += [(x, kind) for splice in splices for x in splice.added]
+        for at, earlier in log.earlier.items():
+            place = self._places[at]
+            (cls, parts), declared = split_type(place.kind), field_types(place.kind)
+            if declared is None:
+                new += [(key, parts[0]) for key in earlier]
+            elif not earlier.keys() <= declared.keys():
+                return Departure.CLASS
+            for key, old in () if cls in SETS else earlier.items():
+                if (value := _read(place, key)) is not old and value is not ABSENT:
+                    new.append((value, parts[1] if declared is None else declared[key]))
+        return find_departures(new, self._places)
 
     def commit(self) -> list[Edit]:
         """Return the step's edits of the durable fields. **Errors** ValueError for a wrong type.

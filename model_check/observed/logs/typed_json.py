@@ -8,6 +8,7 @@ an array of pairs. Decoding creates only the classes that the type names.
 from __future__ import annotations
 
 import ast
+import copy
 import dataclasses
 import json
 import reprlib
@@ -19,10 +20,12 @@ from functools import cache, partial
 from types import GenericAlias, NoneType, UnionType
 from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
 
-from ....spec.lang.nodes.extensions import Extensions, with_extensions
-from ....spec.lang.stored_types import FrozenDict
+from msgspec.structs import force_setattr
+
+from ....spec.lang.callees import is_user_function
+from ....spec.lang.nodes.extensions import NO_EXTENSIONS, Extensions, with_extensions
+from ....spec.lang.stored_types import FrozenDict, is_struct
 from ....spec.lang.values import Map, Set, Sort
-from ....spec.lang.nodes.extensions import NO_EXTENSIONS
 
 __all__ = [
     "MAPPINGS",
@@ -81,7 +84,11 @@ def _is_named(cls: Any) -> bool:
 
 
 def describe_type(
-    kind: Any, inside: tuple[Any, ...] = (), *, is_sorted: bool = False, extensions: Extensions = NO_EXTENSIONS
+    kind: Any,
+    inside: tuple[Any, ...] = (),
+    *,
+    is_sorted: bool = False,
+    extensions: Extensions = NO_EXTENSIONS,
 ) -> str:
     """Spell out a type with its fields and members, in their order or sorted.
 
@@ -116,6 +123,33 @@ def _describe_alternative(
     raise ValueError(f"the type {getattr(kind, '__name__', kind)} cannot be stored or sent")
 
 
+@cache
+def _has_plain_constructor(cls: Any) -> bool:
+    fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ()
+    is_generated = not is_user_function(cls.__init__) and all(x.init for x in fields)
+    return is_generated and not hasattr(cls, "__post_init__")
+
+
+def _construct(cls: Any, values: dict[str, Any], *, restores: bool) -> Any:
+    if _has_plain_constructor(cls) or issubclass(cls, tuple):
+        return cls(**values)
+    declared = getattr(cls, "__dataclass_fields__", {})
+    given = {k: x for k, x in values.items() if k not in declared or declared[k].init}
+    try:
+        made = cls(**copy.deepcopy(given))
+    except Exception as error:
+        # Only a frozen record must still satisfy what its constructor has checked.
+        is_frozen = is_struct(cls) or cls.__dataclass_params__.frozen
+        is_invalid = is_frozen and not isinstance(error, TypeError)
+        if is_invalid or not restores or values.keys() != (field_types(cls) or {}).keys():
+            raise
+        made = object.__new__(cls)
+    for name, value in values.items():
+        if restores or name not in given:
+            (force_setattr if is_struct(cls) else object.__setattr__)(made, name, value)
+    return made
+
+
 def _mismatch(value: object, kind: Any) -> ValueError:
     return ValueError(f"{reprlib.repr(value)} is not of the type {describe_type(kind)}")
 
@@ -143,6 +177,14 @@ class TypedJson:
     ) -> None:
         self.names, self.aliases, self.extensions = names, aliases or {}, extensions
         self._elements: dict[type, dict[str, Any]] = {}
+        self._restores = True
+
+    def constructing(self) -> TypedJson:
+        """Return a codec for what people write: a record is what its constructor makes of it.
+        Otherwise it gets exactly the given fields, since its constructor has run before."""
+        other = copy.copy(self)
+        other._restores = False
+        return other
 
     def _elements_by_name(self, cls: type) -> dict[str, Any]:
         if cls not in self._elements:
@@ -181,6 +223,8 @@ class TypedJson:
     def _encode_instance(self, value: Any, kind: Any) -> Any:
         if (fields := field_types(kind)) is not None:
             inside = {name: self.encode(getattr(value, name), x) for name, x in fields.items()}
+            if len(getattr(value, "__dict__", ())) > len(fields):
+                self._require_same_attributes(value, self._decode_record(inside, kind))
             return {"is": type(value).__name__, **inside}
         match value:
             case Enum() if value.name in type(value).__members__:
@@ -193,6 +237,13 @@ class TypedJson:
                 return value
             case _:
                 raise _mismatch(value, kind)
+
+    def _require_same_attributes(self, value: Any, decoded: Any) -> None:
+        for name, x in vars(value).items():
+            if getattr(decoded, name, decoded) != x:
+                raise ValueError(
+                    f"{type(value).__name__}.{name} would be lost; declare it as a field"
+                )
 
     def _encode_alternative(self, value: Any, kind: Any) -> Any:
         options = split_type(kind)[1]
@@ -266,7 +317,7 @@ class TypedJson:
         given.update(zip(fields, listed, strict=False))
         values = {x: self.decode(value, fields[x]) for x, value in given.items()}
         try:
-            return cls(**values)
+            return _construct(cls, values, restores=self._restores)
         except Exception as error:  # a missing field, or the record's own validation
             raise ValueError(f"{_mismatch(data, kind)}: {error}") from None
 

@@ -17,7 +17,7 @@ from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
 from ..stored_types import is_struct
 from ..values import Map, Set
-from .shapes import Instance, shape_of
+from .shapes import Leaf, shape_of
 
 __all__ = [
     "construct_node",
@@ -48,34 +48,62 @@ def construct_node(node: Any, me: Any, stored: Mapping[str, Any]) -> Any:
     return node
 
 
-def stored_copy(value: Any, kind: Any) -> Any:
-    """Return what a disk or a network makes of a copy of a value. Those keep a tree, so the
-    containers and records that a type spells out share nothing afterwards."""
-    if not _is_data(kind):
+def stored_copy(value: Any, kind: Any, *, is_sent: bool = False) -> Any:
+    """Return what a disk or a network makes of a value. Those keep a tree, so if a type spells out
+    all its parts, these share nothing afterwards. A set or an int has its declared class, and so
+    has a dict that is sent; a host refuses to store any other.
+
+    >>> stored_copy([{True}], list[frozenset[int]])
+    [frozenset({1})]
+    """
+    if not _is_data(kind) or find_mistyped_part(value, kind) is not None:
         return value
 
-    def unshare(x: Any, around: frozenset[int]) -> Any:
-        shape = shape_of(type(x))
+    def convert(x: Any, declared: Any) -> Any:
+        cls, arguments = get_origin(declared) or declared, get_args(declared)
+        if cls is Union or cls is UnionType:
+            fitting = (y for y in arguments if find_mistyped_part(x, y) is None)
+            return convert(x, type(x) if type(x) in arguments else next(fitting))
+        if (shape := shape_of(type(x))) is None or isinstance(shape, Leaf):
+            return int(x) if cls is int else x
+        if _is_record(cls) and len(getattr(x, "__dict__", ())) > len(field_hints(type(x))):
+            return x  # its further attributes may refer to its fields
+        typed = _typed_parts(x, cls, arguments) or ()
+        parts = [convert(*y) for y in typed]
+        if cls in SETS:
+            return cls(parts)
         if (
-            shape is None
-            or id(x) in around
-            or not (type(x) is tuple or isinstance(shape, Instance))
+            isinstance(x, MAPPINGS)
+            and arguments[1:]
+            and (is_sent or cls is Map)
+            and cls in MAPPINGS
         ):
-            return x
-        layout, parts = shape.split(x)
-        return shape.make(layout, [unshare(y, around | {id(x)}) for y in parts])
+            return cls(dict(zip(parts[::2], parts[1::2], strict=True)))
+        copies: dict[int, deque[Any]] = {}
+        for (old, _), new in zip(typed, parts, strict=True):
+            copies.setdefault(id(old), deque()).append(new)
+        layout, own = shape.split(x)
+        return shape.make(
+            layout, [copies[id(y)].popleft() if copies.get(id(y)) else y for y in own]
+        )
 
-    return unshare(value, frozenset())
+    return convert(value, kind)
 
 
 @cache
 def _is_data(kind: Any) -> bool:
-    """Whether a type spells out all its mutable parts, and has some."""
-    kinds = nested_hints(kind)
-    classes = [x for x in kinds if get_origin(x) is None and not field_hints(x)]
-    if any(x is Any or (isinstance(x, type) and _is_mutable(x)) for x in classes):
-        return False
-    return any(_is_mutable(get_origin(x) or x) for x in kinds)
+    """Whether a type spells out all its mutable parts, and no value of it can lie on a cycle."""
+    for x in nested_hints(kind):
+        if _is_record(x):
+            if x in nested_hints(*field_hints(x).values()):
+                return False
+        elif x is Any or x is frozenset or _is_mutable(x) or (get_origin(x) and not get_args(x)):
+            return False
+    return True
+
+
+def _is_record(cls: Any) -> bool:
+    return dataclasses.is_dataclass(cls) or bool(field_hints(cls))
 
 
 def _is_mutable(cls: Any) -> bool:
@@ -142,7 +170,10 @@ def _typed_parts(value: Any, cls: Any, arguments: tuple[Any, ...]) -> list[tuple
         return [x for entry in value.items() for x in zip(entry, arguments, strict=False)]
     if isinstance(value, (*SETS, list, tuple, deque)) and arguments and not field_hints(cls):
         return [(x, arguments[0]) for x in value]
-    return [(getattr(value, name, None), x) for name, x in field_hints(cls).items()]
+    return [
+        (getattr(value, name, None), x)
+        for name, x in field_hints(type(value) if _is_record(cls) else cls).items()
+    ]
 
 
 def global_objects() -> frozenset[int]:

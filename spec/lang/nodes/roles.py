@@ -8,18 +8,19 @@ from enum import Enum
 from functools import cache
 from typing import Any, NamedTuple, get_origin
 
-from ..callees import names_in, reachable_functions
+from ..callees import is_user_function, names_in, reachable_functions
 from ..diagnostics import Diagnostic
 from ..errors import SpecError
-from ..node import HANDLERS, durable_fields, node_types, operation_types, overrides
+from ..node import EFFECTS, HANDLERS, durable_fields, node_types, operation_types, overrides
 from ..source import class_span, member_span, show_type, written_hints_of
 from ..stored_types import alternatives, union_of
 from ..values import Map, Sort
-from .description import ClusterDescription, is_model_method, roles_of
+from .description import ClusterDescription, is_layer, is_model_method, roles_of
 from .extensions import find_extensions, with_extensions
 from .random_outcomes import count_outcomes, draws_of, refuse_random_delays
 
 __all__ = [
+    "prepares_nodes",
     "ClusterTypes",
     "NodesOfRoles",
     "Timing",
@@ -257,3 +258,13 @@ def _read_limit(classes: Sequence[type[Any]], name: str) -> int | None:
 def has_clock(cls: type[Any]) -> bool:
     """Return whether a node class reads its clock, in a cluster that has a :class:`Timing`."""
     return "now" in cls.__dataclass_fields__
+
+
+def prepares_nodes(cluster: type[Any]) -> bool:
+    """Return whether a cluster's own ``init`` uses its nodes or their effects. No host runs it."""
+    own = [vars(x) for x in cluster.__mro__ if not is_layer(x)]
+    names = ["init"]
+    for name in names:  # the list grows during iteration
+        methods = filter(is_user_function, (x.get(name) for x in own))
+        names += {x for method in methods for x in names_in(method.__code__)}.difference(names)
+    return not {"nodes", "sent", "timers", "started", *EFFECTS}.isdisjoint(names)

@@ -168,6 +168,12 @@ def small_sorts(monkeypatch):
     monkeypatch.setattr(node_class, "SORT_SIZE", 1)
 
 
+@pytest.fixture(autouse=True)
+def values_of_the_language(monkeypatch):
+    """The cluster model copies what two places share, and so does the host of translated code."""
+    monkeypatch.setattr(NodeClass, "refusal", None)
+
+
 def run_generated(seed, folder):
     (file := folder / f"generated_{seed}_{folder.name}.py").write_text(generate(seed))
     both = Lockstep(file, seed)
