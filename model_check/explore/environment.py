@@ -215,8 +215,14 @@ class Events:
         self._faults |= {"restart"} if environment.has(Kind.FAULTS_END) else set()
 
     def choices_of_down(self) -> list[Nodes]:
-        """Return the largest sets of nodes that may stay down. Fewer can only help."""
-        return [frozenset(x) for x in itertools.combinations(self.nodes[::-1], self._down)]
+        """Return the largest sets of nodes that may stay down. Fairness asks nothing of those but
+        lets them take steps, so the lassos under these sets include those under smaller ones."""
+        return [x for x in self.all_choices_of_down() if len(x) == self._down]
+
+    def all_choices_of_down(self) -> list[Nodes]:
+        """Return each set of nodes that may stay down, from the largest to the empty one."""
+        sizes, nodes = range(self._down, -1, -1), self.nodes[::-1]
+        return [frozenset(x) for size in sizes for x in itertools.combinations(nodes, size)]
 
     def of(self, state: State) -> list[tuple[int, State]]:
         """Return the number of the event of each step from a state, and its target."""

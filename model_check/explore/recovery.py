@@ -6,7 +6,8 @@ The constraints bound only that path. A *recovery* starts with no message in fli
 and no step of a node that is down, and may leave the constraints.
 
 Recoveries share one graph, in which all that leads to a goal is marked. Most are found by a short
-random walk to a marked state. Only where walks fail is the graph searched exhaustively.
+random walk to a marked state. Only where walks fail is the graph searched exhaustively. A
+recovery may itself run into a dead end, so some states that the walks left aside are searched too.
 
 **Source** S. Hart, M. Sharir, A. Pnueli, "Termination of Probabilistic Concurrent Programs"
 (ACM TOPLAS 5(3), 1983). Dead states: C. Killian et al., "Life, Death, and the Critical
@@ -19,17 +20,19 @@ import random
 from collections import deque
 from collections.abc import Callable, Container, Iterator
 from functools import cache, partial
+from itertools import pairwise
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.fault_assumptions import Kind
-from .environment import Events, Nodes, ends_of
+from .environment import Event, Events, Nodes, ends_of
 from .property_checks import PropertyKind
 from .search import (
     DeadEnd,
     Finding,
     LimitReached,
+    Path,
     RuntimeErrorFound,
     StopReason,
     path_through_states,
@@ -42,6 +45,8 @@ MOST_STATES, MOST_UNBOUNDED_STATES = 300_000, 30_000
 """One recovery is given up after this many states, with a bound and without one."""
 STATES_BEYOND = 3_000
 """Before a state is called a dead end, this many states beyond the bound are tried too."""
+STATES_ASIDE = 1_000
+"""The recoveries of one property are searched for dead ends in this many further states."""
 WALKS, WALK_STEPS = 40, 200
 POLL_EVERY_STATES = 256
 BOUNDS_OF_MODEL = (Diagnostic.SEQUENCE_BOUND.code, Diagnostic.INTEGER_BOUND.code)
@@ -58,37 +63,66 @@ class DeadEndSearch:
     ) -> None:
         self._system, self._claim = system, claim
         self._drops_nothing = not (events.environment.networks or events.environment.is_cluster)
-        self._recoveries = [_Recovery(events, x, self._is_goal) for x in events.choices_of_down()]
+        self._recoveries = [
+            _Recovery(events, x, self._is_goal) for x in events.all_choices_of_down()
+        ]
+        # Without messages that delay or vanish, further nodes that are up only add ways to a goal.
+        hardest = len(events.choices_of_down()) if self._drops_nothing else None
+        self._from_past = self._recoveries[:hardest]
 
     def _is_goal(self, state: State) -> bool:
         return self._system.evaluate_premise_and_conclusion(self._claim, state)[1]
 
-    def run(self, states: Container[State], poll: Callable[[], None]) -> Finding | None:
-        """Return a shortest path within ``states`` to a dead end, if there is one."""
+    def run(
+        self,
+        states: Container[State],
+        poll: Callable[[], None],
+        is_used_up: Callable[[State], bool] | None = None,
+    ) -> Finding | None:
+        """Return a shortest path within ``states`` to a dead end, if there is one. With
+        ``is_used_up``, also look for one in the recoveries, but not where that is true."""
         before: dict[tuple[State, bool], tuple[State, bool] | None] = {}
         pending = list[State]()
         for number, (state, is_pending) in enumerate(self._reachable(states, before)):
             if number % POLL_EVERY_STATES == 0:
                 poll()
             pending += [state] * is_pending
+
+        def path_to(state: State) -> Path:
+            way = [(state, True)]
+            while (earlier := before[way[-1]]) is not None:
+                way.append(earlier)
+            return path_through_states(self._system, [x for x, _ in reversed(way)])
+
+        def report(path: Path, dead_end: DeadEnd) -> Finding:
+            return Finding(
+                PropertyKind.LIVENESS, self._claim.name, path, None, self._claim, dead_end
+            )
+
         # Where no message is dropped, a recovery leads through deeper states, so those come first.
-        if self._drops_nothing and not any(self._find_dead_end(x, poll) for x in reversed(pending)):
+        if not self._drops_nothing or any(self._find_dead_end(x, poll) for x in reversed(pending)):
+            for state in pending:
+                if (dead_end := self._find_dead_end(state, poll)) is not None:
+                    return report(path_to(state), dead_end)
+        if is_used_up is None:
             return None
-        for state in pending:
-            if (dead_end := self._find_dead_end(state, poll)) is not None:
-                way = [(state, True)]
-                while (earlier := before[way[-1]]) is not None:
-                    way.append(earlier)
-                path = path_through_states(self._system, [x for x, _ in reversed(way)])
-                claim = self._claim
-                return Finding(PropertyKind.LIVENESS, claim.name, path, None, claim, dead_end)
+        budget = STATES_ASIDE // len(self._recoveries)
+        for recovery in reversed(self._recoveries):
+            try:
+                found = recovery.find_later_dead_end(pending, budget, is_used_up, poll)
+            except SpecError as error:
+                raise RuntimeErrorFound(error, None) from error
+            if found is not None:
+                origin, way, dead_end = found
+                whole = recovery.extend(past := path_to(origin), way)
+                return report(
+                    whole or past, dead_end._replace(steps=len(way) - 1, is_shown=whole is not None)
+                )
         return None
 
     def _find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         try:
-            return next(
-                filter(None, (x.find_dead_end(state, poll) for x in self._recoveries)), None
-            )
+            return next(filter(None, (x.find_dead_end(state, poll) for x in self._from_past)), None)
         except SpecError as error:
             raise RuntimeErrorFound(error, None) from error
 
@@ -136,10 +170,11 @@ class _Recovery:
         self._busy: set[State] = set()  # the states in which timers wait for messages
         self._restless: set[State] = set()  # and those from which they would wait for ever
         self._is_cut = False
+        self._starts: dict[State, State] = {}  # each state of the past without its messages
 
     def find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         if self._environment.may_lose:
-            state = self._events.traffic.drop(state, _always)
+            state = self._starts.setdefault(state, self._events.traffic.drop(state, _always))
             if state not in self._recovers and self._is_goal(state):  # it may read the network
                 return None
         for attempt in range(WALKS):
@@ -149,27 +184,86 @@ class _Recovery:
             if self._walk(state, is_orderly=attempt < WALKS // 2):
                 return None
             self._weights.clear()
+        return self._search_exhaustively(state, poll)
+
+    def _search_exhaustively(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         while state not in self._recovers:
             region = self._search(state, poll)
             if state not in self._recovers and not self._let_timers_interrupt(region):
                 return DeadEnd(self._down, region, self._within[0] if self._is_cut else "")
         return None
 
+    def find_later_dead_end(
+        self,
+        past: list[State],
+        budget: int,
+        is_used_up: Callable[[State], bool],
+        poll: Callable[[], None],
+    ) -> tuple[State, list[State], DeadEnd] | None:
+        """Return a state of the past, a recovery from it, and the dead end at which that arrives.
+        Near the bound there is no room to recover, so only a region that nothing leaves counts."""
+        origins = {self._starts.get(x, x): x for x in reversed(past)}
+        parents: dict[State, State | None] = dict.fromkeys(self._starts.get(x, x) for x in past)
+        known, unknown, closed = deque(parents), deque[State](), list[State]()
+        while known or (unknown and budget):
+            if not known:  # in turn breadth first, and depth first
+                state = unknown.popleft() if budget % 2 else unknown.pop()
+                if self._is_goal(state) or not self._is_within(state):
+                    continue
+                budget -= 1
+                poll()
+                try:
+                    self._expand(state)
+                except LimitReached:
+                    continue
+            elif (state := known.popleft()) not in self._successors:
+                unknown.append(state)
+                continue
+            elif self._is_goal(state) or not self._is_within(state):
+                continue
+            closed.append(state)
+            new = [x for x in self._successors[state] if x not in parents]
+            parents |= dict.fromkeys(new, state)
+            known += new
+        hopeful = set(self._recovers)
+        _mark_backwards([*parents.keys() - closed], self._predecessors, hopeful)
+        for state in closed:
+            if state not in hopeful and is_used_up(state):
+                _mark_backwards([state], self._predecessors, hopeful)
+        for state in (x for x in closed if x not in hopeful):
+            if (dead_end := self._search_exhaustively(state, poll)) and not dead_end.bound:
+                way = [state]
+                while (parent := parents[way[-1]]) is not None:
+                    way.append(parent)
+                return origins[way[-1]], way[::-1], dead_end
+        return None
+
+    def extend(self, path: Path, way: list[State]) -> Path | None:
+        """Add the steps of a recovery to a path; None if they need the loss of its messages."""
+        events = self._events
+        for source, target in pairwise(way):
+            event = next(x for x, y in self._take_steps(source) if y == target)
+            steps = (x for x in events.system.successors(path.last) if x[:2] == event[:2])
+            quiet = events.traffic.drop(target, _always)
+            step = next((x for x in steps if events.traffic.drop(x.target, _always) == quiet), None)
+            if step is None:
+                return None
+            path = path.extended_by(step)
+        return path
+
+    def _is_within(self, state: State) -> bool:
+        return all(self._events.traffic.satisfies(state, x) for x in self._within)
+
     def _walk(self, start: State, *, is_orderly: bool) -> bool:
         """Walk without repeating a state, and return whether that has marked the start. Actions get
         very unequal weights, since one that undoes progress must be rare (swarm testing).
         Walks that deliver messages in order meet each other sooner."""
-        state, seen, weights, satisfies = (
-            start,
-            {start},
-            self._weights,
-            self._events.traffic.satisfies,
-        )
+        state, seen, weights = start, {start}, self._weights
         for _ in range(WALK_STEPS):
             steps = [x for x in self._expand(state).items() if x[0] not in seen]
             if start in self._recovers:
                 return True
-            steps = [x for x in steps if all(satisfies(x[0], name) for name in self._within)]
+            steps = [x for x in steps if self._is_within(x[0])]
             if not steps:
                 break
             steps = steps[:1] if is_orderly and state in self._busy else steps
@@ -182,7 +276,7 @@ class _Recovery:
 
     def _search(self, start: State, poll: Callable[[], None]) -> list[State]:
         """Search until ``start`` is marked. Return the states that were met within the bound."""
-        traffic, seen, region, beyond = self._events.traffic, {start}, [start], list[State]()
+        seen, region, beyond = {start}, [start], list[State]()
         most = MOST_STATES if self._within else MOST_UNBOUNDED_STATES
         for number, state in enumerate(region):  # grows while it is read
             if number % POLL_EVERY_STATES == POLL_EVERY_STATES - 1:
@@ -192,8 +286,7 @@ class _Recovery:
             for target in self._expand(state):
                 if target not in seen:
                     seen.add(target)
-                    is_within = all(traffic.satisfies(target, x) for x in self._within)
-                    (region if is_within else beyond).append(target)
+                    (region if self._is_within(target) else beyond).append(target)
             if start in self._recovers:
                 return region
         self._is_cut = bool(beyond)
@@ -207,14 +300,14 @@ class _Recovery:
 
     def _expand(self, state: State) -> dict[State, str]:
         if (targets := self._successors.get(state)) is None:
-            targets = self._successors[state] = dict(self._take_steps(state))
+            targets = self._successors[state] = {y: x.action for x, y in self._take_steps(state)}
             for target in targets:
                 self._predecessors.setdefault(target, []).append(state)
             if any(x in self._recovers or self._is_goal(x) for x in targets):
                 _mark_backwards([state], self._predecessors, self._recovers)
         return targets
 
-    def _take_steps(self, state: State) -> Iterator[tuple[State, str]]:
+    def _take_steps(self, state: State) -> Iterator[tuple[Event, State]]:
         environment, listed, down = self._environment, self._events.listed, self._down
         try:
             steps = [(listed[number], target) for number, target in self._events.of(state)]
@@ -234,9 +327,9 @@ class _Recovery:
             gone = event.received - event.sent if is_timely and environment.keeps_messages else ()
             may_address_down = event.sent or not environment.keeps_messages
             if gone or (down and environment.may_lose and may_address_down):
-                yield self._events.traffic.drop(target, partial(self._is_gone, gone)), event.action
+                yield event, self._events.traffic.drop(target, partial(self._is_gone, gone))
             else:
-                yield target, event.action
+                yield event, target
 
     def _is_gone(self, received: Container[Any], message: Any) -> bool:
         return message in received or ends_of(message)[1] in self._down

@@ -118,11 +118,14 @@ class Path:
 
 class DeadEnd(NamedTuple):
     """Why a goal is out of reach: without the nodes ``down``, only the states ``region`` are
-    reachable, and none is a goal. ``bound`` is the constraint that has cut further ones off."""
+    reachable, and none is a goal. ``bound`` is the constraint that has cut further ones off.
+    ``steps`` lead from the end of the faults to the region; ``is_shown`` if the path has them."""
 
     down: frozenset[Any]
     region: Sequence[State]
     bound: str
+    steps: int = 0
+    is_shown: bool = True
 
 
 @dataclass(frozen=True, slots=True)

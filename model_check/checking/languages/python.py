@@ -299,6 +299,8 @@ class LoadedProtocol(SearchableProtocolModel):
         self.remarks = replace(self.remarks, notes=(*self.remarks.notes, *notes))
         if found.long_run and found.complete:
             yield from self.liveness.warn_of_reliable_network()
+            yield from self.liveness.warn_of_steps_without_node()
+            yield from self.liveness.warn_of_unsatisfiable_fairness()
             yield from self.liveness.warn_of_goals_never_awaited(found)
 
     def check_after_walks(self, found: Exploration) -> Exploration:

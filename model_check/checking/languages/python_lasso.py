@@ -197,10 +197,14 @@ class _Explainer:
 
     # ------------------------------------------------------------------------------- dead ends
     def explain_dead_end(self, dead_end: DeadEnd) -> Iterator[str]:
-        down, region, bound = dead_end
+        down, region, bound, steps, is_shown = dead_end
         events = self.liveness.events
         facts = ["faults end here", *[_describe_down(down)] * bool(down)]
-        if self.environment.may_lose and region[0] != self.path.last:
+        if steps and is_shown:
+            facts[0] = f"faults end after step {len(self.path.steps) - steps}"
+        elif steps:
+            facts.append(f"{pluralise(steps, 'further step')} can lead to a dead end")
+        elif self.environment.may_lose and region[0] != self.path.last:
             facts.append("the messages in flight are lost")
         yield "; ".join(facts)
         within = f" within {bound}" * bool(bound)

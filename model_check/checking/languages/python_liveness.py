@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 
 from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.errors import SpecError
 from ....spec.lang.fault_assumptions import Kind
 from ....spec.lang.model import Model
 from ....spec.lang.model import Violated as ExpectViolated
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.objects import Saved, reachable_objects
+from ....spec.lang.nodes.roles import node_fields
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.source import span_of
-from ....spec.lang.values import Universe
+from ....spec.lang.values import TotalOrder, Universe
+from ...answers.value_formatting import record_fields
 from ...backends.interpret import Interpreter
 from ...backends.plain_python import PlainPythonSystem
 from ...backends.traffic import (
@@ -21,7 +25,7 @@ from ...backends.traffic import (
     find_network_readers,
     find_other_network_read,
 )
-from ...explore.environment import Environment, Events, Traffic
+from ...explore.environment import Environment, Events, Traffic, ends_of
 from ...explore.fair_loss import EventGraph, StepFairness
 from ...explore.fairness import fairness_assumptions
 from ...explore.liveness import check_liveness, find_simple_violation, record_liveness_findings
@@ -63,6 +67,7 @@ class PythonLiveness:
         """What the report says about the constraints."""
         self._claims = {name: system.liveness_instances(name) for name in names}
         self._graph: EventGraph | None = None
+        self._is_satisfiable: bool | None = None  # whether some behaviour is fair, if that is known
         self._dead_ends: dict[LivenessInstance, DeadEndSearch] = {}
         if environment.has(Kind.RANDOM_TIMING):
             self._refuse_what_recovery_cannot_decide()
@@ -122,7 +127,11 @@ class PythonLiveness:
             return
         self._graph, states, vacuous = None, list(found.expanded), list[str]()
         is_random = self.environment.has(Kind.RANDOM_TIMING)
-        find = self._find_dead_end if is_random else self._find_lasso
+        find = (
+            partial(self._find_dead_end, is_final=found.states > 0)
+            if is_random
+            else self._find_lasso
+        )
 
         def check_property(name: str, poll: Poll) -> Finding | None:
             findings = (find(claim, states, poll) for claim in self._claims[name])
@@ -139,11 +148,25 @@ class PythonLiveness:
         return (evaluate(claim, state) for claim in self._claims[name] for state in states)
 
     def _find_dead_end(
-        self, claim: LivenessInstance, states: Sequence[State], poll: Poll
+        self, claim: LivenessInstance, states: Sequence[State], poll: Poll, *, is_final: bool
     ) -> Finding | None:
         if claim not in self._dead_ends:
             self._dead_ends[claim] = DeadEndSearch(self.system, self.events, claim)
-        return self._dead_ends[claim].run(set(states), poll)
+        return self._dead_ends[claim].run(set(states), poll, self._is_used_up if is_final else None)
+
+    def _is_used_up(self, state: State) -> bool:
+        """Whether a state has the last element of an ordered sort such as the terms. The protocol
+        may stop there only because the model is finite."""
+        nodes = (
+            {*node_fields(roles)}
+            if (roles := roles_of(self.model.protocol))
+            else {*map(type, self.events.nodes)}
+        )
+        sorts = self.universe.elements.items()
+        last = {x[-1] for sort, x in sorts if issubclass(sort, TotalOrder) and sort not in nodes}
+        roots = [*self.system.show(state).values()] if last else []
+        parts = (y for x in reachable_objects([roots]) for y in Saved(x).parts)
+        return any(isinstance(x, TotalOrder) and x in last for x in parts)
 
     def _event_graph(self, states: Sequence[State], poll: Poll) -> EventGraph:
         if self._graph is None:
@@ -170,6 +193,10 @@ class PythonLiveness:
         bad = bytearray(bad[v] for v in graph.sources())
         for down in self.events.choices_of_down():
             subdivided = graph.subdivided(StepFairness(self.events, down))
+            if not (self._is_satisfiable or any(graph.leaving)):
+                anywhere = bytearray([1]) * len(bad)
+                fair = find_simple_violation(subdivided, TemporalOperator.EVENTUALLY, anywhere)
+                self._is_satisfiable = fair is not None
             if (lasso := find_simple_violation(subdivided, claim.form, bad, premise)) is not None:
                 return Finding(PropertyKind.LIVENESS, claim.name, *graph.path_of(lasso), claim)
         return None
@@ -225,6 +252,44 @@ class PythonLiveness:
                 self.model.at("fairness"),
                 "add `fair_loss()` to the fairness to allow loss, or `no_loss()` if this is meant",
             )
+
+    def warn_of_steps_without_node(self) -> Iterator[UnusedCodeWarning]:
+        """Warn of a receipt that goes on although its node may be down.
+
+        **Errors** BP624 if no step at all stops, so that the verdict would claim too much.
+        """
+        environment = self.environment
+        if environment.is_plain or environment.is_cluster or not self.events.choices_of_down()[0]:
+            return
+        nodes = self.events.nodes
+        events, sort = [x for x in self.events.listed if not x.is_fault], type(nodes[0]).__name__
+        ends = (end for x in events for m in x.received for end in ends_of(m))
+        advice = f"add a parameter of the sort {sort}, or name the fields `dest` and `source`"
+        if events and all(x.node is None for x in events) and not any(x in nodes for x in ends):
+            raise environment.error(
+                "faults end", f"cannot tell which {sort} takes any step", advice
+            )
+        unknown = {
+            x.action
+            for x in events
+            if x.node is None and not x.is_loss
+            for m in x.received
+            if ends_of(m)[1] is None
+            if any(name != "source" and value in nodes for name, value in record_fields(m))
+        }
+        for name in sorted(unknown):
+            message = f"{name} is taken even if the {sort} in its message is down"
+            yield UnusedCodeWarning(message, span_of(getattr(self.model.protocol, name)), advice)
+
+    def warn_of_unsatisfiable_fairness(self) -> Iterator[UnusedCodeWarning]:
+        """Warn if no behaviour is fair. Weak and strong fairness alone always leave one."""
+        if self._is_satisfiable is not False:
+            return
+        yield UnusedCodeWarning(
+            "no behaviour is fair, so every liveness property holds",
+            self.model.at("fairness"),
+            "remove an assumption that contradicts another, such as fairness of a fault",
+        )
 
     def warn_of_goals_never_awaited(self, found: Exploration) -> Iterator[UnusedCodeWarning]:
         """Warn of a property that is true of every behaviour, whether or not it takes a step."""
