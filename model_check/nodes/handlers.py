@@ -272,6 +272,7 @@ class Handlers:
 
     def read_clock_ms(self, node: Any, fields: Fields) -> int | None:
         """Return the time of a node's machine; in a model without time, its field ``now``."""
+        self.nodes.reads.append(0)  # each machine's clock has its own origin
         if self.clock_slot is not None:
             self.nodes.reads.append(self.clock_slot)
             return int(self.values.packed[fields[self.clock_slot]])
@@ -293,6 +294,12 @@ class Handlers:
     def _recover(self, host: _RecordingHost) -> None:
         values, fields, slots = self.values, host.fields, self.nodes.slots[host.cls]
         host.node, host.may_draw = object.__new__(host.cls), False
+        if self._checks.is_translated:  # its constructor reads no field, and its values are trees
+            self.nodes.reads.append(0)
+            construct_node(host.node, values.copy(fields[0]), {})
+            for name in durable_fields(host.cls):
+                delattr(host.node, name)
+            return
         stored = {
             name: stored_copy(values.unpack(values.packed[fields[slots[name]]], host.node), kind)
             for name, kind in durable_fields(host.cls).items()
@@ -327,7 +334,7 @@ class Handlers:
         arguments = [] if value < 0 else [self.values.copy(value)]
         if sender >= 0:
             arguments.insert(0, self._ids[sender])
-        if not takes(host.cls, self._classes, handler, *arguments):
+        if self._classes[1:] and not takes(host.cls, self._classes, handler, *arguments):
             return None
         try:
             try:

@@ -48,6 +48,7 @@ class Orders:
     def __init__(self, *, permutes_dicts: bool) -> None:
         self._unordered: Any = (set, frozenset, *(DICTS if permutes_dicts else ()))
         self.turn = self.largest = 0
+        self._wrappers: dict[int, Any] = {}
 
     def further_turns(self) -> Iterator[int]:
         """After a first run, set each other order that can make a difference."""
@@ -89,10 +90,22 @@ class Orders:
     def builtin(self, function: Any) -> Any:
         """Return a function that gets its arguments in the current order, unless it is the user's
         own function of that name."""
+        if (known := self._wrappers.get(id(function))) is not None:
+            return known
         if isinstance(getattr(function, "__func__", function), FunctionType):
             if function.__module__ not in ("heapq", "statistics"):
                 return function
-        return lambda *given, **named: function(*map(self.items, given), **named)
+        unordered = self._unordered
+
+        def call_in_order(*given: Any, **named: Any) -> Any:
+            for argument in given:
+                if isinstance(argument, unordered):
+                    return function(*map(self.items, given), **named)
+            return function(*given, **named)
+
+        if getattr(function, "__module__", None) == "builtins":  # and not a bound method
+            self._wrappers[id(function)] = call_in_order
+        return call_in_order
 
     def pop(self, collection: Any, method: str) -> Any:
         """Stand for ``collection.pop()`` or ``collection.popitem()``."""

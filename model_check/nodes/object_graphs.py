@@ -15,7 +15,6 @@ import re
 from collections import deque
 from collections.abc import Hashable, Mapping, Sequence
 from functools import cache
-from itertools import repeat
 from types import FunctionType, NoneType
 from typing import Any, NamedTuple
 
@@ -29,7 +28,6 @@ __all__ = ["ObjectGraphs"]
 _OWN_FORM = frozenset({NoneType, int, str, bytes})
 """No object of another class equals one of these, once it is in hashable form."""
 _MISSING = object()
-_ALL_MISSING = repeat(_MISSING)
 
 
 class _Atom:
@@ -87,6 +85,7 @@ class ObjectGraphs(Values):
         super().__init__()
         self._known: dict[int, Any] = {}
         """The forms of the immutable objects in ``_kept``, by ``id``."""
+        self._known_numbers: dict[int, int] = {}
         self._kept: list[object] = []
         self._atoms: dict[Hashable, Any] = {}
         self._graphs: dict[Hashable, _Graph] = {}
@@ -110,30 +109,33 @@ class ObjectGraphs(Values):
         return self._complete_graph((form,)) if type(form) in _LINKS else form
 
     def number_fields(self, node: Any) -> dict[str, int]:
-        forms, fields = dict[str, Any](), vars(node)
+        numbers, fields = dict[str, int](), vars(node)
         groups: list[tuple[set[str], dict[int, object]]] = []
         for name, value in fields.items():
-            form = forms[name] = self.pack(value, node)
-            if type(form) is _Graph:
+            if (number := self._known_numbers.get(id(value))) is not None:
+                numbers[name] = number
+                continue
+            number = numbers[name] = self.number_of_packed(form := self.pack(value, node))
+            if id(value) in self._known:
+                self._known_numbers[id(value)] = number
+            elif type(form) is _Graph:
                 names, reached = {name}, dict(zip(self._places, self._queue, strict=True))
                 for other, objects in groups:
                     if not reached.keys().isdisjoint(objects):
                         names |= other
                         reached |= objects
                 groups = [*(x for x in groups if names.isdisjoint(x[0])), (names, reached)]
-        for shared in [tuple(sorted(names)) for names, _ in groups if len(names) > 1]:
-            self._node, self._places, self._queue = node, {}, []
-            graph = self._complete_graph(self._pack_parts([fields[x] for x in shared]))
-            forms |= {x: _SharedField(graph, shared, i) for i, x in enumerate(shared)}
-        return dict(zip(forms, map(self.number_of_packed, forms.values()), strict=True))
+        for names, _ in groups:
+            if len(shared := tuple(sorted(names))) > 1:
+                self._node, self._places, self._queue = node, {}, []
+                graph = self._complete_graph(self._pack_parts([fields[x] for x in shared]))
+                for place, name in enumerate(shared):
+                    numbers[name] = self.number_of_packed(_SharedField(graph, shared, place))
+        return numbers
 
     def _pack_parts(self, parts: Sequence[Any]) -> tuple[Any, ...]:
-        forms = [*map(self._known.get, map(id, parts), _ALL_MISSING)]
-        index = -1
-        for _ in range(forms.count(_MISSING)):
-            index = forms.index(_MISSING, index + 1)
-            forms[index] = self._pack_part(parts[index])
-        return tuple(forms)
+        known = self._known
+        return tuple([known[at] if (at := id(x)) in known else self._pack_part(x) for x in parts])
 
     def _pack_part(self, value: Any) -> Any:
         cls: Any = type(value)
@@ -220,7 +222,7 @@ class ObjectGraphs(Values):
     ) -> Sequence[int]:
         packed, fields = self.packed[numbers[slots[name]]], node.__dict__
         if type(packed) is not _SharedField:
-            fields[name] = self.unpack(packed, node)
+            fields[name] = packed.value if type(packed) is _Atom else self.unpack(packed, node)
             return (slots[name],)
         read = [name, *(x for x in packed.names if x != name and x not in fields)]
         for place, root in enumerate(_Builder(packed.graph, node).build()):

@@ -108,7 +108,7 @@ class Sandbox:
 
     def run(self, around: Surroundings | None, function: Callable[..., Any], *given: Any) -> Any:
         """Call a function; without surroundings, it has one outcome. **Errors** SpecError."""
-        self._around, self._refusal, self._draws, self.printed = around, None, 0, []
+        self._around, self._draws, self.printed = around, 0, []
         streams, token = (sys.stdout, sys.stderr, sys.stdin), _active.set(self)
         sys.stdout, sys.stderr, sys.stdin = _STREAMS
         try:
@@ -116,11 +116,9 @@ class Sandbox:
         finally:
             sys.stdout, sys.stderr, sys.stdin = streams
             _active.reset(token)
-            self._raise_refusal()
-
-    def _raise_refusal(self) -> None:
-        if self._refusal is not None:
-            raise self._refusal.with_traceback(None) from None
+            refusal, self._refusal = self._refusal, None
+            if refusal is not None:
+                raise refusal.with_traceback(None) from None
 
     def _describe(self, problem: str, advice: str) -> SpecError:
         if (frame := _find_user_frame()) is None:

@@ -29,7 +29,8 @@ __all__ = ["SharedState"]
 CACHE: Any = type(lru_cache(print))
 WRAPPERS = (property, staticmethod, classmethod, cached_property, partialmethod)
 STORES = frozenset(opmap[f"{x}_{y}"] for x in ("STORE", "DELETE") for y in ("GLOBAL", "ATTR"))
-PARTS_PER_CALL = 2_000
+CONTAINERS = (list, dict, set)
+PARTS_PER_CALL = 500
 """Larger constants are compared with their first values after only some of the calls."""
 _ABSENT = object()
 
@@ -81,6 +82,8 @@ class SharedState:
         self._caches: dict[int, Any] = {}
         self._saved: list[Saved] = []
         self._likely: list[Saved] = []
+        self._live: list[Any] = []  # further containers, which one == compares with their copies
+        self._copies: list[Any] = []
         self._variables: list[tuple[_Namespace, str]] = []
         self._period = self._calls = 1
         self._seen: dict[int, Any] = {}
@@ -97,10 +100,12 @@ class SharedState:
             work = [x for space in self._modules for x in self._reach(space, self.names)]
 
     def _space(self, owner: Any) -> _Namespace:
-        return self._spaces.setdefault(id(owner), _Namespace(owner))
+        if id(owner) not in self._spaces:
+            self._spaces[id(owner)] = _Namespace(owner)
+        return self._spaces[id(owner)]
 
     def _reach(self, space: _Namespace, names: set[str]) -> Iterator[Any]:
-        for name in sorted(names.intersection(space.live) - space.reached):
+        for name in sorted((space.live.keys() & names) - space.reached):
             value = space.live[name]
             if not name.endswith("__") or isinstance(value, (FunctionType, *WRAPPERS)):
                 space.reached.add(name)
@@ -220,19 +225,31 @@ class SharedState:
             yield
 
     def _save(self) -> None:
-        self._saved = [Saved(x) for x in self.objects.values() if type(x) is not object]
+        self._saved = [Saved(x) for x in self.objects.values() if shape_of(type(x)) is not None]
         has_nonlocal = any(map(_assigns_nonlocal, self.functions))
         constant = (FunctionType,) if has_nonlocal else (FunctionType, CellType)
-        self._likely = [x for x in self._saved if type(x.value) not in constant]
+        functions = [x for x in self.objects.values() if type(x) is FunctionType]
+        incidental = {id(x.__kwdefaults__) for x in functions}
+        incidental |= {id(vars(x)) for x in functions if self._assigned.isdisjoint(vars(x))}
+        self._likely = [
+            x
+            for x in self._saved
+            if type(x.value) not in constant and id(x.value) not in incidental
+        ]
         for space in self._spaces.values():
             space.saved = dict(space.live)
+        self._live = [x.value for x in self._likely if type(x.value) in CONTAINERS]
+        self._likely = [x for x in self._likely if type(x.value) not in CONTAINERS]
+        self._copies = [x.copy() for x in self._live]
         self._variables = [
             (space, name)
             for space in self._spaces.values()
             for name in sorted(self._assigned.intersection(space.live))
             if not hasattr(type(space.live[name]), "__get__")
+            and name not in space.live.get("__dataclass_fields__", ())
         ]
-        self._period = 1 + sum(20 + len(x.parts) for x in self._likely) // PARTS_PER_CALL
+        size = sum(20 + len(x.parts) for x in self._likely) + sum(map(len, self._live))
+        self._period = 1 + size // PARTS_PER_CALL
 
     def find_likely_change(self) -> str | None:
         """Like :meth:`find_change`, but quick: it looks at containers and assigned variables."""
@@ -241,7 +258,7 @@ class SharedState:
                 return space.describe_change(name)
         self._calls += 1
         if self._calls % self._period == 0:
-            for saved in self._likely:
+            for saved in self._likely if self._live == self._copies else self._saved:
                 if saved.has_changed():
                     return self._describe_change(saved.value)
         return None

@@ -19,8 +19,8 @@ from .local_graph import Label, LocalGraph, NotLocal
 
 __all__ = ["validate_tables"]
 
-LEAST_STEPS, CALLS_PER_STEP = 200, 200
-"""A step costs about as much as four calls of the search, so a long one pays two percent."""
+LEAST_STEPS, CALLS_PER_STEP = 150, 400
+"""A step costs about as much as eight calls of the search, so a long one pays two percent."""
 LENGTHS = (6, 12, 40)
 MESSAGES_PER_STEP = 12
 PATIENCE = 4

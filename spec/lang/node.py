@@ -20,7 +20,7 @@ from enum import Enum
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, dataclass_transform, get_args
 
-from .callees import names_in, reachable_functions
+from .callees import named_objects, names_in, reachable_functions
 from .diagnostics import Diagnostic
 from .errors import SpecError
 from .mutable_values import current_host
@@ -36,7 +36,7 @@ from .source import (
     valid_hints_and_errors,
     written_hints_of,
 )
-from .stored_types import adopt_record_class, alternatives, union_of
+from .stored_types import adopt_record_class, alternatives, nested_types, union_of
 from .values import Sort, SubsetOf
 
 __all__ = [
@@ -309,10 +309,20 @@ def _refuse_uncalled_handlers(cls: type[Any]) -> None:
     called = {x for f in reachable_functions(cls) for x in names_in(f.__code__)}
     for name in dir(cls):
         if name.startswith("on_") and name not in (*HANDLERS, *called):
-            if callable(getattr(cls, name)):
+            if callable(getattr(cls, name)) and not _may_be_called_back(cls, name, called):
                 (near,) = get_close_matches(name, HANDLERS, 1, 0)
                 advice = f"rename it to {near}, or call it from a handler"
                 raise _error(cls, f"has {name}(), which nothing calls", advice, name)
+
+
+def _may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:
+    """Whether a library's class calls a method, or ``getattr`` may find it by a computed name."""
+    if "getattr" in called and not get_close_matches(name, HANDLERS, 1, 0.8):
+        return True
+    named = [x for hint in valid_hints_and_errors(cls)[0].values() for x in nested_types(hint)]
+    named += [x for f in reachable_functions(cls) for x in named_objects(f)]
+    classes = {x for x in named if isinstance(x, type)}
+    return any(name in names_in(f.__code__) for x in classes for f in reachable_functions(x))
 
 
 def _input_type(cls: type[Any], handler: str) -> Any:

@@ -66,9 +66,10 @@ numbers = count()
 def run(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
-    def run(text, *options, nodes=3, command="check"):
+    def run(text, *options, nodes=3, command="check", constants=None):
         name = f"nodes_{next(numbers)}.py"
-        models = f"\nMODELS = [Model(name='m', protocol=Whole, sizes={{Id: {nodes}}})]\n"
+        given = f"sizes={{Id: {nodes}}}, constants={constants or {}}"
+        models = f"\nMODELS = [Model(name='m', protocol=Whole, {given})]\n"
         (tmp_path / name).write_text(HEAD + dedent(text) + models, encoding="utf-8")
         return CliRunner().invoke(main, [command, name, *options])
 

@@ -1,0 +1,122 @@
+"""Node code that once held although it is wrong, or ran differently from how it was checked.
+
+Each file of ``node_cases`` says in its first line what it does.
+"""
+
+import json
+from itertools import count
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.impl.host.live.targets import load_program
+from ballotproof.impl.host.nodes.node_class import NodeClass
+from ballotproof.impl.host.nodes.stored_fields import SettingChanged, read_fields, write_fields
+from ballotproof.model_check.checking.languages import node_code
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.nodes import any_python
+from ballotproof.model_check.nodes.values import Values
+from ballotproof.spec.lang.errors import BallotproofError
+
+numbers = count()
+
+
+@pytest.fixture
+def write(tmp_path):
+    def write(case, *edit):
+        text = (Path(__file__).with_name("node_cases") / f"{case}.txt").read_text()
+        assert not edit or edit[0] in text
+        file = tmp_path / f"{case}_{next(numbers)}.py"
+        file.write_text(text.replace(*edit) if edit else text)
+        return str(file)
+
+    return write
+
+
+def check(file, *options):
+    return CliRunner().invoke(main, ["check", file, "--strict", "--no-grow", *options])
+
+
+CASES = {
+    "stored_lambda": (12, "one_leader violated in 6 steps"),
+    "stored_append": (12, "one_leader violated in 6 steps"),
+    "stored_method": (12, "one_leader violated in 8 steps"),
+    "locked": (12, "one_leader violated in 8 steps"),
+    "shared_config": (12, "one_leader violated in 8 steps"),
+    "default_object": (12, "one_leader violated in 6 steps"),
+    "jitter": (12, "one_leader violated in 8 steps"),
+    "prints": (12, "| standing"),
+    "named_tuples": (12, "atomic violated in 2 steps"),
+    "most_common": (12, "agreement violated in 8 steps"),
+    "shared_namespace": (65, "changes `SETTINGS`"),
+    "forgot_all": (65, "BP324"),
+    "float_hides_mistake": (65, "BP402"),
+    "class_as_message": (65, "BP303"),
+    "reduced_misses_error": (65, "BP519"),
+    "random_peer": (0, "729 states"),
+    "timed_liveness": (13, "greeted violated in 5 steps"),
+    "healthy_cluster_stalls": (13, "has_quorum violated in 3 steps"),
+    "gives_up": (13, "faults end after step 2"),
+    "nobody_is_down": (65, "cannot tell which Id takes any step"),
+    "init_not_run": (0, "the nodes begin as init() leaves them"),
+}
+
+
+@pytest.mark.sampled(6)
+@pytest.mark.parametrize("case", CASES)
+def test_the_verdict_is_right(write, case):
+    result, (code, said) = check(write(case)), CASES[case]
+    assert (result.exit_code, said in result.output) == (code, True), result.output
+
+
+def test_prints_stay_out_of_json(write):
+    assert json.loads(check(write("prints"), "--json").stdout)["exit_code"] == 12
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("small", [0, node_code.SMALL_STATES], ids=["reduced", "exact"])
+@pytest.mark.parametrize(
+    "case", ["stored_lambda", "stored_append", "named_tuples", "most_common", "shared_namespace"]
+)
+def test_validation_alone_voids_a_wrong_verdict(write, monkeypatch, case, small):
+    """The tables compare trees by ==, no call is repeated, and nothing watches the globals."""
+    monkeypatch.setattr(node_code, "SMALL_STATES", small)
+    monkeypatch.setattr(any_python, "ObjectGraphs", Values)
+    monkeypatch.setattr(any_python.PythonChecks, "check_outside_state", lambda *_, **__: None)
+    monkeypatch.setattr(any_python.PythonChecks, "run_handler", lambda _, call, *__: call())
+    result = check(write(case))
+    assert (result.exit_code, "a live " in result.output) == (65, True), result.output
+    monkeypatch.setattr(node_code, "validate_tables", lambda _: 0)
+    assert check(write(case)).output.startswith("holds")
+
+
+@pytest.mark.parametrize("case", ["post_init", "default_dict"])
+def test_run_refuses_what_a_restart_would_change(write, case):
+    with pytest.raises(BallotproofError, match="a restart would lose"):
+        load_program(write(case), 1)
+
+
+def test_run_warns_that_it_does_not_call_init(write):
+    (warning,) = load_program(write("init_not_run"), 2).warnings
+    assert "after its init(), which no host runs" in warning
+
+
+@pytest.mark.parametrize(
+    ("edit", "said"),
+    [
+        (("(2, 2), (1, 3)", "(1, 3), (2, 2)"), "first=2, and now first=1"),
+        (("sizes=", "quorums={paxos.Quorum: quorum.at_least(3)}, sizes="), "Quorum=3 sets"),
+    ],
+)
+def test_a_store_keeps_its_constants_and_quorums(write, edit, said):
+    old, new = NodeClass(write("flexible"), 3), NodeClass(write("flexible", *edit), 3)
+    with old.universe:
+        stored = write_fields(old, old.cls(old.ids[0]))
+        assert read_fields(old, stored)[1]
+    assert old.layout != new.layout  # which peers compare
+    with new.universe:
+        with pytest.raises(SettingChanged, match=said):
+            read_fields(new, stored)
+        del (of_version_3 := json.loads(stored))[""]["settings"]
+        assert not read_fields(new, json.dumps(of_version_3))[1]  # it opens, and is written anew
