@@ -104,7 +104,7 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
         assert model.expect is not None, f"{model.name}: the page does not say what to expect"
         verdict = check(model)
         verdicts = [verdict]
-        if verdict.evidence.states <= FEW:
+        if verdict.evidence.states <= FEW and verdict.evidence.remarks.is_translated:
             verdicts.append(check(model, engine=Engine.PYTHON))
         for given in verdicts:
             outcome = outcome_of(given, model.expect)

@@ -228,9 +228,10 @@ def compare_random_timing(seed):
             steps = steps_from(rules, s)
             return [x[4] for x in steps if x[0] != "crash" and x[1] in up]
 
-        return any(s[0] in goal for s in reach([(state[0], frozenset())], successors))
+        met = reach([(state[0], frozenset())], lambda s: [] if s[0] in goal else successors(s))
+        return all(any(s[0] in goal for s in reach([x], successors)) for x in met)
 
-    ups = [(0,), (1,)] if down else [(0, 1)]
+    ups = [(0,), (1,), (0, 1)] if down else [(0, 1)]
     expected = {
         name
         for name, states in waiting.items()
