@@ -123,6 +123,7 @@ class PythonChecks(DeterminismChecks):
     def run_handler(self, call: Call, handler: str, fields: Fields) -> list[Effects]:
         orders = self.orders
         orders.largest = 0
+        orders.files.clear()
         found = list(first := call())
         self._calls += 1
         if self._calls <= REPEAT_FIRST or self._calls % REPEAT_EVERY == 0:
@@ -132,12 +133,13 @@ class PythonChecks(DeterminismChecks):
                 self.check_outside_state()
                 raise self.changing_result_error(handler)
         for _ in orders.further_turns() if orders.largest else ():
-            if self._is_different(other := call(), first, fields):
+            other, is_own = call(), not orders.files.isdisjoint(self._own_files)
+            if is_own and self._is_different(other, first, fields):
                 orders.turn = 0
                 # It counts only if this state is reachable.
                 return [Effects(error=self._order_error(getattr(self.node_class, handler)))]
-            # A dict may have been filled from a set, which can happen in any order.
-            found += [x for x in other if x not in found and x.error is None]
+            # A set may have filled a dict or a text, or a library may depend on its order.
+            found += [x for x in other if x not in found]
         return found
 
     def run_predicate(self, call: Callable[[], Any], method: Callable[..., Any]) -> Any:

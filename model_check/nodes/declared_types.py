@@ -10,7 +10,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.node import node_types, operation_types
 from ...spec.lang.nodes.life_cycle import find_mistyped_part, stored_copy
 from ...spec.lang.nodes.objects import find_path
-from ...spec.lang.nodes.roles import cluster_types
+from ...spec.lang.nodes.roles import cluster_types, takes
 from ...spec.lang.nodes.shapes import NotUnderstood
 from ...spec.lang.source import show_type
 from .values import Values
@@ -36,7 +36,8 @@ class DeclaredTypes:
 
     def __init__(self, cls: type[Any], classes: tuple[type[Any], ...], values: Values) -> None:
         own, operations = node_types(cls), operation_types(cls)
-        self._cls, self._values = cls, values
+        self._cls, self._classes, self._values = cls, classes, values
+        self._sender = own.id.element(0)
         self._kinds = {"send": cluster_types(classes).message, "output": own.output or Any}
         if own.timer is not None:
             self._kinds["set_timer"] = own.timer
@@ -65,6 +66,12 @@ class DeclaredTypes:
             raise self._error(f"cannot carry out {effect}()", f"{NEEDED[effect]} in the node class")
         if error := find_type_error(value, self._kinds[effect]):
             raise error
+        given = self._classes, "on_message", self._sender, value
+        if effect == "send" and not any(takes(x, *given) for x in self._classes):
+            raise self._error(
+                f"cannot carry out send(): no recipient takes it from a {self._cls.__name__}",
+                "add the sender's sort and the message's class to the types of on_message()",
+            )
 
     def _error(self, problem: str, advice: str) -> SpecError:
         return Diagnostic.NODE_CLASS.error(cls=self._cls.__name__, problem=problem, advice=advice)

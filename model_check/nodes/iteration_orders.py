@@ -11,11 +11,12 @@ from __future__ import annotations
 import ast
 import itertools
 import math
+import sys
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from functools import cache
 from types import FunctionType
-from typing import Any
+from typing import Any, NamedTuple
 
 from ...spec.lang.errors import Span
 from ...spec.lang.model import is_class
@@ -25,6 +26,8 @@ from ...spec.lang.values import Sort, TotalOrder
 __all__ = ["ORDERS", "AskForOrder", "Orders", "ask_for_order_at"]
 
 EXHAUSTIVE = 4
+LEAST_TABLE = 8
+"""CPython's smallest set has this many places, so smaller numbers never collide."""
 ORDERS = "__iteration_orders__"
 ITERATING = frozenset({
     "list", "tuple", "iter", "enumerate", "zip", "map", "filter", "reversed", "deque", "join",
@@ -41,6 +44,13 @@ EMPTY: dict[object, object] = {}
 DICTS: tuple[type, ...] = (dict, type(EMPTY.keys()), type(EMPTY.values()), type(EMPTY.items()))
 
 
+class _Text(NamedTuple):
+    text: str
+
+    def __repr__(self) -> str:
+        return self.text
+
+
 class Orders:
     """The order of the current run. ``largest`` is the size of the largest collection that it has
     iterated over. Only in the language do dicts have no order."""
@@ -48,6 +58,8 @@ class Orders:
     def __init__(self, *, permutes_dicts: bool) -> None:
         self._unordered: Any = (set, frozenset, *(DICTS if permutes_dicts else ()))
         self.turn = self.largest = 0
+        self.files: set[str] = set()
+        """The files whose code has iterated over such a collection, since this was cleared."""
         self._wrappers: dict[int, Any] = {}
 
     def further_turns(self) -> Iterator[int]:
@@ -63,6 +75,22 @@ class Orders:
         """Return the elements of a set or dict in the current order, and other values unchanged."""
         if not isinstance(collection, self._unordered) or len(collection) < 2:
             return collection
+        frame: Any = sys._getframe(1)
+        while frame.f_globals is globals():
+            frame = frame.f_back
+        self.files.add(frame.f_code.co_filename)
+        return self._arrange(collection)
+
+    def text(self, value: Any) -> Any:
+        """Return what shows a set in the current order, and other values unchanged."""
+        if type(value) not in (set, frozenset) or len(value) < 2:
+            return value
+        if all(type(x) is int and 0 <= x < LEAST_TABLE for x in value):
+            return value
+        shown = "{" + ", ".join(map(repr, self._arrange(value))) + "}"
+        return _Text(shown if type(value) is set else f"frozenset({shown})")
+
+    def _arrange(self, collection: Any) -> list[Any]:
         items, size = sorted(collection, key=rank), len(collection)
         self.largest = max(self.largest, size)
         if size <= EXHAUSTIVE:
@@ -167,6 +195,11 @@ class AskForOrder(ast.NodeTransformer):
             node.value = _ask("items", node.value)
         return node
 
+    def visit_FormattedValue(self, node: ast.FormattedValue) -> ast.AST:
+        self.generic_visit(node)
+        node.value = _ask("text", node.value)
+        return node
+
     def visit_YieldFrom(self, node: ast.YieldFrom) -> ast.AST:
         self.generic_visit(node)
         node.value = _ask("items", node.value)
@@ -190,6 +223,8 @@ class AskForOrder(ast.NodeTransformer):
         if isinstance(node.func, ast.Attribute) and name in ("pop", "popitem") and not node.args:
             if not node.keywords:
                 return ast.copy_location(_ask("pop", node.func.value, ast.Constant(name)), node)
+        if name in ("str", "repr") and isinstance(node.func, ast.Name) and len(node.args) == 1:
+            node.args = [_ask("text", *node.args)]
         is_single = name in CHOOSING and (len(node.args) == 1 or name == "sum")
         if name in ITERATING or is_single:
             node.func = _ask("builtin", node.func)

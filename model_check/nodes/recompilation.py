@@ -67,7 +67,11 @@ class _GuardCallees(AskForOrder):
     """Also passes the functions that may read an address or the calendar to the sandbox."""
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
-        return node if node.name in ("__hash__", "__deepcopy__") else self.generic_visit(node)
+        return (
+            node
+            if node.name in ("__hash__", "__deepcopy__", "__repr__")
+            else self.generic_visit(node)
+        )
 
     def visit_Call(self, node: ast.Call) -> ast.AST:
         node.func = self._guard(node.func)

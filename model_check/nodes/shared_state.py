@@ -21,7 +21,7 @@ from ...spec.lang.callees import is_user_function, names_in
 from ...spec.lang.nodes.description import is_layer
 from ...spec.lang.nodes.life_cycle import is_user_module, nested_hints
 from ...spec.lang.nodes.objects import Saved, find_difference, find_path, reachable_objects
-from ...spec.lang.nodes.shapes import Leaf, shape_of
+from ...spec.lang.nodes.shapes import Instance, Leaf, shape_of
 from ...spec.lang.values import Sort
 
 __all__ = ["SharedState"]
@@ -236,6 +236,8 @@ class SharedState:
             for x in self._saved
             if type(x.value) not in constant and id(x.value) not in incidental
         ]
+        records = (x for x in self._seen.values() if isinstance(shape_of(type(x)), Instance))
+        self._saved += [Saved(x) for x in records if id(x) not in self.objects]  # frozen ones
         for space in self._spaces.values():
             space.saved = dict(space.live)
         self._live = [x.value for x in self._likely if type(x.value) in CONTAINERS]

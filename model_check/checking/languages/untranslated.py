@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from operator import itemgetter
 from typing import NamedTuple
 
 from ....spec.lang.errors import ErrorCollector, SpecError
 from ....spec.lang.model import Model
+from ....spec.lang.node import durable_fields
 from ....spec.lang.nodes.description import description_of, is_in_cluster_model
 from ....spec.lang.nodes.life_cycle import nested_hints
-from ....spec.lang.source import class_span
+from ....spec.lang.source import class_span, member_span
 from ...explore.search import Exploration
 from ...explore.system import UnusedCodeWarning
 from ...frontend.annotations import AnnotationTranslator, error_factory
@@ -21,9 +23,13 @@ from ...frontend.diagnostics.unchecked_code_warnings import (
 )
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_parts
 from ...nodes.any_python import PythonChecks, own_files
+from ...nodes.declared_types import find_type_error
 from ...nodes.local_graph import LocalGraph
 
 __all__ = ["Review", "raise_mistakes", "review_search"]
+
+TYPED_VALUES = 100
+"""This many values of a durable field are compared with its type."""
 
 
 def raise_mistakes(model: Model, refusal: SpecError) -> None:
@@ -84,6 +90,7 @@ def review_search(
         warnings += [
             x for x in probes.warn_of_misspelt_strings() if x.place and x.place.line not in places
         ]
+    warnings += _warn_of_mistyped_durable_fields(graph)
     if len(sandbox.readings_ms) == 1:
         message = "the handlers read the clock, but it never advances"
         advice = "add to `self.now` in a handler, or write `max_drift_percent = 0`"
@@ -95,3 +102,14 @@ def review_search(
             f"a wide random draw gives only {', '.join(map(str, sandbox.samples))} of its range"
         )
     return Review(tuple(x for x in invariants if probes.is_vacuous(cluster, x)), warnings, notes)
+
+
+def _warn_of_mistyped_durable_fields(graph: LocalGraph) -> Iterator[UnusedCodeWarning]:
+    for cls in graph.classes:
+        states = [x for x in graph.states if graph.nodes.classes[x[0]] is cls]
+        for name, kind in durable_fields(cls).items():
+            numbers = sorted({*map(itemgetter(graph.nodes.slots[cls][name]), states)})
+            sample = map(graph.values.copy, numbers[:: 1 + len(numbers) // TYPED_VALUES])
+            if error := next(filter(None, (find_type_error(x, kind) for x in sample)), None):
+                message = f"a running node could not store {name}: {error.message}"
+                yield UnusedCodeWarning(message, member_span(cls, name), error.advice)

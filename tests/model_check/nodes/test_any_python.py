@@ -39,6 +39,8 @@ def case(code, said, body, fields=X, claim="True", before=""):  # a row
 
 
 STATE = [
+    case(12, "", "self.x = f'{self.heard}'", X, "n.x != '{s2, s1}'"),
+    case(12, "", "self.x = str(self.heard)", X, "n.x != '{s1, s2}'"),
     case(12, "", "if self.x is None: self.x = self.y = []\nelse: self.x.append(1)", XY, "not n.y"),
     case(12, "", "self.x = [True if sender == self.me else 1]", X, "repr(n.x) != '[1]'"),
     case(12, "", "self.x = self.x or Lib(self.heard.add)\nself.y = next(self.x.me().ids)", XY, "not n.y", LIBRARY),
@@ -82,6 +84,7 @@ OUTSIDE = [
     case(0, "", "import colorsys\nprint(colorsys.ONE_THIRD, file=sys.stderr)"),
 ]  # fmt: skip
 MISTAKES = [
+    case(15, "could not store x: expected int", "self.x /= 2", "x: Durable[int] = 1"),
     case(65, "BP324", "pass", X, "(a == b for a in Id for b in Id)"),
     case(65, "BP327", "pass", HELPER, "n.is_ready"),
     case(65, "BP327", "if not self.is_ready: self.weight = 1", HELPER),
@@ -134,3 +137,14 @@ def test_the_clock_of_a_timed_model_goes_on_through_a_restart(run):
     for last_ms, code in ((1000, 0), (2000, 12)):
         constants = {"ticks_ms": frozenset({1000}), "max_time_ms": last_ms}
         assert run(text, "--no-grow", nodes=1, constants=constants).exit_code == code
+
+
+@pytest.mark.parametrize(("claim", "code"), [("True", 0), ("n.x != 'a'", 12), ("n.x != 'b'", 12)])
+def test_a_library_may_take_a_set_in_any_order(run, tmp_path, claim, code):
+    (tmp_path / f"{tmp_path.name}.py").write_text("def pick(x): return next(iter(x))")
+    text = plain("self.x = pick({'a', 'b'})", X, claim, f"from {tmp_path.name} import pick")
+    assert run(text, "--no-grow", nodes=1).exit_code == code
+
+
+def test_what_a_property_prints_stays_out_of_json(run):
+    assert run(plain("pass", X, "print('a') or not n.heard"), "--json", nodes=1).stdout[0] == "{"
