@@ -1040,10 +1040,10 @@ class Diagnostic(Enum):
     RANKING = ("BP815", "the ranking {problem}", "{fix}")
     PROOF_REFINEMENT = ("BP816", "the proof {problem}", "{fix}")
 
-    def __init__(self, code: str, message: str, advice: str) -> None:
-        self.code = code
-        self.message = message
-        self.advice = advice
+    def __init__(self, *row: Any) -> None:
+        self.code: str = row[0]
+        self.message: str = row[1]
+        self.advice: str = row[2]
 
     def error(self, span: Span | None = None, **values: Any) -> SpecError:
         """Build the error to raise, at ``span`` if it is known, with the placeholders filled."""

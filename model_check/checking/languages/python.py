@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from contextlib import nullcontext, suppress
+from contextlib import nullcontext, redirect_stdout, suppress
 from dataclasses import replace
 from functools import partial
+from io import StringIO
 from itertools import takewhile
 from typing import TYPE_CHECKING, cast
 
@@ -38,7 +39,7 @@ from ...explore.search import (
     SearchProgress,
     StopReason,
 )
-from ...explore.system import PythonSystem, State, UnusedCodeWarning
+from ...explore.system import PythonSystem, State, SystemWithPrints, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...support.time_limit import Deadline, stop_long_evaluation
 from ..forging_actions import find_forging_actions, require_reducible_search
@@ -218,9 +219,11 @@ class LoadedProtocol(SearchableProtocolModel):
             if finding.path is None
             else behaviour_from_path(system, finding.path, finding.loop)
         )
-        claim = describe_violated_property(
-            self.model, self.universe, finding.kind, finding.name, behaviour
-        )
+        # This evaluates the property again, and untranslated code may print.
+        with redirect_stdout(StringIO()) if isinstance(system, SystemWithPrints) else nullcontext():
+            claim = describe_violated_property(
+                self.model, self.universe, finding.kind, finding.name, behaviour
+            )
         if finding.claim is not None:
             from .python_lasso import explain_lasso  # noqa: PLC0415  # only for liveness
 
