@@ -96,3 +96,25 @@ def test_a_journey(base, edit, command, is_broken, tmp_path):
     if command == "run" or (command, edit) == ("compare", "edited_copy"):
         expected = REFUSED  # a specification does not run, and a copy extends nothing
     assert done.returncode == expected, done.stdout[-1500:] + done.stderr[-1500:]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "edit",
+    [pytest.param(x, marks=[] if x == "role" else [pytest.mark.nightly]) for x in EDITS],
+)
+@pytest.mark.parametrize("base", [x for x in BASES if x.is_node_code], ids=lambda x: x.name)
+def test_the_lemmas_of_the_base_apply(base, edit, tmp_path):
+    """This is the quick part of the journeys of `prove`."""
+    write_project(base, edit, tmp_path, is_broken=False)
+    script = (
+        "from ballotproof.model_check.discovery.discover import find_models\n"
+        "from ballotproof.model_check.induction.inference import starting_proof\n"
+        "model = find_models('mine.py')[0].model\n"
+        "start = starting_proof.build_starting_proof(model.protocol, [model])\n"
+        "assert start.inherited, start.note"
+    )
+    done = subprocess.run(
+        [sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stderr[-1500:]

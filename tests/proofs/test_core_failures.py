@@ -28,6 +28,7 @@ from ballotproof.proofs.impl.raft_turn import host, lemmas
 from ballotproof.proofs.impl.searches import after_failure, raft_rules, random_runs
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.instantiation import instantiate
+from ballotproof.spec.lang.source import _methods
 
 from .changed_files import edit
 
@@ -39,6 +40,7 @@ def plant(function, old, new, monkeypatch):
     assert text.count(old) == 1
     source = "from __future__ import annotations" + "\n" * (first - 1) + text.replace(old, new)
     exec(compile(source, function.__code__.co_filename, "exec"), function.__globals__, made)
+    monkeypatch.delitem(_methods, function, raising=False)  # an earlier test may have read its file
     monkeypatch.setattr(function, "__code__", made[function.__name__].__code__)
 
 

@@ -309,6 +309,8 @@ def _find_node_classes(module: ModuleType, place: str, name: str) -> tuple[Any, 
         )
 
     def extends(y: tuple[Any, ...], x: tuple[Any, ...]) -> bool:
+        if len(y) > len(x):  # a variant with a further role
+            return all(any(issubclass(a, b) for a in y) for b in x)
         return y != x and len(y) == len(x) and all(map(issubclass, y, x))
 
     classes = set(found.values())

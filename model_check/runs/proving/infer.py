@@ -91,7 +91,8 @@ SHOW_AFTER = 4 * MILLION
 """The work after which an open obligation is shown, while the search goes on."""
 
 FEW_OPEN = 5
-"""With at most this many open obligations, inherited lemmas get a thorough try before a search."""
+"""With at most this many open obligations, or a twentieth of all, inherited lemmas get a thorough
+try before a search."""
 
 FIRST_TURNS, LAST_TURNS = 2, 10
 """The turns of random search before lemmas are inferred, and before the attempt is given up. A
@@ -343,7 +344,7 @@ class _InferenceRun:
             self.proved = proved_hypotheses(result.conditions, result.results)
             names = (x.name.partition("/") for x in reversed(result.unproved))
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
-            is_nearly_proved = len(result.unproved) <= FEW_OPEN
+            is_nearly_proved = len(result.unproved) <= max(FEW_OPEN, len(result.results) // 20)
         is_node_code = is_cluster(self.start.proof.of)
         if self.start.inherited and is_node_code and is_nearly_proved:
             # A handler is a large step, whose hardest obligations need more than the quick pass.
