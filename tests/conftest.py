@@ -25,6 +25,7 @@ settings.register_profile("same", derandomize=True, database=None, deadline=None
 settings.register_profile("others", deadline=None)
 settings.load_profile("same")
 
+os.environ.setdefault("BALLOTPROOF_EFFORT", "0.01")  # tests of the search by rounds ask for more
 os.environ.setdefault(
     "BALLOTPROOF_CACHE", str(Path(__file__).resolve().parent.parent / ".pytest_cache" / "native")
 )

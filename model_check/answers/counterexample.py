@@ -79,7 +79,8 @@ class Behaviour:
 
     The last step of a lasso leads back to the state with the number ``loop``; the initial state is
     0. If ``loop`` is the number of the last state, the behaviour stops there. If a TLA+ ALIAS has
-    replaced the states that are shown, ``unaliased`` has the real ones.
+    replaced the states that are shown, ``unaliased`` has the real ones. A run of node code may be
+    divided into ``rounds``, each a node that acts and a number of steps.
     """
 
     initial: State
@@ -87,6 +88,7 @@ class Behaviour:
     loop: int | None = None
     notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
     unaliased: tuple[State, ...] | None = field(default=None, repr=False)
+    rounds: tuple[tuple[Any, int], ...] = field(default=(), compare=False, repr=False)
 
     @property
     def stops(self) -> bool:
@@ -118,6 +120,10 @@ class Behaviour:
 
     def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the whole initial state, then the numbered steps, each with what it changed."""
+        if self.rounds:
+            from .round_panels import format_rounds  # noqa: PLC0415  # only for node code
+
+            return format_rounds(self.states(), self.steps, self.rounds, paint)
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]

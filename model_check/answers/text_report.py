@@ -429,7 +429,7 @@ def format_violation(
     lines: list[str] = []
     if behaviour is not None:
         lines += [*behaviour.text(paint), ""]
-        if marks is not None and behaviour.steps:
+        if marks is not None and behaviour.steps and not behaviour.rounds:
             from .space_time import space_time  # noqa: PLC0415  # only for a diagram
 
             if chart := space_time(behaviour, width=width, marks=marks):

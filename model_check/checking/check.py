@@ -91,6 +91,7 @@ def check(
     resources: Resources = NO_RESOURCES,
     coverage: bool = False,
     reduces: bool = False,
+    most_work: float | None = None,
 ) -> Verdict:
     """Explore every state of a model, within the limits, and check all its properties.
 
@@ -98,7 +99,8 @@ def check(
     bound. ``resources`` are for the engine native, and make AUTO choose it. With ``coverage``, the
     warnings name lines that are never reached. With ``reduces``, neither the engine nor a limit
     on states turns the reductions of node code off. The time in ``limits`` is that of the search;
-    a ``deadline`` also ends loading, translation and validation.
+    a ``deadline`` also ends loading, translation and validation. ``most_work`` limits a search of
+    node code in a way that does not depend on the machine.
 
     **Errors** SpecError when the specification cannot be read; Mistake when it has a run-time
     error; UsageError and Unsupported for options that do not fit.
@@ -116,6 +118,7 @@ def check(
         resources=resources,
         coverage=coverage,
         reduces=reduces,
+        most_work=most_work,
     )
     plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(

@@ -49,6 +49,8 @@ class Plan:
     """False for a bounded check, which visits no states."""
     reduces: bool = False
     """Whether large node code gets the reduced search whatever the engine and the state limit."""
+    most_work: float | None = None
+    """Node code is reduced at once, and gets this much work, in units of about a microsecond."""
     is_engine_implied: bool = False
     """Whether ``engine`` follows from the resources, and was not asked for."""
 

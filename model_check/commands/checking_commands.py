@@ -113,8 +113,18 @@ from .main_command import EXIT_CODES, main
 @click.option(
     "--grow/--no-grow",
     default=True,
-    help="After the models of a variant, test its change in larger instances (the default).",
+    help="After the models of a variant or of node code, try larger instances (the default).",
 )
+@click.option(
+    "--effort",
+    type=float,
+    metavar="FACTOR",
+    help="Scale the work on larger instances of node code. [default: BALLOTPROOF_EFFORT, or 1]",
+)
+@click.option(
+    "--seed", type=click.IntRange(min=0), help="The seed of the search by rounds. [default: 0]"
+)
+@click.option("--run", metavar="STEPS", help="Replay a run that the search by rounds has printed.")
 @CONFIG
 @output_file_option(
     "--replay-module",

@@ -179,7 +179,10 @@ def run_check(options: Options) -> int:
 def _add_real_cores(options: Options) -> Options:
     """Let a core stand for its untranslated models too, unless an option is about the others."""
     shown = ("targets", "json", "quiet", "details", "diagram", "strict", "every_model", "cache")
-    kept = {x: getattr(options, x) for x in (*shown, "time_s", "threads", "memory_bytes")}
+    kept = {
+        x: getattr(options, x)
+        for x in (*shown, "time_s", "threads", "memory_bytes", "effort", "seed")
+    }
     if not any(x.startswith("impl.") for x in options.targets) or options != Options(**kept):
         return options
     from ..discovery.discover import REAL_CORES  # noqa: PLC0415  # TLA+ does not need it

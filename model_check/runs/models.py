@@ -90,7 +90,9 @@ class ModelRun:
         """Test the change of each variant in larger instances. Return the results of those that
         fail, which are added to ``results``. The first result of a variant gets the remarks."""
         failures: list[ModelResult] = []
-        for results, classes in group_by_variant(self.results) if self.method == "check" else ():
+        if self.method != "check" or self.options.run is not None:
+            return failures
+        for results, classes in group_by_variant(self.results):
             if any(
                 isinstance(m := x.found.model, Model) and m.protocol in self._unsafe
                 for x in results
@@ -199,6 +201,10 @@ class ModelRun:
 
     def _search(self, model: AnyModel, deadline: Deadline, report: Report | None) -> Verdict:
         options = self.options
+        if options.run is not None:
+            from .variant_checks.node_growth import replay_run  # noqa: PLC0415  # only on request
+
+            return replay_run(model, options.run)
         if self.method == "bound":
             from ..checking.bound import check_bounded  # noqa: PLC0415  # brings Z3
 

@@ -44,6 +44,8 @@ class Options(SearchOptions):
     strict: bool = False
     coverage: bool = False
     grow: bool = True
+    effort: float | None = None
+    run: str | None = None
     every_model: bool = False
     symmetry: bool | None = None
     # resources

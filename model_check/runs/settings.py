@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import suppress
 from dataclasses import asdict, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar, overload
@@ -23,12 +24,16 @@ if TYPE_CHECKING:
 __all__ = [
     "apply_instance_options",
     "apply_options_to_model",
+    "effort_from_options",
     "search_limits_from_options",
     "search_resources_from_options",
     "simulation_settings_from_options",
 ]
 
 M = TypeVar("M", Model, TlaModel)
+
+MOST_EFFORT = 10_000
+"""About two days of CPU time."""
 
 EVERY_S = 600.0
 """The default interval between checkpoints."""
@@ -52,6 +57,8 @@ def apply_options_to_model(
         )
         return replace(found, model=_apply_property_and_symmetry_options(module, options))
     model = apply_instance_options(found.model, options)
+    if options.run is not None:
+        model = replace(model, expect=None)
     return replace(found, model=_apply_property_and_symmetry_options(model, options))
 
 
@@ -114,6 +121,16 @@ def parse_or_draw_fingerprint_seed(options: Options) -> int | None:
     if not 0 <= seed < 1 << 128:
         raise UsageError(f"--fingerprint-seed {text}: write at most 32 hexadecimal digits")
     return seed
+
+
+def effort_from_options(options: Options) -> float:
+    """Return the factor for the work beyond the models of node code. **Errors** UsageError."""
+    given = os.environ.get("BALLOTPROOF_EFFORT") or 1 if options.effort is None else options.effort
+    with suppress(ValueError):
+        if 0 < float(given) <= MOST_EFFORT:
+            return float(given)
+    source = "BALLOTPROOF_EFFORT=" if options.effort is None else "--effort "
+    raise UsageError(f"{source}{given}: write a number above 0, and at most {MOST_EFFORT}")
 
 
 def search_limits_from_options(options: Options) -> Limits:

@@ -227,7 +227,9 @@ def format_reproduction_command(
 ) -> str:
     """Return a command that finds the same failure."""
     words, names = ["check", *command_line_for_instance(failure)], options.properties
-    if failure.is_sampled:
+    if failure.run:
+        words += ["--run", failure.run]
+    elif failure.is_sampled:
         networks, restarts, seed = settings.networks, settings.restarts, settings.seed
         flags = {"--size": options.sizes, "--const": options.constants, "--network": networks}
         flags |= {"--restarts": [restarts] * bool(restarts), "--seed": [str(seed)] * bool(seed)}

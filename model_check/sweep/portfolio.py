@@ -101,7 +101,7 @@ class Portfolio:
         self._interrupted = False
         self._selected, self._seed = strategies or list(SHARES), seed
         self._instances = partial(generate_large_instances, own, grid, given, seed)
-        self._inherited = inherited
+        self._inherited, self._own, self._has_ranges = inherited, own, bool(given or networks)
         self._admissible = generate_admissible_instances(first, grid, given, seed)
         self._notes += _describe_fixed_constants(grid)
         self.safety = InstanceGridSearch("exhaustive", first, grid)
@@ -142,8 +142,7 @@ class Portfolio:
         if self._has_safety:
             bounded_s = seconds * (1 if set(self._selected) == {"bounded"} else BOUNDED_PART)
             self._strategies.append(ConstantsSearch(self._admissible, self._seed))
-            large = chain(self._inherited, self._instances())
-            self._strategies.append(RandomSearch(large, self._seed))
+            self._strategies.append(self._make_random_search())
             self._strategies.append(BoundedModelCheckSearch(self._instances(), bounded_s))
         while (left_s := until_s - time.monotonic()) > 0:
             if (choice := self._choose_next_search(seconds, left_s)) is None:
@@ -160,13 +159,24 @@ class Portfolio:
                 self._interrupted = attempt.was_interrupted and time.monotonic() < until_s
                 return
 
+    def _make_random_search(self) -> PortfolioSearch:
+        if is_cluster(self.grid.model.protocol):
+            from ..rounds.instances import why_not_sampled  # noqa: PLC0415  # only for node code
+            from .round_search import SearchByRounds  # noqa: PLC0415  # likewise
+
+            has_networks = any(x not in ("", "set") for x in self.grid.networks)
+            if not has_networks and why_not_sampled(self.grid.model) is None:
+                within = self._instances() if self._has_ranges else None
+                return SearchByRounds(self._own, within, self._seed)
+        return RandomSearch(chain(self._inherited, self._instances()), self._seed)
+
     def _choose_next_search(
         self, seconds: float, left_s: float
     ) -> tuple[PortfolioSearch, float] | None:
         """Return the search that has the next turn, and the length of that turn."""
         turns = {}
         for strategy in self._strategies:
-            is_idle = isinstance(strategy, RandomSearch | BoundedModelCheckSearch) and (
+            is_idle = strategy.name in (RandomSearch.name, BoundedModelCheckSearch.name) and (
                 self.safety.next_time_slice_s()
                 is None  # all instances have been searched exhaustively
             )

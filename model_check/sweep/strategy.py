@@ -61,6 +61,7 @@ class SearchAttempt:
     verdict: Verdict
     failed: bool
     note: str = ""
+    run: str = ""  # the argument of `check --run` for a failure of the search by rounds
 
     @property
     def outcome(self) -> Outcome:

@@ -11,7 +11,7 @@ property is then checked separately for each choice of them.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, TypeVar, overload
 
 from .method_roles import with_role
 
@@ -78,10 +78,24 @@ def assumption(f: F) -> F:
     return with_role("assumption", f)
 
 
-def constraint(f: F) -> F:
+@overload
+def constraint(f: F) -> F: ...
+@overload
+def constraint(*, assumed: bool) -> Callable[[F], F]: ...
+def constraint(f: F | None = None, *, assumed: bool = False) -> F | Callable[[F], F]:
     """Declare a state constraint, which bounds the search and is not a guard. States that violate
-    it are checked, but not counted or expanded."""
-    return with_role("constraint", f)
+    it are checked, but not counted or expanded.
+
+    ``check`` samples runs of node code beyond its constraints, except for those that state an
+    assumption: ``@constraint(assumed=True)``.
+    """
+
+    def mark(f: F) -> F:
+        result = with_role("constraint", f)
+        vars(result)["__assumed__"] = assumed
+        return result
+
+    return mark if f is None else mark(f)
 
 
 def terminal(f: F) -> F:

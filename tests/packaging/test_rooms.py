@@ -32,6 +32,7 @@ ROAD = (
     "native",
     "nodes",
     "checking",
+    "rounds",
     "sweep",
     "observed",
     "induction",

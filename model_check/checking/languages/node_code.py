@@ -170,7 +170,19 @@ class LoadedCluster(LoadedProtocol):
             drift = f"{quick} ms on a fast clock" if fast != ticks else "no clock drifts in one"
             yield f"time passes in ticks of {slow} ms; {drift}"
 
+    def _search_briefly(self) -> Exploration:
+        if self._why_not_reduced() is None:
+            return self._search_reduced()
+        found = search_within_budget(
+            self.system, self.claims, self.context, most_states=SMALL_STATES, most_steps=SMALL_STEPS
+        )
+        if found is None:
+            raise LimitReached(StopReason.STATES)
+        return found
+
     def _choose_and_run_search(self) -> Exploration:
+        if self.plan.most_work is not None:
+            return self._search_briefly()
         if self._wants_exact_search():
             return self._search_all_states()
         small = search_within_budget(
@@ -201,15 +213,16 @@ class LoadedCluster(LoadedProtocol):
         return search_interpreted(self.system, self.claims, self.context, self.plan.order)
 
     def _search_reduced(self) -> Exploration:
+        from ...nodes.brief_search import BriefSearch  # noqa: PLC0415  # likewise
         from ...nodes.decoupled import load_kernel  # noqa: PLC0415  # only for a large model
-        from ...nodes.search import ReducedSearch  # noqa: PLC0415  # likewise
 
         tables = self._tables or self._tabulate(is_translated=True)
         claims = PropertyChecker(tables, self.model.properties)
-        search = self._reduced = ReducedSearch(
+        search = self._reduced = BriefSearch(
             tables, claims, self.context, load_kernel(cached=self.plan.cache)
         )
         search.memory_bytes = self.plan.resources.memory_bytes
+        search.most_work = self.plan.most_work
         search.threads = self.plan.resources.threads or count_processors()
         if self._refusal is None:
             self._vacuous = list(self.claims.invariants_with_unmet_premise)

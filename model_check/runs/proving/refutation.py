@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
@@ -9,18 +10,24 @@ from itertools import islice
 from typing import TYPE_CHECKING
 
 from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import is_cluster
 from ...answers.verdict import Unknown, Verdict, violations_of
-from ...checking.check import check
+from ...checking.check import RuntimeErrorWithTrace, check
+from ...discovery.discover import FoundModel
 from ...explore.search import Limits, StopReason
 from ...induction.vacuity_witnesses import InvariantViolation
+from ...support.time_limit import Deadline
 
 if TYPE_CHECKING:
+    from ...rounds.campaign import Campaign
     from ...sweep.incomplete_searches import ResumableSwarmSearch
 
 __all__ = ["Refuter"]
 
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
+SHARDS_PER_TURN = 1.5
+"""Two turns then sample three, four and five nodes."""
 
 
 class Refuter:
@@ -45,13 +52,39 @@ class Refuter:
         return self.model_check(self._models) or self.continue_swarm_search(1)
 
     def continue_swarm_search(self, turns: int) -> InvariantViolation | None:
-        """Continue the swarm search of the models and of larger ones."""
+        """Continue the swarm search of the models and of larger ones; of node code, by rounds."""
         if not (self._may_grow and self._models and self._goals):
             return None
+        if self._campaign is not None:
+            return self._search_by_rounds(self._campaign, turns)
         for search in islice(self._schedule, turns):
             seconds = self._begin_phase(f"random search of `{search.model.name}`")
             if violation := _violation_of(search.search_for_time_slice(seconds), search.model):
                 return violation
+        return None
+
+    @cached_property
+    def _campaign(self) -> Campaign | None:
+        if not is_cluster(self._models[0].protocol):
+            return None
+        from ...rounds.campaign import Campaign  # noqa: PLC0415  # likewise
+        from ...rounds.instances import why_not_sampled  # noqa: PLC0415  # only for node code
+        from ...sweep.sampled_runs import choose_origins  # noqa: PLC0415  # likewise
+
+        models = [replace(x, properties=self._goals, expect=None) for x in self._models]
+        origins = choose_origins([FoundModel("", x) for x in models if not why_not_sampled(x)])
+        return Campaign([x.model for x in origins], is_translated=True) if origins else None
+
+    def _search_by_rounds(self, campaign: Campaign, turns: int) -> InvariantViolation | None:
+        """**Errors** RuntimeErrorWithTrace, TimeoutError."""
+        for _ in range(int(turns * SHARDS_PER_TURN)):
+            seconds = self._begin_phase("search by rounds")
+            with Deadline(seconds if math.isfinite(seconds) else None).enforce():
+                run = campaign.run(most_shards=1).failure
+            if run is not None and run.error is not None:
+                raise RuntimeErrorWithTrace(run.error, run.behaviour)
+            if run is not None and run.violation is not None:
+                return InvariantViolation((run.violation.name,), run.model, run.behaviour)
         return None
 
     @cached_property

@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterator, Sequence
 
 from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.source import annotated_names
 from ...answers.text_report import ModelResult
@@ -44,10 +45,14 @@ def _is_users_variant(protocol: type[Protocol]) -> bool:
 
 
 def _change_of(protocol: type[Protocol]) -> object:
-    """Return the file of a protocol, and the user's classes that contribute anything to it."""
-    return protocol.__module__, tuple(
-        cls
-        for cls in protocol.__mro__
-        if not cls.__module__.startswith("ballotproof.spec.")
-        if annotated_names(cls) or any(not name.startswith("__") for name in vars(cls))
+    """Return a protocol's file, its node classes, and the user's classes that contribute to it."""
+    return (
+        protocol.__module__,
+        roles_of(protocol),
+        tuple(
+            cls
+            for cls in protocol.__mro__
+            if not cls.__module__.startswith("ballotproof.spec.")
+            if annotated_names(cls) or any(not name.startswith("__") for name in vars(cls))
+        ),
     )

@@ -15,6 +15,7 @@ from dataclasses import replace
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.protocol import Protocol
 from ...answers.expectation import outcome_of
 from ...answers.phrases import pluralise
@@ -91,7 +92,18 @@ class VariantCheck:
         self._wants_progress = (
             is_whole and self._options.grow and not self._options.selected_properties
         )
-        if not all(x.evidence.remarks.is_translated for x in self._verdicts):
+        is_translated = all(x.evidence.remarks.is_translated for x in self._verdicts)
+        if is_cluster(models[0].protocol) and self._options.grow and is_whole and not failed:
+            from .node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
+
+            others = [f for f in every if f.model not in models]
+            growth = NodeGrowth(self._models, others, self._options, is_translated=is_translated)
+            if result := growth.run():
+                return result
+            self.lines += growth.describe_coverage()
+            if growth.has_sampled:
+                return None
+        if not is_translated:
             return None  # the test of a change compares the translations
         classes = {f.model.protocol for f in (*self._models, *every)}
         bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}

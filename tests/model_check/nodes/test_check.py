@@ -71,7 +71,8 @@ def run(tmp_path, monkeypatch):
         given = f"sizes={{Id: {nodes}}}, constants={constants or {}}"
         models = f"\nMODELS = [Model(name='m', protocol=Whole, {given})]\n"
         (tmp_path / name).write_text(HEAD + dedent(text) + models, encoding="utf-8")
-        return CliRunner().invoke(main, [command, name, *options])
+        written = ["--no-grow"] if command == "check" else []
+        return CliRunner().invoke(main, [command, name, *written, *options])
 
     return run
 

@@ -1,0 +1,115 @@
+"""Replay a script in plain Python, with no table between its steps, and describe what fails."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from ...spec.lang.errors import InternalError, SpecError
+from ...spec.lang.execute import action_parameters
+from ...spec.lang.model import Model
+from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
+from ..answers.verdict import Violation
+from ..answers.violation_explanation import describe_violated_property
+from ..backends.plain_python import PlainPythonSystem
+from ..explore.property_checks import PropertyKind
+from ..explore.search import Path
+from ..explore.system import Transition
+from ..nodes.replay import replay_on_live_nodes, take_snapshot
+from ..nodes.system import Move, TabulatedSystem
+from .scripts import Cue, Played, format_script, play, write_script
+from .shrinking import exceeded_constraints, split_into_rounds
+from .simulator import ERROR, Reading, Simulator, Tick, simulating
+
+__all__ = ["ConfirmedRun", "confirm"]
+
+
+class ConfirmedRun(NamedTuple):
+    """A run of the instance ``model``. It ends in a ``violation``, just before an ``error``, or in
+    neither. ``exceeded`` names the constraints that it ignores, and ``script`` replays it."""
+
+    model: Model
+    behaviour: Behaviour
+    violation: Violation | None
+    error: SpecError | None
+    exceeded: list[str]
+    script: str
+
+
+def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedRun:
+    """**Errors** InternalError if plain Python disagrees with the tables."""
+    with simulating(model, reading) as simulator:
+        played, tables = play(simulator, script, thorough=True), simulator.system
+        path, failing, name = _build_path(simulator, played), None, played.failure
+        if any(map(tables.graph.error_of, played.states[-1].locals)):
+            path, failing = Path(path.initial, path.steps[:-1]), path.steps[-1]
+        system: Any = PlainPythonSystem(model) if reading.is_translated else tables
+        replayed, error, broken = path, None, list[str]()
+        try:
+            if reading.is_translated:
+                replayed = Path(take_snapshot(system.execution, tables.whole(path.initial)))
+                if replayed.initial not in system.initial():
+                    raise InternalError("the tables and plain Python have different initial states")
+                for step in (*path.steps, *filter(None, [failing])):
+                    replayed = replayed.extended_by(_take(system, tables, replayed.last, step))
+            else:
+                replay_on_live_nodes(tables, path, failing)
+            names = model.properties if name in (None, ERROR) else [name]
+            broken += system.broken_invariants(replayed.last, names)
+            if replayed.steps:
+                broken += system.broken_step_invariants(*replayed.states()[-2:], names)
+        except SpecError as raised:
+            error = raised
+        if error is None and failing is not None:  # one that only the tables notice
+            error = next(filter(None, map(tables.graph.error_of, played.states[-1].locals)))
+        if error is None and name is not None and name not in broken:
+            raise InternalError(f"plain Python does not confirm {name} after a sampled run")
+        script = write_script(simulator, played.trail)
+        rounds = split_into_rounds(script[: len(replayed.steps)])
+        behaviour = replace(
+            behaviour_from_path(system, replayed),
+            rounds=tuple((tables.graph.ids[x.actor], len(x.cues)) for x in rounds),
+        )
+        violation = None
+        if error is None and name is not None:
+            kind = (
+                PropertyKind.INVARIANT if name in tables.invariants else PropertyKind.STEP_INVARIANT
+            )
+            claim = describe_violated_property(model, tables.universe, kind, name, behaviour)
+            violation = Violation(kind, name, Counterexample(claim, behaviour))
+        exceeded = exceeded_constraints(simulator, played)
+        return ConfirmedRun(model, behaviour, violation, error, exceeded, format_script(script))
+
+
+def _build_path(simulator: Simulator, played: Played) -> Path:
+    graph, steps = simulator.graph, list[Transition]()
+    for step, before, after in zip(played.trail, played.states, played.states[1:], strict=False):
+        if isinstance(step, Tick):
+            slow = (graph.advance(x, step.ms)[False] for x in before.locals)
+            pairs = zip(graph.ids, slow, after.locals, strict=True)
+            fast = frozenset(
+                me for me, a, b in pairs if graph.pass_barrier(graph.pass_barrier(a)) != b
+            )
+            steps.append(Transition("tick", (*map(graph.values.number, (step.ms, fast)),), after))
+        else:
+            move = Move(step.node, simulator.label_of(step.event))
+            steps.append(simulator.system.transition(move, after))
+    return Path(played.states[0], tuple(steps))
+
+
+def _take(
+    plain: PlainPythonSystem, tables: TabulatedSystem, state: Any, step: Transition
+) -> Transition:
+    """Take one step in the cluster model. Only if its own arguments are not enough, as for a draw,
+    are the other steps of its action tried."""
+    execution, given = plain.execution, tuple(tables.arguments_by_name(step).values())
+    target = take_snapshot(execution, tables.whole(step.target))
+    if len(action_parameters(execution.protocol, execution.actions[step.action])) == len(given):
+        if execution.take(state, step.action, given) == target:
+            return Transition(step.action, given, target)
+    steps = [x for x in execution.steps_of(step.action, state) if x.state == target]
+    if not steps:
+        raise InternalError(f"plain Python cannot take a step {step.action} of a sampled run")
+    same = next((x for x in steps if x.arguments[: len(given)] == given), steps[0])
+    return Transition(same.action, same.arguments, target)

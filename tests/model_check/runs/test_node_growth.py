@@ -1,0 +1,170 @@
+"""Commands look beyond the written model of node code, and respect what it assumes."""
+
+import re
+import shlex
+from itertools import count
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+
+TEXT = """
+import random
+from ballotproof import *
+from ballotproof import Cluster, Node
+
+class Id(Sort): ...
+
+@record
+class Ask: ...
+
+@record
+class Vote: ...
+
+class Elector(Node[Id, Ask | Vote]):
+    # node
+    voted: Durable[bool] = False
+    votes: frozenset[Id] = frozenset()
+
+    def on_request(self, request: Ask) -> None:
+        self.broadcast(Ask())
+
+    def on_message(self, sender: Id, message: Ask | Vote) -> None:
+        if isinstance(message, Vote):
+            self.votes |= {sender}
+            # counted
+        elif not self.voted:
+            self.voted = True
+            self.send(sender, Vote())
+
+class Election(Cluster[Elector]):
+    # cluster
+
+    @invariant
+    def one_leader(self) -> bool:
+        return len([n for n in Id if len(self.nodes[n].votes) >= 2]) <= 1
+
+MODELS = [Model(name="small", protocol=Election, sizes={Id: 3})]
+"""
+SAFE = (">= 2", "* 2 > len(Id)")
+FEW = "\n    def few(self) -> bool:\n        return len([n for n in Id if self.nodes[n].voted]) < 3"
+NUMBERS = count()
+
+
+@pytest.fixture
+def run(tmp_path, monkeypatch):
+    """Runs a command, in which FILE is the text above with some replacements."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("BALLOTPROOF_EFFORT", "0.1")
+
+    def run(command, *edits):
+        text, name = TEXT, f"growing{next(NUMBERS)}.py"
+        for old, new in edits:
+            assert old in text
+            text = text.replace(old, new)
+        (tmp_path / name).write_text(text)
+        result = CliRunner().invoke(main, shlex.split(command.replace("FILE", name)))
+        return result.exit_code, result.output
+
+    return run
+
+
+def printed_command(out):
+    return re.search(r"ballotproof (check .* --run \S+)", out)[1]
+
+
+@pytest.mark.sampled(1, "plain")
+@pytest.mark.parametrize(
+    "edits",
+    [
+        pytest.param([], id="plain"),
+        pytest.param([("# node", "weight: float = 0.5")], id="untranslated"),
+        pytest.param(
+            [("not self.voted:", "random.choice([False, True]) and not self.voted:")], id="draws"
+        ),
+    ],
+)
+def test_a_violation_says_that_it_is_outside_and_its_command_replays_it(run, edits):
+    code, out = run("check FILE", *edits)
+    assert code == 12
+    assert "one_leader violated in 10 steps" in out
+    assert "outside the written model: it has Id=4\n" in out
+    assert len(re.findall(r"^round \d", out, re.MULTILINE)) == 2
+    again, replayed = run(printed_command(out))
+    assert again == 12
+    assert re.findall(r".* -> .*", replayed) == re.findall(r".* -> .*", out)
+
+
+@pytest.mark.costly
+def test_the_run_of_a_repaired_bug_is_no_pass(run):
+    script = printed_command(run("check FILE")[1]).split()[-1]
+    code, out = run(f"check FILE --size Id=4 --run {script}", SAFE)
+    assert code not in (0, 12)
+    assert "10 of the run's 10 steps are possible, and violate nothing" in out
+
+
+@pytest.mark.parametrize("option", ["--no-grow", "--size Id=3"])
+def test_an_option_keeps_to_one_instance(run, option):
+    code, out = run(f"check FILE {option}")
+    assert code == 0
+    assert "sampled" not in out
+
+
+@pytest.mark.costly
+def test_a_pass_says_what_it_covers(run):
+    code, out = run("check FILE --effort 0.12", SAFE)
+    assert code == 0
+    assert "searched completely: Id=4\n" in out
+    assert re.search(r"sampled: [\d,]+ runs of up to \d+ steps on 3 to 7 nodes \(seed 0\)", out)
+
+
+@pytest.mark.costly
+def test_growth_keeps_assumptions(run):
+    three = "@assumption\n    def three(self) -> bool:\n        return len(Id) == 3"
+    code, out = run("check FILE", ("# cluster", three))
+    assert (code, "on 3 nodes" in out) == (0, True)
+    assert run("check FILE", ("# cluster", f"@constraint(assumed=True){FEW}"))[0] == 0
+    code, out = run("check FILE", ("# cluster", f"@constraint{FEW}"))
+    assert (code, "it has Id=4, more than few allows" in out) == (12, True)
+
+
+@pytest.mark.costly
+def test_a_constant_that_may_count_nodes_keeps_their_number(run):
+    edits = ("# cluster", "quorum = Const[int]()"), (">= 2", ">= self.quorum")
+    code, out = run("check FILE", *edits, ("3})", "3}, constants={'quorum': 2})"))
+    assert code == 0
+    assert "state in an @assumption which sizes quorum fits" in out
+
+
+@pytest.mark.costly
+def test_an_error_and_a_step_invariant_are_found(run):
+    code, out = run("check FILE", SAFE, ("# counted", "assert len(self.votes) < 4"))
+    assert (code, "it has Id=4" in out) == (65, True)
+    assert run(printed_command(out))[0] == 65
+    step = (
+        "@step_invariant\n    def slow(self, after: 'Election') -> bool:\n        return all("
+        "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"
+    )
+    code, out = run("check FILE", SAFE, ("# cluster", step))
+    assert (code, "slow is false of step 10" in out) == (12, True)
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("ranges", ["", "--size Id=4..5", "--size Id=4..5 --restarts 0"])
+def test_a_sweep_searches_by_rounds(run, ranges):
+    code, out = run(f"sweep FILE --strategy random {ranges}")
+    assert code == 12
+    assert run(printed_command(out))[0] == 12
+
+
+@pytest.mark.costly
+def test_ci_grows_too(run):
+    code, out = run("ci FILE")
+    assert (code, "it has Id=4" in out) == (12, True)
+
+
+@pytest.mark.parametrize("option", ["--run a?", "--run ''", "--effort 0", "--effort nan"])
+def test_a_wrong_option_is_refused(run, option):
+    code, out = run(f"check FILE {option}")
+    assert (code, option.split()[0] in out) == (64, True)
