@@ -202,8 +202,8 @@ def _is_confused(one: Any, other: Any) -> bool:
         return type(other) is int or other.rstrip("0123456789") == one.prefix
     if type(one) is MethodType:
         return other is not None and not callable(other)
-    if (type(one), type(other)) == (list, tuple):
-        return bool(tuple(one) == other)
+    if isinstance(one, list) and isinstance(other, tuple):
+        return tuple(one) == other
     return type(one) is other
 
 

@@ -41,7 +41,7 @@ class _Namespace:
     def __init__(self, owner: Any) -> None:
         self.owner = owner
         self.live: Mapping[str, Any] = owner if type(owner) is dict else vars(owner)
-        self.prefix = "" if type(owner) is dict else f"{owner.__name__}."
+        self.prefix = f"{owner.__name__}." if isinstance(owner, type) else ""
         self.reached: set[str] = set()
         self.saved: dict[str, Any] = {}
 
