@@ -187,7 +187,8 @@ test-arm: $(READY_DEV)  ## the README's example and both native engines on Linux
 	tests/packaging/arm.sh
 
 # Something of each package that users install: commands, native code, solvers, TLA+, certificates.
-SELECTION := tests/compatibility tests/front_door/test_check.py tests/model_check/tla/test_command.py \
+SELECTION := tests/packaging/test_libraries.py tests/impl/host/storage/test_kept.py \
+	tests/compatibility tests/front_door/test_check.py tests/model_check/tla/test_command.py \
 	tests/front_door/test_examples.py tests/front_door/test_prompt.py \
 	tests/model_check/commands/test_group.py tests/impl/host/live/test_security.py \
 	tests/model_check/induction/test_prove.py::test_single_decree_paxos_is_proved_by_both_solvers

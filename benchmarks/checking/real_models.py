@@ -47,6 +47,7 @@ from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.explore.search import StopReason
 
 from ..installation import first_run
+from ..java import JAVA
 from ..process import Failed, Took, ours, run
 from ..row import RELATIVE_TUNED, TUNED, Row, Settings
 from ..spread import median_run
@@ -195,7 +196,7 @@ def run_tlc(
     stop_s: int | None = None,
     variables: Variables = None,
 ) -> Took:
-    command = ["java", "-XX:+UseParallelGC", "-Xmx4g", "-cp", class_path]
+    command = [*JAVA, "-XX:+UseParallelGC", "-Xmx4g", "-cp", class_path]
     command += [f"-Dtlc2.TLC.stopAfter={stop_s}"] if stop_s else []
     command += ["tlc2.TLC", "-workers", "1", "-deadlock", *options, module.name]
     return run(command, folder=module.parent, variables=variables)

@@ -26,6 +26,7 @@ from pathlib import Path
 from ballotproof.model_check.answers.verdict import ExitCode
 
 from ..installation import first_run
+from ..java import JAVA
 from ..process import Failed, Took, run
 from ..row import TUNED, Row, Settings
 from . import tlc
@@ -76,7 +77,7 @@ def by_tlc(
                 said = PROOFS.sub("", said.replace(", TLAPS", ""))
                 (folder / file.name).write_text(said, encoding="utf-8")
         (folder / "model.cfg").write_text(UNKNOWN.sub("", text), encoding="utf-8")
-        command = ["java", "-XX:+UseParallelGC", "-Xmx4g", "-cp", str(tlc.jar()), "tlc2.TLC"]
+        command = [*JAVA, "-XX:+UseParallelGC", "-Xmx4g", "-cp", str(tlc.jar()), "tlc2.TLC"]
         command += ["-workers", str(workers), "-config", "model.cfg"]
         command += ["-deadlock"] if UNCHECKED.search(text) else []
         return run(

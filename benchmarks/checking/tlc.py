@@ -14,6 +14,7 @@ from datetime import datetime
 from importlib import metadata
 from pathlib import Path
 
+from ..java import JAVA
 from ..process import Failed, Took, run
 from .models.shipped import Peer
 
@@ -106,7 +107,7 @@ def searched(peer: Peer, workers: int, most_s: float | None) -> Took:
         if peer.constraint is not None:
             lines.append(f"CONSTRAINT {peer.constraint}")
         (folder / "model.cfg").write_text("\n".join(lines) + "\n", encoding="utf-8")
-        command: list[str | Path] = ["java", "-XX:+UseParallelGC", "-Xmx4g", "-cp", where]
+        command: list[str | Path] = [*JAVA, "-XX:+UseParallelGC", "-Xmx4g", "-cp", where]
         command += ["tlc2.TLC", "-workers", str(workers), "-deadlock", "-config", "model.cfg"]
         return run([*command, f"{peer.module}.tla"], folder=folder, most_s=most_s)
 

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from ballotproof.model_check.tla.evaluate.sets import LazySet
 from ballotproof.model_check.tla.evaluate.values import Function, LazyFunction, Value, show
+from benchmarks.java import JAVA
 from benchmarks.oracles import tlc_community_operators as community
 from benchmarks.oracles.tlc_community_operators import split
 
@@ -151,7 +152,7 @@ def ask_tlc(class_path: str, forms: Sequence[str]) -> dict[str, list[str]]:
     with tempfile.TemporaryDirectory() as folder:
         write_module(Path(folder), forms)
         options = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-StackTraceInThrowable"]
-        command = ["java", *options, "-cp", class_path, str(DRIVER), "answers"]
+        command = [*JAVA, *options, "-cp", class_path, str(DRIVER), "answers"]
         subprocess.run(
             command, input=questions, text=True, cwd=folder, check=True, stdout=subprocess.DEVNULL
         )

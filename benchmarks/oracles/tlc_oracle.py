@@ -26,6 +26,7 @@ from ballotproof.model_check.discovery.tla_model import TlaModel
 from ballotproof.model_check.explore.search import Limits, StopReason
 from ballotproof.model_check.support.resources import Resources
 from ballotproof.spec.lang.errors import SpecError, Unsupported, UsageError
+from benchmarks.java import JAVA
 
 __all__ = ["Answer", "Tlc", "agrees", "our_answer"]
 
@@ -162,7 +163,7 @@ class Tlc:
             subprocess.run(["javac", "-cp", self._class_path, "-d", scratch, DRIVER], check=True)
         options = [*JVM_OPTIONS, f"-Djava.io.tmpdir={scratch}", "-cp", self._class_path]
         return subprocess.Popen(
-            ["java", *options, "TlcBatch", tempfile.mkdtemp(dir=scratch)],
+            [*JAVA, *options, "TlcBatch", tempfile.mkdtemp(dir=scratch)],
             cwd=folder,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,

@@ -187,6 +187,8 @@ def parse_request(body: bytes, kind: type[T]) -> T:
 
 
 BASE64_FIELDS = ("key", "range_end", "value")
+_STANDARD_BASE64 = str.maketrans("-_", "+/", "\r\n")
+"""Protobuf's JSON also takes the URL-safe alphabet, and no padding. MIME encoders wrap lines."""
 _HUMP = re.compile(r"(?<=[a-z])(?=[A-Z])")
 
 
@@ -201,7 +203,8 @@ def _normalise_request_json(name: str, said: object) -> object:
             raise RequestError(GrpcCode.INVALID, f"{name} is one of {', '.join(ENUMS[name])}")
         return ENUMS[name].index(said)
     if name in BASE64_FIELDS and isinstance(said, str):
-        return said.replace("\r", "").replace("\n", "")  # as `base64` and MIME encoders wrap it
+        text = said.translate(_STANDARD_BASE64)
+        return text if text.endswith("=") else text + "=" * (-len(text) % 4)
     return said
 
 

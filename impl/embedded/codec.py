@@ -12,7 +12,9 @@ states have equal bytes in every process, and in every version of the class (see
 
 from __future__ import annotations
 
+import cmath
 import dataclasses
+import math
 from collections import (
     ChainMap,
     Counter,
@@ -118,6 +120,11 @@ _ATOM_READERS = {kind.__name__: read for kind, (_, read) in _ATOMS.items()}
 
 _pack, _unpack = msgpack.Encoder().encode, msgpack.Decoder().decode
 
+_ENCODED_NANS = (
+    *map(_pack, (math.nan, -math.nan)),
+    *(_pack(["Decimal", text]) for text in ("NaN", "-NaN")),
+)
+
 
 class Format(Struct, frozen=True):
     """How to encode values so that every member of a cluster can decode them.
@@ -136,10 +143,15 @@ FULL = Format()
 
 class EncodedAttribute(Struct, frozen=True, array_like=True):
     """An attribute of the state. In the legacy format, ``layout`` lists the record classes in it
-    with their fields."""
+    with their fields.
+
+    Containers find a NaN only by identity. An attribute with one is therefore restored from
+    ``exact``, which says which NaNs are one object. Digests and earlier releases ignore it.
+    """
 
     data: bytes
     layout: str
+    exact: bytes = b""
 
 
 def is_record_or_enum_class(kind: object) -> bool:
@@ -308,16 +320,21 @@ class Codec:
     ) -> dict[str, EncodedAttribute]:
         """Encode each attribute of an object, sorted by name. **Errors** EncodingError."""
         try:
-            return ValueEncoder(self, form).encode_state_attributes(attributes)
+            found = ValueEncoder(self, form).encode_state_attributes(attributes)
         except OverflowError:
-            return ValueEncoder(self, form, fast=False).encode_state_attributes(attributes)
+            found = ValueEncoder(self, form, fast=False).encode_state_attributes(attributes)
+        if any(nan in x.data for x in found.values() for nan in _ENCODED_NANS):
+            for name, x in _NanEncoder(self, form).encode_state_attributes(attributes).items():
+                if x.data != found[name].data:
+                    found[name] = structs.replace(found[name], exact=x.data)
+        return found
 
     def decode_attributes(self, encoded: dict[str, EncodedAttribute]) -> dict[str, Any]:
         """Invert :meth:`encode_attributes`. **Errors** IncompatibleClass."""
         reader, found = _ValueDecoder(self), dict[str, Any]()
         for name, attribute in encoded.items():
             reader.current = reader.shared[name] = []
-            found[name] = reader.decode_value(_unpack(attribute.data))
+            found[name] = reader.decode_value(_unpack(attribute.exact or attribute.data))
         return found
 
 
@@ -476,6 +493,20 @@ class ValueEncoder:
         )
 
 
+class _NanEncoder(ValueEncoder):
+    """Also numbers each NaN by its identity. Number 0 is ``math.nan``."""
+
+    def __init__(self, codec: Codec, form: Format) -> None:
+        super().__init__(codec, form, fast=False)
+        self.nans = {id(math.nan): 0}
+
+    def encode_value(self, x: Any, depth: int) -> Any:
+        tree, kind = super().encode_value(x, depth), type(x)
+        if (kind in (float, complex) and cmath.isnan(x)) or (kind is Decimal and x.is_nan()):
+            return ["nan", self.nans.setdefault(id(x), len(self.nans)), tree]
+        return tree
+
+
 class _ValueDecoder:
     """Converts trees back to values. It numbers mutable objects in the writer's order."""
 
@@ -483,6 +514,7 @@ class _ValueDecoder:
         self.codec, self.classes = codec, codec.classes
         self.current: list[object] = []
         self.shared = {"": self.current}
+        self.nans: dict[int, object] = {0: math.nan}
 
     def decode_value(self, tree: Any) -> Any:
         if type(tree) is not list:
@@ -530,6 +562,8 @@ class _ValueDecoder:
             wrapper: object = object.__new__(_WRAPPER_TAGS[tag])
             setattr(wrapper, _WRAPPERS[type(wrapper)], self.decode_value(parts[0]))
             return wrapper
+        if tag == "nan":
+            return self.nans.setdefault(parts[0], self.decode_value(parts[1]))
         if tag == "member":
             return self._find_member(*parts)
         if tag == "flag":

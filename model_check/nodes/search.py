@@ -110,9 +110,9 @@ class ReducedSearch(Search):
     def explore(self) -> None:
         with ExitStack() as stack:
             if self.threads > 1 and not isinstance(self._code, InterpretedProgram):
-                from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # slow to load
+                from ..support.thread_executor import ThreadExecutor  # noqa: PLC0415  # slow to load
 
-                self._pool = stack.enter_context(ThreadPoolExecutor(self.threads - 1))
+                self._pool = stack.enter_context(ThreadExecutor(self.threads - 1))
             while True:
                 with suppress(ViewsChanged):
                     return self._take_turns()

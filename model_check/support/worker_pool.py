@@ -12,15 +12,20 @@ import os
 import signal
 import time
 from collections.abc import Callable, Generator, Iterator, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor, wait
+from concurrent.futures import Executor, Future, wait
 from contextlib import contextmanager, suppress
 from queue import Empty, SimpleQueue
-from threading import Thread
+from threading import Thread, main_thread
 from types import FrameType, TracebackType
-from typing import Any, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, ParamSpec, TypeVar
 
 from .resources import count_processors
 from .time_limit import Deadline
+
+if TYPE_CHECKING or main_thread().is_alive():
+    from concurrent.futures import ProcessPoolExecutor
+else:  # its module can no longer be imported, and `can_fork` is false
+    ProcessPoolExecutor = Executor
 
 __all__ = [
     "can_fork",
@@ -41,8 +46,9 @@ POLL_S = 0.2
 
 
 def can_fork() -> bool:
-    """Return whether this platform can fork a process."""
-    return "fork" in multiprocessing.get_all_start_methods()
+    """Return whether this platform can fork a process. Python's pools take no work once the
+    main thread has returned."""
+    return "fork" in multiprocessing.get_all_start_methods() and main_thread().is_alive()
 
 
 def create_forked_process_pool(number: int, *, patient: bool = False) -> ProcessPoolExecutor:

@@ -16,7 +16,7 @@ from ...cluster.backup import Backup, verify_and_decode_backup
 from ...cluster.errors import EtcdError
 from ...cluster.spans import ALL, format_key
 from ...cluster.state_machine import StateMachine
-from ..storage.system_calls import explain_unsupported_platform, sync_directory
+from ..storage.system_calls import explain_unsupported_platform, sync_directory, sync_to_disk
 from .client import UNKNOWN_OUTCOME, Client, RequestFailed
 from .config import InvalidConfiguration
 
@@ -189,7 +189,7 @@ def write_backup(data: bytes, file: Path) -> None:
         with os.fdopen(handle, "wb") as out:
             out.write(data)
             out.flush()
-            os.fsync(handle)
+            (os.fsync if explain_unsupported_platform() else sync_to_disk)(handle)
         os.rename(draft, file)
     finally:
         Path(draft).unlink(missing_ok=True)

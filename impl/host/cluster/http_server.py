@@ -39,6 +39,7 @@ FULL_BYTES = 64 << 10
 REQUEST_S, IDLE_S = 30.0, 600.0
 """The time allowed for sending a request, including the first; and between two requests."""
 SILENT_S, LINGER_S = 30, 5
+QUIET_STREAM_S = 2.0
 
 JSON = b"Content-Type: application/json\r\n"
 CLOSE, CHUNKED = b"Connection: close\r\n", b"Transfer-Encoding: chunked\r\n"
@@ -106,6 +107,7 @@ class HttpExchange(Struct, eq=False):
                 head.path, 200, time.monotonic() - self.began
             )
         if not self.over:
+            self.connection.streamed_at = time.monotonic()
             self.connection.write(
                 b"%b%x\r\n%b\r\n" % (start, len(part), part) if head.chunks else start + part
             )
@@ -122,7 +124,8 @@ class HttpExchange(Struct, eq=False):
             self.over, connection = True, self.connection
             connection.write(data)
             connection.busy, connection.until = False, now + IDLE_S
-            if self.head.last:
+            connection.streamed_at = None
+            if self.head.last or (connection.has_sent_all and not connection.waiting):
                 connection.transport.close()
             elif connection.waiting:
                 asyncio.get_running_loop().call_soon(connection.start_next_pipelined_request)
@@ -144,7 +147,9 @@ class Connection(asyncio.Protocol):
         )
         self.requests = RequestParser(web.known, web.limits.request_bytes, self._send_continue)
         self.waiting: deque[tuple[RequestHead, bytes]] = deque()
-        self.busy = self.gone = False
+        self.busy = self.gone = self.has_sent_all = False
+        self.streamed_at: float | None = None
+        """When the current answer last got a part, if it is a stream."""
         self.held = 0
         plain = get_underlying_tcp_transport(self.transport)
         self.unsent, self.is_closing = plain.get_write_buffer_size, plain.is_closing
@@ -161,6 +166,18 @@ class Connection(asyncio.Protocol):
     def connection_lost(self, exc: Exception | None) -> None:
         self.gone = True
         self.streams.connection_lost(exc)
+
+    def eof_received(self) -> bool:
+        """Stay open for the answers that are due: a client may close only its sending half."""
+        self.has_sent_all = True
+        return not self.gone and bool(self.busy or self.waiting) and not self.seems_to_have_left()
+
+    def seems_to_have_left(self) -> bool:
+        """Only a write shows whether a client that has sent all is still there. A watch may never
+        write again, so it must not keep the connection."""
+        if not self.has_sent_all or self.streamed_at is None or self.unsent():
+            return False
+        return time.monotonic() > self.streamed_at + QUIET_STREAM_S
 
     def data_received(self, data: bytes) -> None:
         if self.gone:
@@ -265,6 +282,8 @@ class HttpServer:
             with suppress(OSError):  # clients come and go
                 while data := await reader.read(1 << 16):  # what came with the handshake
                     connection.data_received(data)
+                if connection.eof_received():  # that came with it too
+                    await writer.wait_closed()
         finally:
             connection.release_buffers()
 
@@ -295,10 +314,12 @@ class HttpServer:
     def close_slow_and_idle_connections(self) -> None:
         """Disconnect slow and idle clients, and resume those that have read their answers."""
         now = time.monotonic()
-        for x in [x for x in self.connections if x.held or x.waiting or now > x.until]:
+        for x in [
+            x for x in self.connections if x.held or x.waiting or x.has_sent_all or now > x.until
+        ]:
             x.start_next_pipelined_request()
             self._update_buffered_bytes(x)
-            if now > x.until and not x.busy:
+            if (now > x.until and not x.busy) or x.seems_to_have_left():
                 x.abort()
 
 

@@ -29,6 +29,7 @@ from ...cluster.divergence import LogsDiverged
 from ...cluster.health import Problem
 from ...cluster.node import Node, PendingWritesAndMessages
 from ..storage.failures import StorageFailure
+from ..system_clock import choose_clock
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
@@ -42,7 +43,7 @@ __all__ = ["NodeHost", "now_ms"]
 
 log = logging.getLogger(__name__)
 
-CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
+CLOCK = choose_clock()
 """A clock that keeps running during suspend (clock_gettime(2)), as lease reads require."""
 POLL_S = 0.1
 HINTS_S, HINTS_BURST = 0.01, 20

@@ -8,7 +8,6 @@ import random
 import socket
 import time
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from typing import BinaryIO
 
 import msgspec
@@ -19,6 +18,7 @@ from ...cluster.gateway.members import API_VERSION
 from ...cluster.gateway.request_dispatch import PATHS, Gateway, send_error
 from ...cluster.node import Node
 from ...cluster.trace import Tracer
+from ..serial_executor import SerialExecutor
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts
 from ..transport.sockets import compute_connection_limit
@@ -44,7 +44,7 @@ class Server(NodeHost):
         self.gateway = Gateway(node, config.cluster, config.url, time.time, self._run_in_background)
         self.metrics = Metrics(self.gateway, self.counts, security)
         self.web = HttpServer(self._route_request, config.cluster, config.limits, self.counts)
-        self._helper = ThreadPoolExecutor(1)
+        self._helper = SerialExecutor()
 
     async def run(self, peers: Sequence[socket.socket], clients: Sequence[socket.socket]) -> None:
         """Serve until stopped or removed. **Errors** StorageFailure, ProtocolError, OSError."""

@@ -9,11 +9,11 @@ import logging
 import signal
 import socket
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from datetime import UTC, datetime
 
 from ...address import Address
+from ..serial_executor import SerialExecutor
 from ..transport.certificate_validation import InvalidCredentials
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import TlsContexts
@@ -110,7 +110,7 @@ class ServerLifecycle:
                 if config.trace is not None:
                     trace = stack.enter_context(open_trace_file(config.trace))
                 else:  # only without a trace, which assumes that each batch is stored completely
-                    disk.aside = stack.enter_context(ThreadPoolExecutor(1))
+                    disk.aside = stack.enter_context(SerialExecutor())
                 self.server = Server(config, disk, self.security, trace)
                 await self.server.run(peers, clients)
                 return

@@ -9,7 +9,6 @@ import os
 import random
 import socket
 from collections.abc import Callable, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from functools import partial
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypedDict, TypeVar, Unpack
@@ -40,6 +39,7 @@ from ...raft.records import Durable
 from ..cluster.config import Config
 from ..cluster.data_directory import Disk
 from ..cluster.node_host import NodeHost, now_ms
+from ..serial_executor import SerialExecutor
 from ..storage.failures import Damaged, StorageFailure
 from ..transport.cluster_identity import ClusterIdentity, ClusterMismatch
 from ..transport.security import Credentials, TlsContexts
@@ -243,7 +243,7 @@ class AsyncReplica(Generic[T]):
                     "replace it with remove_member and add_member"
                 ) from None
             stack.callback(disk.close)
-            disk.aside = stack.enter_context(ThreadPoolExecutor(1))
+            disk.aside = stack.enter_context(SerialExecutor())
             changed = options.get("replay_changed_commands", False)
             try:
                 file = stack.enter_context(closing(ReceiptFile(config.data, disk.state.disk)))

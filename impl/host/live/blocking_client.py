@@ -6,13 +6,13 @@ import asyncio
 import dataclasses
 import json
 from collections.abc import Awaitable, Mapping, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from enum import Enum
 from os import PathLike
 from pathlib import Path
 from typing import Any, Literal, TypeVar
 
 from ...address import Address, format_server_name
+from ..serial_executor import SerialExecutor
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.security import TlsContexts
 from .client import Client, InvalidKeyOrValue, validate_key_or_value
@@ -95,7 +95,7 @@ class ClusterClient:
         except RuntimeError:
             pass
         else:  # as in a notebook
-            with ThreadPoolExecutor(1) as thread:
+            with SerialExecutor() as thread:
                 return thread.submit(asyncio.run, call_and_close()).result()
         return asyncio.run(call_and_close())
 

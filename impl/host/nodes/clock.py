@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import time
 
+from ..system_clock import choose_clock
+
 __all__ = ["Clock", "read_clock_ms"]
 
 
 def read_clock_ms() -> int:
-    """Read a clock that is never set, and that runs while the machine sleeps: CLOCK_BOOTTIME on
-    Linux and CLOCK_MONOTONIC on macOS (``clock_gettime`` in the manual of each)."""
-    return time.clock_gettime_ns(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)) // 10**6
+    """Read a clock that is never set, and that runs while the machine sleeps."""
+    return time.clock_gettime_ns(choose_clock()) // 10**6
 
 
 class Clock:

@@ -38,7 +38,7 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
         self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
         self.session = context.wrap_bio(self.incoming, self.outgoing, to is None, to)
         self.settled = asyncio.Event()
-        self.secure = self.closing = False
+        self.secure = self.closing = self.has_peer_ended = False
         self.error: Exception | None = None
         self.known: dict[str, object] = {"sslcontext": context, "ssl_object": self.session}
         self.timer: asyncio.TimerHandle | None = None
@@ -50,7 +50,7 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
         self.data_received(b"")
 
     def data_received(self, data: bytes) -> None:
-        if self.closing:
+        if self.closing or self.has_peer_ended:
             return
         incoming, part, parts, ended = self.incoming, b"", [], False
         incoming.write(data)
@@ -72,10 +72,20 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
         if parts:
             self.protocol.data_received(b"".join(parts))
         if ended:
-            self.close()
-            self.plain.close()
+            if not self.eof_received():
+                self.close()
+                self.plain.close()
         elif self.error is not None:
             self._drain_until_peer_closes(LINGER_S)
+
+    def eof_received(self) -> bool:
+        """Return whether we go on sending, as a server may (RFC 8446, section 6.1)."""
+        if self.closing or not (self.secure and self.session.server_side):
+            return False
+        self.has_peer_ended = True
+        # Streams decline only because asyncio's own TLS cannot stay half open.
+        has_streams = isinstance(self.protocol, asyncio.StreamReaderProtocol)
+        return self.protocol.eof_received() is True or has_streams
 
     def _do_handshake(self) -> None:
         self.session.do_handshake()
@@ -126,6 +136,9 @@ class TlsTransport(asyncio.Protocol, asyncio.Transport):
         if not self.is_closing():
             self.closing = True
             self.timer = asyncio.get_running_loop().call_later(seconds, self.abort)
+            if self.has_peer_ended:
+                self.plain.close()
+                return
             self.plain.resume_reading()
             with suppress(OSError):
                 self.plain.write_eof()

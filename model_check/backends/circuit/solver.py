@@ -21,6 +21,7 @@ from typing import Any
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
 from ....spec.lang.errors import UsageError
+from ..z3_limits import fit_resource_limit
 from .circuit import TRUE, Circuit, Literal
 
 __all__ = ["CadicalSolver", "SatAnswer", "SatSolver", "SolverName", "Z3Solver", "create_solver"]
@@ -137,7 +138,7 @@ class Z3Solver(SatSolver):
         self._solver: Any = z3.SolverFor("QF_FD", z3.Context() if isolated else None)
         self._solver.set("random_seed", seed)
         if resources is not None:
-            self._solver.set("rlimit", resources)
+            self._solver.set("rlimit", fit_resource_limit(resources))
         self._assumed: Sequence[Literal] = ()
         self._symbols: dict[Literal, Any] = {}
         self._numbers: list[str] = []  # each literal in DIMACS form

@@ -16,6 +16,8 @@ from typing import Any, cast
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import InternalError
+from ..z3_limits import fit_resource_limit
 from .signature import Signature, strip_name_prefixes
 from .terms import Term
 
@@ -114,7 +116,10 @@ def _run_z3(
     context = z3.Context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set(
-        mbqi=models, random_seed=seed, rlimit=resources, **({} if by_activity else BY_RELEVANCE)
+        mbqi=models,
+        random_seed=seed,
+        rlimit=fit_resource_limit(resources),
+        **({} if by_activity else BY_RELEVANCE),
     )
     if resources <= SHORT_QUERY:
         solver.set(ctrl_c=False)
@@ -181,7 +186,7 @@ def solve_with_cvc5(
     """Run a query on cvc5, which must be installed."""
     cvc5 = importlib.import_module("cvc5")
     solver = cvc5.Solver(cvc5.TermManager())
-    solver.setOption("rlimit-per", str(resources))
+    solver.setOption("rlimit-per", str(min(resources, 1 << 62)))
     solver.setOption("seed", str(seed))
     for name, value in options:
         solver.setOption(name, value)
@@ -190,7 +195,9 @@ def solve_with_cvc5(
     parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, text, "condition")
     symbols = parser.getSymbolManager()
     while not (command := parser.nextCommand()).isNull():
-        command.invoke(solver, symbols)
+        # It returns an error as text, and the query would lack that command.
+        if (said := command.invoke(solver, symbols).strip()) not in ("", "success"):
+            raise InternalError(f"cvc5 refuses a part of a query: {said}")
     result = solver.checkSat()
     if result.isUnsat():
         return SolverResult(SolverAnswer.UNSATISFIABLE)

@@ -24,6 +24,7 @@ from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbo
 from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming
 from ...backends.fol.terms import BOOL, Function, Term
 from ...backends.fol.triggers import mark_goal_lookups_as_triggers, split_quantifier_prefix
+from ...backends.z3_limits import fit_resource_limit
 from ..solving.queries import Query
 from .checker import TRUE
 from .formula_translation import FormulaTranslator
@@ -439,7 +440,7 @@ def _ask_z3_for_proof(
         {"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}
     ):
         solver = z3.SimpleSolver(ctx=z3.Context(proof=True))
-        solver.set(mbqi=models, random_seed=seed, rlimit=resources)
+        solver.set(mbqi=models, random_seed=seed, rlimit=fit_resource_limit(resources))
         solver.set(**{"arith.solver": arithmetic}, **({} if by_activity else BY_RELEVANCE))
         solver.from_string(text)
         return solver.proof() if solver.check() == z3.unsat else None

@@ -88,5 +88,6 @@ def _describe_host() -> tuple[str, frozenset[str]]:
         flags = described.partition("\nflags")[2].split()
         return "x86_64-linux", frozenset(LINUX_FLAGS.get(x, x) for x in flags)
     features = object_code.list_host_features().split(",")
-    system = object_code.import_llvm().get_default_triple()
+    # On macOS and the BSDs the triple ends in a release, which an update changes.
+    system = object_code.import_llvm().get_default_triple().rstrip("0123456789.")
     return system, frozenset(x[1:] for x in features if x.startswith("+"))

@@ -13,10 +13,12 @@ A *generation* of files ends when the states are repartitioned among shards.
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import os
 from collections.abc import Sequence
 from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
 from typing import Any, BinaryIO, Literal
 
@@ -229,8 +231,8 @@ class CheckpointFiles:
                 _write_all(parents, data)
                 of_parents.update(data)
         if not self.passing:
-            os.fsync(keys.fileno())
-            os.fsync(parents.fileno())
+            _sync_to_disk(keys.fileno())
+            _sync_to_disk(parents.fileno())
         total = shard.checksum_keys(first, first + states)
         self.pieces[at].append(
             StateChunk(states, total, of_keys.hexdigest(), of_parents.hexdigest())
@@ -243,7 +245,7 @@ class CheckpointFiles:
         with open(path, "r+b" if written else "wb", buffering=0) as file:
             file.seek(written)
             _write_all(file, new)
-            os.fsync(file.fileno())
+            _sync_to_disk(file.fileno())
         if len(new):
             self.segments.append(ValueTableChunk(len(new), hashlib.sha256(new).hexdigest()))
         return self.segments
@@ -326,7 +328,7 @@ class CheckpointFiles:
             with open(path, "wb", buffering=0) as file:
                 _write_all(file, memoryview(actions))
                 digests.append(hashlib.sha256(actions).hexdigest())
-                os.fsync(file.fileno())
+                _sync_to_disk(file.fileno())
         return digests
 
     def commit(self, header: Header) -> None:
@@ -336,7 +338,7 @@ class CheckpointFiles:
         beside = self.folder / f"{HEADER}.new"
         with open(beside, "wb", buffering=0) as file:
             _write_all(file, memoryview(msgspec.json.encode(signed)))
-            os.fsync(file.fileno())
+            _sync_to_disk(file.fileno())
         os.replace(beside, self.folder / HEADER)
         _sync_folder(self.folder)
         needed = {p for i in range(len(header.shards)) for p in self._key_and_parent_paths(i)}
@@ -450,12 +452,26 @@ def _list_state_files(folder: Path) -> list[Path]:
     return [path for ending in endings for path in folder.glob(f"*-*.{ending}")]
 
 
+def _sync_to_disk(handle: int) -> None:
+    """On macOS fsync(2) leaves the data in the drive's cache, and F_FULLFSYNC does not. Some
+    volumes lack that command."""
+    fcntl: Any = import_module("fcntl") if os.name == "posix" else None
+    if hasattr(fcntl, "F_FULLFSYNC"):
+        try:
+            fcntl.fcntl(handle, fcntl.F_FULLFSYNC)
+            return
+        except OSError as error:
+            if error.errno not in (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL):
+                raise
+    os.fsync(handle)
+
+
 def _sync_folder(folder: Path) -> None:
     if os.name != "posix":
         return
     handle = os.open(folder, os.O_RDONLY)
     try:
-        os.fsync(handle)
+        _sync_to_disk(handle)
     finally:
         os.close(handle)
 

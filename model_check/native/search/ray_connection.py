@@ -7,7 +7,9 @@ pickles are function names and lists of bytes.
 from __future__ import annotations
 
 import importlib
-from collections.abc import Callable, Sequence
+import os
+from collections.abc import Callable, Generator, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 from ....spec.lang.errors import UsageError
@@ -20,6 +22,8 @@ INSTALL = "pip install 'ballotproof[scale]'"
 BOX = 1 << 17
 """The capacity of each outbox in records. Ray's overhead pays off from about 100,000."""
 STORE_BYTES = 200 << 20
+NO_TPU = {"TPU": 0}
+"""Ray asks the cloud's metadata server about each TPU that it finds (``accelerators/tpu.py``)."""
 
 
 class ClusterOptions:
@@ -49,6 +53,27 @@ def import_ray() -> Any:
         raise UsageError(f"--cluster needs Ray, which is not installed: {INSTALL}") from None
 
 
+@contextmanager
+def confined_to_this_machine(ray: Any) -> Generator[None]:
+    """Let a cluster that starts in the block contact no other machine. Ray has no option for that.
+
+    Its API server asks three clouds' metadata servers even with statistics and the dashboard off
+    (``UsageStatsHead.run``). A search does not need it, so it is not started. Without
+    ENABLE_RAY_CLUSTER a node takes the loopback address, and seeks no route to a public one
+    (``services.get_node_ip_address``).
+
+    **Errors** AttributeError for a release of Ray that lacks these parts; nothing starts then.
+    """
+    from unittest.mock import patch  # noqa: PLC0415  # slow to load
+
+    with (
+        patch.dict(os.environ, RAY_USAGE_STATS_ENABLED="0", RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER="0"),
+        patch.object(ray._private.ray_constants, "ENABLE_RAY_CLUSTER", False),
+        patch.object(ray._private.node.Node, "start_api_server", lambda *_, **__: None),
+    ):
+        yield
+
+
 def connect_to_ray(spread: ClusterOptions) -> Any:
     """Connect to the cluster, and return the Ray module. **Errors** UsageError."""
     ray = import_ray()
@@ -57,12 +82,14 @@ def connect_to_ray(spread: ClusterOptions) -> Any:
     quiet = {"include_dashboard": False, "log_to_driver": False, "logging_level": "error"}
     try:
         if spread.address == "local":
-            ray.init(
-                address="local",
-                num_cpus=spread.workers,
-                object_store_memory=STORE_BYTES,
-                **quiet,
-            )
+            with confined_to_this_machine(ray):
+                ray.init(
+                    address="local",
+                    num_cpus=spread.workers,
+                    object_store_memory=STORE_BYTES,
+                    resources=dict(NO_TPU),
+                    **quiet,
+                )
         else:
             ray.init(address=spread.address, log_to_driver=False, logging_level="error")
     except Exception as error:  # a slow node start raises Exception: ray/_private/node.py

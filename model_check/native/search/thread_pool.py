@@ -21,9 +21,9 @@ class ShardThreads:
         self.threads = threads
         self._pool = None
         if threads > 1:
-            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # brings logging
+            from ...support.thread_executor import ThreadExecutor  # noqa: PLC0415  # brings logging
 
-            self._pool = ThreadPoolExecutor(threads - 1)
+            self._pool = ThreadExecutor(threads - 1)
 
     def run_each(self, task: Callable[[T], R], items: Sequence[T]) -> list[R]:
         """Run the task for all items in parallel, and return the results in order.

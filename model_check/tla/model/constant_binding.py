@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Hashable, Iterator
+from contextlib import suppress
 from copy import copy
 from dataclasses import replace
 from difflib import get_close_matches
@@ -19,9 +20,10 @@ from ..evaluate.strict import set_of
 from ..evaluate.values import ModelValue, Value
 from ..semantics.built_in_imports import imported_modules
 from ..syntax.parse import parse_expression
-from ..syntax.spellings import OPERATORS
+from ..syntax.spellings import OPERATORS, RESERVED_WORDS
 from ..syntax.traversal import applications_in
 from .config import (
+    TOKEN,
     ConstantAssignment,
     escape_backslashes,
     has_parentheses,
@@ -57,6 +59,25 @@ def canonical_operator_name(text: str) -> str:
     except TlaError:
         return text
     return applied.name if isinstance(applied, s.Apply) else text
+
+
+def parse_configured_value(text: str, file: str = "<expression>") -> s.Expr:
+    """Parse a value. A .cfg has other keywords than TLA+, whose own may name model values there."""
+    suffix = "_" * (text.count("_") + 1)
+
+    def disguise(token: re.Match[str]) -> str:
+        return token[0] + suffix if token[0] in RESERVED_WORDS else token[0]
+
+    def restore(e: s.Expr) -> s.Expr:
+        if isinstance(e, s.SetLiteral):
+            return replace(e, items=tuple(map(restore, e.items)))
+        return replace(e, name=e.name.removesuffix(suffix)) if isinstance(e, s.Apply) else e
+
+    if (disguised := TOKEN.sub(disguise, text)) != text:
+        with suppress(TlaError):
+            if is_valid_cfg_value(e := parse_expression(disguised, file)):
+                return restore(e)
+    return parse_expression(text, file)
 
 
 class ConstantBinder:
@@ -178,7 +199,7 @@ class ConstantBinder:
 
     def parse_value(self, given: ConstantAssignment) -> s.Expr:
         try:
-            e = parse_expression(given.text, f"<{given.left_side}>")
+            e = parse_configured_value(given.text, f"<{given.left_side}>")
         except TlaError as error:
             raise TlaError(
                 f"`{given.text}` is no value for {given.name}",
@@ -328,7 +349,7 @@ class ConstantBinder:
         is_cfg_value = is_valid_cfg_value(e) and not has_parentheses(given.text)
         if given.at is not s.NOWHERE and is_cfg_value:
             self.reject_nat_like_model_value(given)
-            e = parse_expression(escape_backslashes(given.text))
+            e = parse_configured_value(escape_backslashes(given.text))
         elif is_literal(e) and (is_cfg_value or not self.names_constant(e)):
             self.literals.append((given, e))
         else:

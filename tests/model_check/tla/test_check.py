@@ -22,6 +22,7 @@ from ballotproof.model_check.discovery.tla_model import TlaModel
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.tla.errors import TlaError
 from ballotproof.spec.lang.errors import SpecError
+from benchmarks.java import JAVA
 
 from .checking import check_module, report_of, traces_of
 
@@ -86,7 +87,7 @@ def test_tlc_agrees(module: str, tmp_path: Path) -> None:
     assert spec.origin is not None
     jar = Path(spec.origin).parent / "tla2tools.jar"
     command = [
-        "java",
+        *JAVA,
         "-XX:TieredStopAtLevel=1",
         "-cp",
         str(jar),

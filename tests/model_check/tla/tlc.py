@@ -10,6 +10,8 @@ from importlib.util import find_spec
 from pathlib import Path
 from shutil import which
 
+from benchmarks.java import JAVA
+
 __all__ = ["Said", "found", "run"]
 
 QUICK = ["-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xverify:none", "-Xmn128m", "-Xmx512m"]
@@ -61,7 +63,7 @@ def run(
         option = "SharedArchiveFile" if classes.exists() else "ArchiveClassesAtExit"
         shared = ["-XX:+IgnoreUnrecognizedVMOptions", f"-XX:{option}={classes}"]
     command = [
-        "java",
+        *JAVA,
         "-XX:+UseSerialGC",
         "-Xmx3g",
         *QUICK * quick,

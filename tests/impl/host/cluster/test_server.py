@@ -7,7 +7,7 @@ import shutil
 import socket
 import ssl
 import threading
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from dataclasses import replace
 from functools import partial
 from random import Random
@@ -478,3 +478,35 @@ def test_real_servers_under_faults(disasters):
         assert faults.main(10, disasters=disasters) == 0
     except Impossible as error:
         pytest.skip(str(error))
+
+
+@pytest.mark.parametrize("ending", ["FIN", "close_notify"])
+def test_a_client_that_has_finished_sending_gets_every_answer(cluster, ending):
+    body = b'{"key": "-_8", "value": "YQ"}'
+    put = b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: %d\r\n\r\n%b" % (len(body), body)
+    for count in (1, 2, 3) * 3:
+        with closing(cluster.client(0).connect()) as connection:
+            tls, context = connection.sock, connection._context
+            address, name = tls.getpeername(), tls.server_hostname
+        incoming, outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
+        session = context.wrap_bio(incoming, outgoing, server_hostname=name)
+        with socket.create_connection(address[:2], 60) as plain:
+            while True:
+                with suppress(ssl.SSLWantReadError):
+                    session.do_handshake()
+                    break
+                plain.sendall(outgoing.read())
+                incoming.write(plain.recv(1 << 16))
+            session.write(put * count)
+            if ending == "close_notify":
+                with suppress(ssl.SSLWantReadError):
+                    session.unwrap()
+            plain.sendall(outgoing.read())
+            plain.shutdown(socket.SHUT_WR)
+            while data := plain.recv(1 << 16):
+                incoming.write(data)
+        answers = b""
+        with suppress(ssl.SSLZeroReturnError):
+            while data := session.read():
+                answers += data
+        assert answers.count(b"200 OK") == count

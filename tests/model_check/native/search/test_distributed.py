@@ -34,6 +34,7 @@ from ballotproof.model_check.explore.search import (
 )
 from ballotproof.model_check.native.search import distributed, ray_worker
 from ballotproof.model_check.native.search.distributed import ClusterOptions, DistributedSearch
+from ballotproof.model_check.native.search.ray_connection import NO_TPU, confined_to_this_machine
 from ballotproof.spec.lang.errors import UsageError
 from ballotproof.spec.lang.model import Model
 
@@ -264,9 +265,15 @@ def test_a_cluster_that_does_not_start(address: str, said: str) -> None:
     """Ray says so with no class of its own."""
 
     def init(**_: Any) -> None:
+        is_confined = not parts.ray_constants.ENABLE_RAY_CLUSTER and not node.start_api_server()
+        assert is_confined == (address == "local")
         raise Exception("The current node timed out")
 
-    ray = SimpleNamespace(is_initialized=lambda: False, init=init)
+    node = SimpleNamespace(start_api_server=lambda: "started")
+    parts = SimpleNamespace(
+        node=SimpleNamespace(Node=node), ray_constants=SimpleNamespace(ENABLE_RAY_CLUSTER=True)
+    )
+    ray = SimpleNamespace(is_initialized=lambda: False, init=init, _private=parts)
     with pytest.MonkeyPatch.context() as patch:
         patch.setitem(sys.modules, "ray", ray)
         with pytest.raises(UsageError, match=f"{said}The current node timed out"):
@@ -279,16 +286,17 @@ def nodes() -> Iterator[None]:
     """A cluster of three nodes on this machine."""
     ray = importlib.import_module("ray")
     cluster_utils = importlib.import_module("ray.cluster_utils")
-    small = {"num_cpus": 2, "object_store_memory": 100 << 20}
-    cluster = cluster_utils.Cluster(
-        initialize_head=True, head_node_args={**small, "include_dashboard": False}
-    )
-    for _ in range(2):
-        cluster.add_node(**small)
-    ray.init(address=cluster.address, log_to_driver=False, logging_level="error")
-    yield
-    ray.shutdown()
-    cluster.shutdown()
+    small = {"num_cpus": 2, "object_store_memory": 100 << 20, "resources": dict(NO_TPU)}
+    with confined_to_this_machine(ray):
+        cluster = cluster_utils.Cluster(
+            initialize_head=True, head_node_args={**small, "include_dashboard": False}
+        )
+        for _ in range(2):
+            cluster.add_node(**small)
+        ray.init(address=cluster.address, log_to_driver=False, logging_level="error")
+        yield
+        ray.shutdown()
+        cluster.shutdown()
 
 
 @NEEDS_RAY
