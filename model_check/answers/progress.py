@@ -13,10 +13,13 @@ from threading import Event, Thread
 from typing import TextIO
 
 from ..explore.search import SearchProgress
+from ..support.supervision import is_supervised, tell_supervisor
 
 __all__ = ["Progress", "estimate_remaining_states", "format_duration"]
 
 EVERY_S = 0.5
+TELL_S = 0.05
+"""How often the supervisor of the limits learns the progress."""
 EVERY_IN_CI_S = 30.0
 STILL_GROWING = 1.1
 NO_END_IN_SIGHT = 0.95
@@ -43,8 +46,8 @@ class Progress:
         self._quiet = quiet
         self._clock = clock
         self._every_s = EVERY_S if self._terminal else EVERY_IN_CI_S
-        self._last_s = 0.0
-        self._phase = ""
+        self._last_s = self._told_s = 0.0
+        self._phase = self._waiting = ""
         self._shown = False
         self._warned: tuple[str, ...] = ()  # the last warning of unbounded growth
         self._has_notified = False
@@ -52,12 +55,15 @@ class Progress:
     def start_phase(self, name: str) -> None:
         """Start a new phase, which a terminal shows at once."""
         self._phase, self._has_notified = name, False
+        tell_supervisor(subject=name, progress="")
         self._last_s = self._clock()
         if self._terminal and not self._quiet:
             self._write_status_line(name, "reading the specification")
 
     def report(self, so_far: SearchProgress) -> None:
         """Write the progress if it is due. Call this often."""
+        if so_far.waiting != self._waiting:  # the next change may not come within the limits
+            self._waiting, self._told_s = so_far.waiting, 0.0
         if so_far.growing and not self._quiet and so_far.growing != self._warned:
             self._warned = so_far.growing
             self.clear()
@@ -73,6 +79,9 @@ class Progress:
     def report_lazy_text_if_due(self, figures: Callable[[], str]) -> None:
         """Like :meth:`report`, with a text that ``figures`` computes only when it is due."""
         now = self._clock()
+        if now - self._told_s > TELL_S and is_supervised():
+            self._told_s = now
+            tell_supervisor(progress=figures())
         if self._quiet or now - self._last_s < self._every_s:
             return
         self._last_s = now

@@ -175,6 +175,7 @@ def check_bounded(
             if describe_address_space_limit():  # the evidence names that limit
                 need = "needs more; raise the limits or lower --depth"
             by = f"the formula of {pluralise(made[0].steps + 1, 'step')} {need}"
+            by += "; `ballotproof check` may need far less"
             return Exploration(
                 stopped=StopReason.MEMORY, stopped_by=by, seconds=time.monotonic() - start_s
             )

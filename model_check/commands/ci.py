@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import click
 import msgspec
@@ -48,13 +49,14 @@ from ..runs.options import Options
 from ..runs.project import apply_project_settings
 from ..support.memory_share import sharing_memory
 from ..support.resources import count_processors
+from ..support.supervision import keep_result, tell_supervisor
 from ..support.text_files import write_text
 from ..support.time_limit import Deadline
 from .common import echo_json, echo_utf8
 from .envelope import INVOCATION, status_of
 from .repository_paths import find_repository_root, make_entry_paths_relative
 
-__all__ = ["run_ci"]
+__all__ = ["report_stopped_run", "run_ci"]
 
 FINAL = {0, 1, 10, 11, 12, 13, 15}
 """The exit codes of reproducible results, which are cached. Others are limits or internal
@@ -98,8 +100,14 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
         if not options.json and (entry.code or entry.warnings or not options.quiet):
             click.echo(format_entry_status_line(entry, details=options.details))
 
+    def keep(entry: ReportEntry) -> None:
+        keep_result(entry.code, "results", lambda: entry, entry.text if entry.code else "")
+
+    for entry in (*entries, *known):
+        keep(entry)
     for entry in entries:
         print_status(entry)
+    tell_supervisor(unfinished=[*map(build_interrupted_entry, new)])
     is_interrupted, waiting = False, list(new)
     try:
         for question, entry in run_jobs(new, options, deadline) if new else ():
@@ -114,6 +122,8 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
                 kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
             entries.append(entry)
             waiting.remove(question)
+            keep(entry)
+            tell_supervisor(unfinished=[*map(build_interrupted_entry, waiting)])
     except KeyboardInterrupt:
         is_interrupted = True
         entries += map(build_interrupted_entry, waiting)
@@ -139,6 +149,20 @@ def build_interrupted_entry(job: CheckOrProofJob) -> ReportEntry:
     name = str(job.found) if isinstance(job.found, Path) else job.found.identity
     said = "not checked: the run was interrupted"
     return ReportEntry(name=name, code=ExitCode.INTERRUPTED, headline=said, text=said, at=job.at)
+
+
+def report_stopped_run(
+    finished: object, unfinished: object, lines: Sequence[str], given: Mapping[str, Any]
+) -> list[dict[str, object]]:
+    """Write the reports of a run that was killed at a limit, and return its JSON entries."""
+    stop: dict[str, Any] = {"code": ExitCode.LIMIT, "headline": lines[0], "text": "\n".join(lines)}
+    stopped = [changed(x, **stop) for x in msgspec.convert(unfinished, list[ReportEntry])]
+    at = SourceLocation(next(iter(given["targets"]), "pyproject.toml"))
+    entries = msgspec.convert(finished, list[ReportEntry])
+    entries += stopped or [ReportEntry(name="ci", at=at, **stop)]
+    entries = list(make_entry_names_unique(entries))
+    write_reports(entries, {form: given[form] for form in FORMATS}, json=given["json"])
+    return [*map(entry_to_json, entries)]
 
 
 def print_failures_and_summary(entries: Sequence[ReportEntry], *, details: bool) -> None:

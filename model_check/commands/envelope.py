@@ -25,6 +25,8 @@ class Invocation:
 
     def begin(self) -> None:
         self.command, self.wants_json, self.has_printed = "", False, False
+        self.is_program = False
+        """Whether the command has the process to itself."""
         self.errors: list[BaseException | str] = []
         """Of an error from a worker process or a cache, only the text is left."""
 

@@ -13,11 +13,12 @@ import click
 
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
+from ..support.supervision import take_interrupted_call, tell_supervisor
 from .envelope import INVOCATION
 
 __all__ = ["EXIT_CODES", "FULL_HELP", "SECTIONS", "CommandGroup", "main"]
 
-USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 64, 70, 130, 141
+INCONCLUSIVE, LIMIT, USAGE, INTERNAL, INTERRUPTED, BROKEN_PIPE = 14, 20, 64, 70, 130, 141
 STDOUT = 1
 
 YOUNG = 500_000
@@ -96,7 +97,25 @@ def _show_full_help(ctx: click.Context, _: click.Parameter, is_given: bool) -> N
 
 
 class SectionedCommand(click.Command):
-    """A command whose help lists the common options first, if it has many."""
+    """A command whose help lists the common options first, if it has many, and whose limits
+    of time and memory are enforced."""
+
+    def invoke(self, ctx: click.Context) -> Any:
+        name, given = self.name or "", ctx.params
+        time_s, memory_bytes = given.get("time_s", given.get("time")), given.get("memory_bytes")
+        # `resume` finds its limits in the checkpoint, and that of `lsp` is for each check.
+        is_limited = name == "resume" or (name != "lsp" and (time_s or memory_bytes))
+        can_fork = hasattr(os, "fork") and sys.platform != "emscripten"
+        if not (is_limited and INVOCATION.is_program and can_fork):
+            return super().invoke(ctx)
+        from .limits.supervisor import Facts, fork_and_supervise  # noqa: PLC0415  # only with a limit
+
+        facts = Facts(time_s, memory_bytes, counts_workers=not given.get("cluster"))
+        if (overrun := fork_and_supervise(facts)) is None:
+            return super().invoke(ctx)
+        from .limits.report import report_overrun  # noqa: PLC0415  # only at the limit
+
+        return report_overrun(name, given, facts, overrun)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         flags = [p for p in self.get_params(ctx) if isinstance(p, click.Option)]
@@ -123,12 +142,13 @@ class CommandGroup(click.Group):
     def main(self, *args: Any, **settings: Any) -> Any:
         self.debug = False
         INVOCATION.begin()
+        take_interrupted_call()
         settings["standalone_mode"] = False
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
                 stream.reconfigure(errors="replace")  # do not fail on an unencodable character
         thresholds = gc.get_threshold()
-        is_program = not args and settings.get("args") is None
+        is_program = INVOCATION.is_program = not args and settings.get("args") is None
         if is_program:
             sys.unraisablehook = _handle_unraisable
         gc.set_threshold(YOUNG)
@@ -160,6 +180,9 @@ class CommandGroup(click.Group):
             from .common import echo_json  # noqa: PLC0415  # only after an error
 
             echo_json({"exit_code": code})
+        if code in (INCONCLUSIVE, LIMIT) and (call := take_interrupted_call()):
+            click.echo(f"{call} at the time limit", err=True)
+        tell_supervisor(exit_code=code)
         if is_program and "ballotproof.model_check.support.background" in sys.modules:
             from ..support.background import exit_if_a_call_is_running  # noqa: PLC0415  # only after native code
 
@@ -249,6 +272,10 @@ class CommandGroup(click.Group):
             return INTERRUPTED
         if isinstance(error, BallotproofError):
             return print_error(error)
+        if isinstance(error, MemoryError):
+            traceback.clear_frames(error.__traceback__)
+            click.echo("unknown: the system grants no more memory; try a smaller input", err=True)
+            return LIMIT
         INVOCATION.errors.append(error)
         with tempfile.NamedTemporaryFile(
             "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"

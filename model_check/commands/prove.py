@@ -32,6 +32,7 @@ from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
+from ..support.supervision import keep_result
 from .common import (
     default_to_project,
     echo_json,
@@ -115,6 +116,10 @@ def run_prove(options: Options) -> int:
         found, prove_and_print, lambda made: made.code, progress, keep_errors=options.json
     ):
         attempts.append(ProofAttempt(a.found, a.made.result if a.made else None, a.code, a.error))
+        if a.error is not None:
+            keep_result(a.code, "errors", partial(proof_error_to_json, a.found, a.error, a.code))
+        else:
+            keep_result(a.code, "proofs", lambda: answers[-1] if answers else None)
         if a.code is ExitCode.INTERRUPTED:
             break
     code = worst_exit_code(a.code for a in attempts)

@@ -12,6 +12,7 @@ from ..induction.bounded.bounded_json import (
 )
 from ..runs.options import Options
 from ..runs.proving.bounded_proofs import BoundedProofRun
+from ..support.supervision import keep_result, tell_supervisor
 from .common import (
     default_to_project,
     echo_json,
@@ -34,7 +35,9 @@ def run_bounded_induction_check(options: Options, shown_ctis: int | None = None)
             print_error(error)
     shown: dict[str, str] = {}
     for one in run.check_instances():
+        keep_result(one.code, "proofs", lambda: None)
         if options.json:
+            tell_supervisor(document=run.to_json())
             continue
         if isinstance(one.answer, ProofErrorJson):
             click.echo(one.report, err=True)

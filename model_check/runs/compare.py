@@ -51,7 +51,7 @@ __all__ = ["ComparisonRun", "Failure"]
 SEARCH_S = 20.0
 """The time limit of each search, if the run has none."""
 
-GRACE_S = 5.0
+GRACE_S = 1.0
 """Searches stop by themselves at the deadline. Work that goes on for this much longer is killed."""
 
 FEW_STATES = 5_000

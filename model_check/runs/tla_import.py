@@ -49,6 +49,7 @@ from ..convert.from_tla.cross_check import (
 from ..discovery.discover import FoundModel, FoundProof, find_models
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel
 from ..support.shell import join_words
+from ..support.supervision import tell_supervisor
 from ..tla.errors import TlaError
 from ..tla.evaluate.community.io_modules import FILES_READ
 from ..tla.evaluate.work_budget import DeadlineReached, check_deadline, limit_total_time
@@ -295,6 +296,7 @@ def _translate_to_python(
 def _load_translated_models(text: str, source: tla.Model) -> list[Model]:
     """Load the models of a translation. Its file stays, since the front end reads it again."""
     folder = Path(tempfile.mkdtemp(prefix="imported_")).resolve()
+    tell_supervisor(folders=[str(folder)])
     atexit.register(shutil.rmtree, folder, ignore_errors=True)
     file = folder / f"{folder.name}.py"
     file.write_text(text, encoding="utf-8")

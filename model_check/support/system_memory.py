@@ -12,7 +12,12 @@ from contextlib import suppress
 from importlib import import_module
 from typing import Any
 
-__all__ = ["map_sparse_file", "read_resident_bytes", "read_windows_physical_bytes"]
+__all__ = [
+    "map_sparse_file",
+    "read_macos_resident_bytes",
+    "read_resident_bytes",
+    "read_windows_physical_bytes",
+]
 
 FSCTL_SET_SPARSE = 0x900C4
 PROC_PIDTASKINFO = 4
@@ -29,16 +34,24 @@ def read_windows_physical_bytes() -> int | None:
     return int(status[1]) if kernel and kernel.GlobalMemoryStatusEx(status) else None
 
 
+def read_macos_resident_bytes(process: int) -> int | None:
+    """Return the resident memory of a process, or None on another system."""
+    words = (ctypes.c_uint64 * 12)()  # proc_taskinfo: virtual size, resident size, ...
+    with suppress(AttributeError, OSError):
+        describe, size = ctypes.CDLL(None).proc_pidinfo, ctypes.sizeof(words)
+        if describe(process, PROC_PIDTASKINFO, ctypes.c_uint64(0), words, size) == size:
+            return int(words[1])
+    return None
+
+
 def read_resident_bytes() -> int | None:
     """Return the resident memory of this process, or else its peak, without using ``/proc``."""
     words = (ctypes.c_uint64 * 12)()
     if kernel := _find_kernel32():  # PROCESS_MEMORY_COUNTERS: its size, the peak, WorkingSetSize
         is_known = kernel.K32GetProcessMemoryInfo(ctypes.c_void_p(-1), words, 72)
         return int(words[2]) if is_known else None
-    with suppress(AttributeError, OSError):  # macOS's proc_taskinfo: virtual size, resident size
-        describe, size = ctypes.CDLL(None).proc_pidinfo, ctypes.sizeof(words)
-        if describe(os.getpid(), PROC_PIDTASKINFO, ctypes.c_uint64(0), words, size) == size:
-            return int(words[1])
+    if (resident := read_macos_resident_bytes(os.getpid())) is not None:
+        return resident
     with suppress(ImportError):
         resource = import_module("resource")
         peak = int(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss)

@@ -16,6 +16,8 @@ from pathlib import Path
 from types import FrameType
 from typing import TypeVar
 
+from .supervision import note_interrupted_call
+
 __all__ = [
     "GRACE_S",
     "Deadline",
@@ -122,6 +124,7 @@ def interrupt_after(seconds: float) -> Generator[None]:
 
     def interrupt(signal_number: int, frame: FrameType | None) -> None:
         interrupts.append(signal_number)
+        note_interrupted_call(frame)
         raise KeyboardInterrupt
 
     start_s = time.monotonic()
@@ -187,6 +190,8 @@ class _Watchdog(threading.Thread):
             wait_s = RETRY_S
             with self._firing:
                 if not (self._cancelled.is_set() or self._count_imports() > self._outer_imports):
+                    if not self.has_fired:
+                        note_interrupted_call(sys._current_frames()[self._watched])
                     self.has_fired = True
                     thread, error = ctypes.c_ulong(self._watched), ctypes.py_object(_Overrun)
                     ctypes.pythonapi.PyThreadState_SetAsyncExc(thread, error)
@@ -221,6 +226,7 @@ def stop_long_evaluation(seconds: float | None, error: Callable[[], Exception]) 
         frames = set() if frame is None else {x for x, _ in traceback.walk_stack(frame)} - outside
         evaluating = set(filter(_is_evaluation, frames))
         if evaluating & seen:
+            note_interrupted_call(frame)
             raise _Overrun
         seen.clear()
         seen.update(evaluating)

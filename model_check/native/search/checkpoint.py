@@ -25,6 +25,7 @@ from typing import Any, BinaryIO, Literal
 import msgspec
 
 from ....spec.lang.errors import CheckpointError, UsageError
+from ...support.supervision import tell_supervisor
 from ..machine.runtime import Code
 from .store import Shard
 
@@ -173,6 +174,10 @@ class CheckpointFiles:
         self.pieces: list[list[StateChunk]] = []
         self.files: list[tuple[BinaryIO, BinaryIO]] = []
         self.segments: list[ValueTableChunk] = []
+        if passing:
+            tell_supervisor(folders=[str(folder)])
+        else:
+            tell_supervisor(has_checkpoint=True)
 
     # ---------------------------------------------------------------------------- writing
     def create_new_file_generation(self, shards: int) -> None:

@@ -1,0 +1,1 @@
+"""Enforce ``--time`` and ``--memory`` from outside the process that does the work."""

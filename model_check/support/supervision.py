@@ -1,0 +1,67 @@
+"""What a command tells the process that enforces its limits (``commands/limits``).
+
+The command may be killed at any moment, so it sends each fact for the report when it has it.
+Without a supervisor, and in a worker, nothing is sent.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from contextlib import suppress
+from types import FrameType
+
+from .user_code import Call, find_users_call
+
+__all__ = [
+    "connect_to_supervisor",
+    "is_supervised",
+    "keep_result",
+    "note_interrupted_call",
+    "take_interrupted_call",
+    "tell_supervisor",
+]
+
+_pipes: dict[int, int] = {}
+"""The pipe to the supervisor, by the one process that may write to it."""
+_interrupted: list[str] = []
+
+
+def connect_to_supervisor(pipe: int) -> None:
+    _pipes[os.getpid()] = pipe
+
+
+def is_supervised() -> bool:
+    return os.getpid() in _pipes
+
+
+def tell_supervisor(**facts: object) -> None:
+    """Set these fields of the supervisor's ``Facts``; ``results`` and ``folders`` are extended."""
+    if is_supervised():
+        from msgspec import json  # noqa: PLC0415  # slow to load
+
+        data = b"\0" + json.encode(facts) + b"\0"  # the first ends what an interrupt has cut off
+        with suppress(BrokenPipeError):
+            while data:
+                data = data[os.write(_pipes[os.getpid()], data) :]
+
+
+def keep_result(code: int, field: str, make_entry: Callable[[], object], text: str = "") -> None:
+    """Send a result: its exit code, its entry in a field of the JSON document, and any text that
+    has not been printed."""
+    if is_supervised():
+        tell_supervisor(results=[(code, field, make_entry(), text)], progress="")
+
+
+def note_interrupted_call(frame: FrameType | None) -> None:
+    """Remember the user's line, if any, at which the command has stopped itself at a deadline."""
+    stack = []
+    while frame is not None:
+        stack.append(Call(frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name))
+        frame = frame.f_back
+    call = find_users_call(stack)
+    _interrupted[:] = [] if call is None else [call.describe()]
+
+
+def take_interrupted_call() -> str | None:
+    return _interrupted.pop() if _interrupted else None
