@@ -18,6 +18,7 @@ from ballotproof.spec.lang import Set
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.linearization import follows_linearization_points
 from ballotproof.spec.nodes.abd import AbdCluster, Read, Register, Value, Write
+from benchmarks.checking.call_orders import draw_state
 
 from ...agree.two_engines import compare, loaded
 from ...docs.command import run_here
@@ -189,3 +190,21 @@ def test_abd_keeps_its_value_when_all_nodes_are_killed(tmp_path):
     assert (code, "4 operations" in said) == (0, True), said
     code, said = run_here(["conform", *map(str, cluster.traces), "--invariants"], tmp_path)
     assert code == 0, said
+
+
+def test_the_search_for_an_order_agrees_with_trying_every_order():
+    verdicts = []
+    for seed in range(300):
+        state = draw_state(random.Random(seed), 5, errors=0.3, losses=seed % 3 / 6)
+        verdicts.append(any(map(state._is_linearization, permutations(range(5)))))
+        assert state.linearizable() == verdicts[-1], seed
+    assert min(verdicts.count(True), verdicts.count(False)) > 80
+
+
+def test_a_long_history_is_decided():
+    for seed in range(10):
+        state = draw_state(random.Random(seed), 40, errors=0, losses=0.1)
+        assert state.linearizable(), seed
+        state.calls.add((40, Read()))
+        state.returns.add((40, 41, Value.element(3)))
+        assert not state.linearizable(), seed

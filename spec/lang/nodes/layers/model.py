@@ -20,6 +20,7 @@ from ...node import recovered
 from ...property import invariant
 from ...protocol import Protocol, action, require
 from ...values import Const, Map, Set, Sort, fill
+from ..call_orders import has_linearization
 
 # The parameters of the module.
 Id: TypeAlias = Sort
@@ -261,8 +262,14 @@ class Operations(Requests):
     def linearizable(self) -> bool:
         """Some order of the calls respects real time, and gives the results that were returned."""
         count = self.call_count
-        return self._is_linearization(tuple(range(count))) or any(  # the likeliest comes first
-            self._is_linearization(order) for order in sequences(range(count), count)
+        return has_linearization(
+            self.calls,
+            self.returns,
+            self._new_object(),
+            lambda: (
+                self._is_linearization(tuple(range(count)))  # the likeliest comes first
+                or any(self._is_linearization(order) for order in sequences(range(count), count))
+            ),
         )
 
     def _is_linearization(self, order: tuple[int, ...]) -> bool:
