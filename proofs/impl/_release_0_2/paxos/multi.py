@@ -731,6 +731,9 @@ PROOFS = [
                     ("overtaking_noticed", ("proposals_remembered",)),
                 )
             },
+            "on_chosen/overtaking_noticed": (
+                *("proposals_remembered", "entries_sent", "configured", "own_ballots"),
+            ),
             "any state/groups_known": (
                 "logs_agree",
                 "next_group_kept",

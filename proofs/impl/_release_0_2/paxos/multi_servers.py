@@ -313,7 +313,12 @@ class MultiPaxosCore(Protocol):
         return self.is_stored
 
 
-restrict(MultiPaxosCore, conditions=["the model of 0.2.0 applies (`step` trusted, no sessions)"])
+restrict(
+    MultiPaxosCore,
+    conditions=[
+        "the model of 0.2.0 applies (pre_vote and check_quorum on, `step` trusted, no sessions)"
+    ],
+)
 trust(
     MultiPaxosCore,
     **contracts_of(Cluster),

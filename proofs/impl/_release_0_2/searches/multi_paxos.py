@@ -85,7 +85,9 @@ class MultiPaxosCluster(Protocol):
     def init(self, founders: Group) -> None:
         require(all(len(founders) >= len(group) for group in Group))
         disk = core.initial_durable_state(founders)
-        options = core.Options(window=self.window, most_entries=1)
+        options = core.Options(
+            window=self.window, most_entries=1, pre_vote=False, check_quorum=False
+        )
         self.servers = Map({n: core.recover(n, disk, options)[0] for n in Id})
         self.sent = Map({(a, b): frozenset() for a in Id for b in Id})
         self.ballots = self.restarts = self.requests = 0
