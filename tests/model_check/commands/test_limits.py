@@ -1,0 +1,85 @@
+"""A command ends at its limits whatever it is doing, says where, and keeps its results."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import jsonschema
+import pytest
+
+from ballotproof.model_check.commands.limits.processes import list_family
+from benchmarks.checking.limits import FILES, NODE, SPECIFICATION
+
+pytestmark = [pytest.mark.costly, pytest.mark.skipif(sys.platform != "linux", reason="/proc")]
+
+SCHEMA = json.loads((Path(__file__).parents[3] / "docs/reference/verdict.schema.json").read_bytes())
+OWN = {
+    "false.py": SPECIFICATION.replace("<= len", "< len"),
+    "large.py": NODE.replace("BODY", "name += str(len(name * 10**8))"),
+    "ready.py": "import time\nprint('ready', flush=True)\nwhile True: time.sleep(0.1)",
+}
+
+
+@pytest.fixture(autouse=True)
+def _among_the_files(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for name, text in (FILES | OWN).items():
+        Path(name).write_text(text, encoding="utf-8")
+
+
+def start(line):
+    return subprocess.Popen(
+        [sys.executable, "-m", "ballotproof", *line.split()],
+        stdout=subprocess.PIPE,
+        text=True,
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),  # noqa: PLW1509  # a background job ignores it
+    )
+
+
+def answer(line):
+    with start(f"{line} --json") as process:
+        document = json.loads(process.stdout.read())
+    jsonschema.validate(document, SCHEMA)
+    assert document["exit_code"] == process.returncode
+    return document
+
+
+@pytest.mark.parametrize(("command", "code"), [("prove", 14), ("sweep", 20)])
+def test_code_that_catches_every_interrupt_is_stopped(command, code):
+    document = answer(f"{command} retries.py --time 0.5")
+    assert (document["exit_code"], document["why"]) == (code, "time limit")
+
+
+def test_an_allocation_is_stopped_and_an_earlier_violation_is_kept():
+    document = answer("check false.py large.py flags.py --memory 300MiB")
+    assert document["exit_code"] == 12
+    assert [x["verdict"] for x in document["models"]] == ["violated", "unknown", "unknown"]
+    assert "large.py:8: on_request() had not returned" in document["stopped_by"]
+
+
+def test_ci_writes_its_reports():
+    document = answer("ci flags.py large.py --memory 300MiB --no-cache --junit report.xml")
+    assert [x["exit_code"] for x in document["results"]] == [0, 20]
+    assert "memory limit of 300 MiB" in Path("report.xml").read_text(encoding="utf-8")
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_an_endless_handler_is_named():
+    with start("check loops.py --time 5") as process:
+        said = process.stdout.read()
+    assert "loops.py:8: on_request() had not returned" in said
+    assert "never enabled" not in said
+
+
+@pytest.mark.parametrize(("name", "code"), [("SIGINT", 130), ("SIGTERM", -15), ("SIGKILL", -9)])
+def test_a_signal_ends_the_work_too(name, code):
+    with start("check ready.py --time 1h") as process:
+        assert process.stdout.readline() == "ready\n"
+        assert len(list_family(process.pid)) == 2
+        os.kill(process.pid, getattr(signal, name))
+        process.communicate(timeout=60)  # until no process has the pipe open
+    assert process.returncode == code
