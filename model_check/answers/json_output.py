@@ -46,6 +46,7 @@ __all__ = [
     "RunResultJson",
     "bounds_to_json",
     "encode_model_list",
+    "encode_model_result",
     "encode_run_result",
     "error_to_json",
     "first_counterexample_as_itf",
@@ -419,6 +420,11 @@ def _violation_to_itf(
         "seed": seen.seed,
     }
     return behaviour_to_document(found.model, broken.behaviour, found.source, broken.claim, **said)
+
+
+def encode_model_result(model: ModelResultJson) -> msgspec.Raw:
+    """Encode one entry of ``models``."""
+    return msgspec.Raw(msgspec.json.encode(_merge_evidence_into_model_json(model)))
 
 
 def encode_run_result(

@@ -13,7 +13,6 @@ import click
 
 from ... import __version__
 from ...spec.lang.stack import with_deep_stack
-from ..support.supervision import take_interrupted_call, tell_supervisor
 from .envelope import INVOCATION
 
 __all__ = ["EXIT_CODES", "FULL_HELP", "SECTIONS", "CommandGroup", "main"]
@@ -142,7 +141,6 @@ class CommandGroup(click.Group):
     def main(self, *args: Any, **settings: Any) -> Any:
         self.debug = False
         INVOCATION.begin()
-        take_interrupted_call()
         settings["standalone_mode"] = False
         for stream in (sys.stdout, sys.stderr):
             if isinstance(stream, io.TextIOWrapper):
@@ -180,9 +178,12 @@ class CommandGroup(click.Group):
             from .common import echo_json  # noqa: PLC0415  # only after an error
 
             echo_json({"exit_code": code})
-        if code in (INCONCLUSIVE, LIMIT) and (call := take_interrupted_call()):
-            click.echo(f"{call} at the time limit", err=True)
-        tell_supervisor(exit_code=code)
+        if "ballotproof.model_check.support.supervision" in sys.modules:
+            from ..support import supervision  # noqa: PLC0415  # not for --help
+
+            if (call := supervision.take_interrupted_call()) and code in (INCONCLUSIVE, LIMIT):
+                click.echo(f"{call} at the time limit", err=True)
+            supervision.tell_supervisor(exit_code=code)
         if is_program and "ballotproof.model_check.support.background" in sys.modules:
             from ..support.background import exit_if_a_call_is_running  # noqa: PLC0415  # only after native code
 

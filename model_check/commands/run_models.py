@@ -8,6 +8,7 @@ import time
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -57,6 +58,7 @@ from ..runs.settings import (
     search_limits_from_options,
     simulation_settings_from_options,
 )
+from ..support.supervision import is_supervised, keep_result, tell_supervisor
 from ..support.time_limit import GRACE_S
 from .common import (
     default_to_project,
@@ -76,6 +78,7 @@ from .tla import (
 )
 
 if TYPE_CHECKING:
+    from ..answers.json_output import ModelResultJson
     from ..answers.space_time import Marks
     from ..discovery.discover import FoundModel
 
@@ -232,6 +235,7 @@ def run_resume(folder: str, given: Options) -> int:
         details=given.details,
         diagram=given.diagram,
     )
+    tell_supervisor(time_s=options.time_s, memory_bytes=options.memory_bytes)
     return run_check(options)
 
 
@@ -327,10 +331,17 @@ class ModelCommandRunner:
         self, found: Sequence[FoundModel | DiscoveredTlaModel], left_out: int
     ) -> int:
         self.models.count, alone = len(found), len(found) == 1
+        if self.options.json and is_supervised():
+            unchecked = (ModelResult(x, None, UsageError("unchecked")) for x in found)
+            tell_supervisor(unfinished=[*map(_to_json_entry, unchecked)])
         for number, one in enumerate(found, start=1):
             self.progress.start_phase(f"{number}/{len(found)} " * (not alone) + one.identity)
             result = self.models.check_model(one, self.progress.report)
             self.progress.clear()
+            if is_supervised():
+                entry = partial(_to_json_entry, result) if self.options.json else lambda: None
+                line = format_result_line(result, self.paint) if alone or self.options.quiet else ""
+                keep_result(result.code, "models", entry, line)
             self.write_counterexample_outputs(result)
             if not (self.options.json or alone):
                 self.print_result(result, alone=False)
@@ -440,13 +451,7 @@ class ModelCommandRunner:
         seconds = time.monotonic() - self.start_s
         from ..answers import json_output  # noqa: PLC0415  # slow to load
 
-        answers = []
-        for r in self.models.results:
-            if r.outcome is not None:
-                answers.append(json_output.model_result_to_json(r.found, r.outcome))
-            elif r.error is not None:
-                _, own = error_message_and_exit_code(r.error)
-                answers.append(json_output.unchecked_model_error_to_json(r.found, r.error, own))
+        answers = [*map(_to_json, self.models.results)]
         versions = software_versions()
         errors = (error, *(r.error for r in self.models.results))
         INVOCATION.errors += [x for x in errors if x is not None]
@@ -471,6 +476,22 @@ class ModelCommandRunner:
             from ..answers.result import Result  # noqa: PLC0415  # loads the player
 
             Result(found.model, verdict).write_page(Path(self.options.html))
+
+
+def _to_json(result: ModelResult) -> ModelResultJson:
+    from ..answers import json_output  # noqa: PLC0415  # slow to load
+
+    if result.outcome is not None:
+        return json_output.model_result_to_json(result.found, result.outcome)
+    assert result.error is not None
+    _, code = error_message_and_exit_code(result.error)
+    return json_output.unchecked_model_error_to_json(result.found, result.error, code)
+
+
+def _to_json_entry(result: ModelResult) -> object:
+    from ..answers.json_output import encode_model_result  # noqa: PLC0415  # slow to load
+
+    return encode_model_result(_to_json(result))
 
 
 def suggest_next_command(command: Method, verdict: Verdict, options: Options) -> str:

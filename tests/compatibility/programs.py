@@ -25,6 +25,8 @@ def result_of(command, version, folder, environment=None):
     """Run a command in a copy of the version's programs, and return what must stay the same."""
     shutil.copytree(DATA / version / "programs", folder, dirs_exist_ok=True)
     first, *rest = command.split()
+    if first == "prove":  # a cached obligation has another status
+        rest.append("--no-cache")
     words = rest if first == "python" else ["-m", "ballotproof", first, *rest, "--json"]
     done = subprocess.run(
         [sys.executable, *words],

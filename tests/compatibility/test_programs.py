@@ -9,7 +9,7 @@ def cases():
     for version in ("version_4", "version_5"):
         for command in recorded(version):
             marks = [] if command == "python hosts.py" else [pytest.mark.costly]
-            if command.startswith("prove raft"):
+            if command.startswith(("prove raft", "prove decree")):
                 marks = [pytest.mark.slow, pytest.mark.nightly]
             yield pytest.param(version, command, marks=marks, id=f"{version} {command}")
 

@@ -77,7 +77,8 @@ def test_one_command_checks_both_releases_and_names_the_weaker_model(monkeypatch
     assert '"verdict": "unknown"' in new
 
 
-@pytest.mark.costly
+@pytest.mark.slow
+@pytest.mark.nightly
 def test_our_own_code_uses_only_the_current_models():
     assert not [x for x in shipped_modules("ballotproof.proofs") if "_release_" in x]
     for room in ("benchmarks", "docs", "impl", "model_check", "proofs", "spec", "tests"):

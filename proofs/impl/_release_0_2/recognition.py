@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from pathlib import Path
 
+IMPORTS = ast.Import, ast.ImportFrom
 RAFT_MODELS = {
     "RaftCore", "RaftCoreWithHistory", "HistoryLemmas", "ServerLemmas", "SnapshotLemmas",
     "ReadLemmas", "LeaseLemmas", "RaftCoreProof",
@@ -50,7 +51,7 @@ def _parse(text: str) -> list[ast.AST]:
 def _imported_neighbours(file: str, text: str) -> list[str]:
     found: list[Path] = []
     for node in _parse(text):
-        if isinstance(node, ast.Import | ast.ImportFrom):
+        if isinstance(node, IMPORTS):
             folder = Path(file).parent.joinpath(*[".."] * (getattr(node, "level", 0) - 1))
             home = folder.joinpath(*(getattr(node, "module", None) or "").split("."))
             found += [home, *(home.joinpath(*x.name.split(".")) for x in node.names)]
@@ -89,7 +90,7 @@ class _Program:
         self.own = {name for x in (*self.raft, *self.paxos) for name in _members_of(x)}
 
     def _find_imports(self) -> Iterator[tuple[str, list[str]]]:
-        for node in (x for x in self.nodes if isinstance(x, ast.Import | ast.ImportFrom)):
+        for node in (x for x in self.nodes if isinstance(x, IMPORTS)):
             for x in node.names:
                 whole = f"{getattr(node, 'module', '')}.{x.name}"
                 if path := whole.partition("ballotproof.proofs.impl.")[2]:
@@ -113,7 +114,7 @@ class _Program:
             yield any(x[-1] in ("Value", "TYPES", "CONTRACTS") for x in raft)
             yield from map(self._is_old_raft_name, self.nodes)
         for node in self.nodes:
-            if isinstance(node, ast.keyword) and node.arg == "constants":
+            if (raft or paxos) and isinstance(node, ast.keyword) and node.arg == "constants":
                 given = self._words_in(node.value)
                 is_inherited = "constants" in given
                 if raft and not paxos and ("choices" in given or is_inherited):
