@@ -8,7 +8,6 @@ guarantee is here, and it does not depend on what is running.
 from __future__ import annotations
 
 import faulthandler
-import fcntl
 import math
 import os
 import select
@@ -38,8 +37,6 @@ SAVED_BYTES_PER_S = 5e6
 """A search with a checkpoint gets the time to write all its memory to a disk this slow."""
 LEAST_POLL_S, MOST_POLL_S = 0.002, 0.05
 MOST_STACKS = 4
-
-FORWARDED = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGTSTP)
 
 
 class Facts(msgspec.Struct):
@@ -79,7 +76,8 @@ def fork_and_supervise(facts: Facts) -> Overrun | None:
     sys.stderr.flush()
     news, stacks, lifeline = os.pipe(), os.pipe(), os.pipe()
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # if it is ignored, the exit code is lost
-    mask = signal.pthread_sigmask(signal.SIG_BLOCK, FORWARDED)
+    forwarded = signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGTSTP
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, forwarded)
     try:
         try:
             child = os.fork()
@@ -94,7 +92,7 @@ def fork_and_supervise(facts: Facts) -> Overrun | None:
         os.close(news[1])
         os.read(news[0], 1)  # its process group exists
         supervisor = _Supervisor(child, facts, news[0], stacks[0])
-        handlers = {x: signal.signal(x, supervisor.forward) for x in FORWARDED}
+        handlers = {x: signal.signal(x, supervisor.forward) for x in forwarded}
     finally:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
     overrun = supervisor.watch()
@@ -105,6 +103,8 @@ def fork_and_supervise(facts: Facts) -> Overrun | None:
 
 def _become_supervised(news: int, stacks: int, lifeline: int) -> None:
     """In a group of its own, the command gets each signal once, from the supervisor."""
+    import fcntl  # noqa: PLC0415  # only on Unix
+
     if any(map(os.isatty, (0, 1, 2))):
         os.setsid()  # a second group of the terminal's session could not use it
     else:
