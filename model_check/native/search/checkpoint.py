@@ -460,7 +460,10 @@ def _list_state_files(folder: Path) -> list[Path]:
 def _sync_to_disk(handle: int) -> None:
     """On macOS fsync(2) leaves the data in the drive's cache, and F_FULLFSYNC does not. Some
     volumes lack that command."""
-    fcntl: Any = import_module("fcntl") if os.name == "posix" else None
+    try:
+        fcntl: Any = import_module("fcntl")
+    except ImportError:  # on Windows
+        fcntl = None
     if hasattr(fcntl, "F_FULLFSYNC"):
         try:
             fcntl.fcntl(handle, fcntl.F_FULLFSYNC)
