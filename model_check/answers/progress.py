@@ -98,6 +98,7 @@ class Progress:
                     lambda: f"{work}, {format_duration(self._clock() - start_s)}"
                 )
 
+        tell_supervisor(phase=work)
         reporter = Thread(target=report_until_done, daemon=True)
         if not self._quiet:
             with suppress(RuntimeError):  # no thread can be started
@@ -106,6 +107,7 @@ class Progress:
             yield
         finally:
             done.set()
+            tell_supervisor(phase="")
             if reporter.is_alive():
                 reporter.join()
             self.clear()

@@ -32,7 +32,7 @@ from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
-from ..support.supervision import keep_result
+from ..support.supervision import is_supervised, keep_result, tell_supervisor
 from .common import (
     default_to_project,
     echo_json,
@@ -57,6 +57,8 @@ def run_prove(options: Options) -> int:
     options = default_to_project(options, "PROOFS")
     progress = Progress(sys.stderr, quiet=options.json or options.quiet)
     run = ProofRun(options, progress)
+    if is_supervised():
+        run.keep_draft = partial(_keep_draft, options)
     run.show_obstacle, run.reports_ctrl_c = partial(_print_obstacle, options), True
     if options.certify is not None and not options.cells:
         from ..induction.certificates.directory import invalidate_certificates  # noqa: PLC0415  # slow
@@ -142,6 +144,16 @@ def run_prove(options: Options) -> int:
     if not options.json:
         print_count_of_skipped_slow(slow, "proof")
     return int(code)
+
+
+def _keep_draft(options: Options, answer: ProofAnswer) -> None:
+    """Let the supervisor of the limits report an answer, if it kills the command from now on."""
+    entry = answer_to_json(answer, None) if options.json else None
+    unproved = [x.name for x in answer.result.unproved]
+    proved = len(answer.result.results) - len(unproved)
+    text = f"{answer.found.identity}: {proved} proof obligations proved, {len(unproved)} open"
+    text += "".join(f"\n    {name}" for name in unproved[:10])
+    tell_supervisor(draft=(answer.code, "proofs", entry, text))
 
 
 def _print_obstacle(options: Options, answer: ProofAnswer) -> None:

@@ -19,9 +19,11 @@ from ...spec.lang.errors import (
     SpecError,
     UsageError,
 )
+from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.counterexample import Behaviour
 from ..answers.errors import error_message_and_exit_code
+from ..answers.expectation import outcome_of
 from ..answers.phrases import pluralise
 from ..answers.progress import Progress
 from ..answers.terminal import chart_characters_for, width
@@ -49,7 +51,7 @@ from ..checking.check import (
 )
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
-from ..explore.search import StopReason
+from ..explore.search import SearchProgress, StopReason
 from ..explore.system import UnusedCodeWarning
 from ..runs.models import Method, ModelRun, is_shipped_model
 from ..runs.options import Options
@@ -58,7 +60,8 @@ from ..runs.settings import (
     search_limits_from_options,
     simulation_settings_from_options,
 )
-from ..support.supervision import is_supervised, keep_result, tell_supervisor
+from ..runs.unreduced import add_unreduced_counts, describe_lost_reduction
+from ..support.supervision import is_supervised, keep_result, take_interrupted_call, tell_supervisor
 from ..support.time_limit import GRACE_S
 from .common import (
     default_to_project,
@@ -336,7 +339,7 @@ class ModelCommandRunner:
             tell_supervisor(unfinished=[*map(_to_json_entry, unchecked)])
         for number, one in enumerate(found, start=1):
             self.progress.start_phase(f"{number}/{len(found)} " * (not alone) + one.identity)
-            result = self.models.check_model(one, self.progress.report)
+            result = self.check_model(one)
             self.progress.clear()
             if is_supervised():
                 entry = partial(_to_json_entry, result) if self.options.json else lambda: None
@@ -368,6 +371,33 @@ class ModelCommandRunner:
                 echo_lines(line)
             self.print_summary(code, left_out)
         return int(code)
+
+    def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
+        """Check one model, and add to its result what concerns the command's flags."""
+        options = self.options
+        if lost := describe_lost_reduction(found.model, options):
+            self.progress.report(SearchProgress(notice=f"note: {lost}"))
+        take_interrupted_call()  # that of an earlier model
+        result = self.models.check_model(found, self.progress.report)
+        call = take_interrupted_call()
+        if result.outcome is None:
+            return result
+        verdict, model = result.outcome.verdict, result.found.model
+        if isinstance(verdict, Unknown) and (lost or call):
+            evidence, warnings = verdict.evidence, [UnusedCodeWarning(lost)] if lost else []
+            if call:  # what was never enabled is only a consequence
+                evidence = replace(evidence, dead=(), vacuous=())
+                advice = "look for an endless loop or a huge value there"
+                warnings.append(UnusedCodeWarning(f"{call} at the time limit", advice))
+            verdict = verdict.with_evidence(
+                replace(evidence, warnings=(*warnings, *evidence.warnings))
+            )
+            result.outcome = replace(result.outcome, verdict=verdict)
+        elif options.json and isinstance(model, Model):
+            counted = add_unreduced_counts(model, verdict, options, self.models.deadline)
+            if counted is not verdict:
+                result.outcome = outcome_of(counted, result.outcome.expect, strict=options.strict)
+        return result
 
     # ---------------------------------------------------------------------------- output
     def print_result(self, result: ModelResult, *, alone: bool) -> None:

@@ -50,7 +50,7 @@ def keep_result(code: int, field: str, make_entry: Callable[[], object], text: s
     """Send a result: its exit code, its entry in a field of the JSON document, and any text that
     has not been printed."""
     if is_supervised():
-        tell_supervisor(results=[(code, field, make_entry(), text)], progress="")
+        tell_supervisor(results=[(code, field, make_entry(), text)], draft=None, progress="")
 
 
 def note_interrupted_call(frame: FrameType | None) -> None:

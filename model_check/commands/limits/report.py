@@ -52,6 +52,8 @@ def report_overrun(command: str, given: Mapping[str, Any], facts: Facts, overrun
         shutil.rmtree(folder, ignore_errors=True)
     if facts.exit_code is not None:
         return facts.exit_code
+    if facts.draft is not None:
+        facts.results.append(facts.draft)
     own = ExitCode.INCONCLUSIVE if command in INCONCLUSIVE_AT_LIMIT else ExitCode.LIMIT
     code = worst_exit_code([own, *(ExitCode(x[0]) for x in facts.results)])
     lines = list(_describe(facts, overrun))
@@ -90,7 +92,7 @@ def _describe(facts: Facts, overrun: Overrun) -> Iterator[str]:
         flag, limit = "--time", f"time limit of {facts.time_s:g} s"
     files = (Path(call.file) for stack in overrun.stacks for call in stack)
     phases = (PHASES[x] for file in files for x in PHASES if file.is_relative_to(CHECKER / x))
-    phase = next(phases, None)
+    phase = facts.phase or next(phases, None)
     yield f"unknown: stopped at the {limit}" + (f" while {phase}" if phase else "")
     if facts.subject:
         yield f"  {facts.subject}"

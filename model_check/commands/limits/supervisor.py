@@ -47,8 +47,11 @@ class Facts(msgspec.Struct):
     counts_workers: bool = True
     """False for a Ray cluster, which has its own limits."""
     subject: str = ""
+    phase: str = ""
     progress: str = ""
     results: list[tuple[int, str, Any, str]] = []
+    draft: tuple[int, str, Any, str] | None = None
+    """A result whose report is not ready."""
     unfinished: list[Any] = []
     """The JSON entries that stand for the models without a result."""
     folders: list[str] = []

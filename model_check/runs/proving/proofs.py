@@ -83,6 +83,8 @@ class ProofRun:
             solver=options.solver,
             seeds=options.seeds,
         )
+        self.keep_draft: Callable[[ProofAnswer], None] = lambda _: None
+        """Gets an answer before its warnings and certificate, which may outlast a limit."""
         self.show_obstacle: Callable[[ProofAnswer], None] = lambda _: None
         """Called once in a long search for lemmas, with the obligation that is open by then."""
         self.reports_ctrl_c = False
@@ -109,6 +111,7 @@ class ProofRun:
         self._earlier.append(result)
         code = ExitCode.INTERRUPTED if self._interrupted else (inference or result).code
         timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0
+        self.keep_draft(ProofAnswer(found, result, code, (), inference, cti, timed_out))
         with self.progress.during("preparing the report"):
             warnings = (
                 *warn_of_unchecked_parts(found, has_results=bool(result.results)),

@@ -83,3 +83,20 @@ def test_a_signal_ends_the_work_too(name, code):
         os.kill(process.pid, getattr(signal, name))
         process.communicate(timeout=60)  # until no process has the pipe open
     assert process.returncode == code
+
+
+def test_a_proof_is_kept_if_its_report_is_late():
+    late = """
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.runs.proving import proofs
+from ballotproof.model_check.support.supervision import tell_supervisor
+proofs.warn_of_vacuous_proof = lambda *_: tell_supervisor(time_s=0.1) or sum(range(10**12))
+main()
+"""
+    words = ["prove", "voting", "--cell", "init/agreement", "--time", "1h"]
+    done = subprocess.run(
+        [sys.executable, "-c", late, *words], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 14
+    assert "while preparing the report" in done.stdout
+    assert "1 proof obligations proved, 0 open" in done.stdout
