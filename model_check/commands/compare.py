@@ -87,7 +87,20 @@ def select_protocols(options: Options) -> tuple[type[Protocol], list[Model]]:
         base = import_tla_for_comparison(first[0], options).model.protocol
     else:
         base = nearest_ancestor_in_target(mine, first[0])
+        if not is_tla_target(last):
+            refuse_copied_sorts(base, found[0].model, first[0])
     return base, [one.model for one in found]
+
+
+def refuse_copied_sorts(base: type[Protocol], model: Model, target: str) -> None:
+    """Refuse a copy of the base's file, whose sorts only have the names of the base's."""
+    sized = {x.__name__ for x in model.sizes}
+    for sort in sorts_of(base):
+        if sort.__name__ in sized and sort not in model.sizes:
+            raise UsageError(
+                f"{model.protocol.__name__} has a sort {sort.__name__} of its own, so its states are "
+                f"not those of {target}; compare a subclass: ballotproof new NAME --base {target}"
+            )
 
 
 def import_tla_for_comparison(target: str, options: Options) -> FoundModel:

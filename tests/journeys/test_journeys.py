@@ -38,12 +38,14 @@ def list_arguments(base, command, *, is_broken):
     """`ci`, `prove` and `sweep` take the whole file, and the others one small instance."""
     slug, *options = base.model
     small = [f"mine.py/{slug}", *options]
+    # Uniform walks of node code spend most steps on restarts, which these bugs do not need.
+    walks = ["--restarts=0", "--steps=40"] if base.is_node_code and is_broken else []
     return {
         "check": [*small, "--no-grow"],
-        "simulate": [*small, "--seed=1", f"--walks={200_000 if is_broken else 20}"],
+        "simulate": [*small, *walks, "--seed=1", f"--walks={200_000 if is_broken else 20}"],
         "bound": [*small, f"--steps={20 if is_broken else 2}"],
         "sweep": ["mine.py", f"--time={600 if is_broken else 20}"],
-        "compare": [*small, "--no-proof", "--time=20m"],
+        "compare": [base.name, *small, "--no-proof", "--time=20m"],
         "ci": ["mine.py"],
         "prove": ["mine.py", "--time=20m"],
         "run": ["mine.py"],
@@ -95,8 +97,9 @@ def test_a_journey(base, edit, command, is_broken, tmp_path):
     expected = VIOLATED if is_broken else HOLDS
     if command == "simulate" and not is_broken:
         expected = UNKNOWN
-    if command == "run" or (command, edit) == ("compare", "edited_copy"):
-        expected = REFUSED  # a specification does not run, and a copy extends nothing
+    has_own_sorts = edit == "edited_copy" and base.name != "paxos.single_decree"
+    if command == "run" or (command == "compare" and has_own_sorts):
+        expected = REFUSED  # a specification does not run, and other sorts cannot be compared
     assert done.returncode == expected, done.stdout[-1500:] + done.stderr[-1500:]
 
 
