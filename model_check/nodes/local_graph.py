@@ -568,7 +568,7 @@ class LocalGraph:
         started = [(packed[timer], ms) for timer, ms in effects.delays]
         if timing.pause_ms is not None and self.ticks_ms:
             if any(0 < ms < self.ticks_ms[0] - timing.pause_ms for _, ms in started):
-                raise NotLocal("a timer's delay is shorter than every tick")
+                raise NotLocal("a timer's delay is shorter than every tick; add it to ticks_ms")
         stopped = (packed[timer] for timer, _ in effects.timers)
         self._store_countdowns(
             state, self._countdowns(state).after_changes(timing, stopped, started)

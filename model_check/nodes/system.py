@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
+from operator import itemgetter
 from typing import Any, NamedTuple, cast
 
 from ...spec.lang.execute import enumerate_type, parameter_names
@@ -306,6 +307,13 @@ class TabulatedSystem:
             value = graph.whole_field(name, locals_)
             shown[name] = Set(map(graph.values.show, value)) if isinstance(value, Set) else value
         return {name: shown.get(name, 0) for name in field_names(graph.cluster)}
+
+    def show_local_states(self, names: Sequence[str]) -> Iterator[Mapping[str, Any]]:
+        """Yield each distinct part that a known local state has of some fields of the cluster."""
+        graph = self.graph
+        project = itemgetter(*map(graph.slot_of, names))
+        for local in {project(x): i for i, x in enumerate(graph.states)}.values():
+            yield {x: [*map(graph.values.show, graph.whole_field(x, [local]))] for x in names}
 
     def arguments_by_name(self, transition: Transition) -> Mapping[str, Any]:
         given = [self._shown(x) if type(x) is int else x for x in transition.arguments]

@@ -15,8 +15,10 @@ from ballotproof.impl.host.nodes.node_class import NodeClass
 from ballotproof.impl.host.nodes.stored_fields import SettingChanged, read_fields, write_fields
 from ballotproof.model_check.checking.languages import node_code
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.explore.fair_loss import StepFairness
 from ballotproof.model_check.nodes import any_python
 from ballotproof.model_check.nodes.values import Values
+from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.spec.lang.errors import BallotproofError
 
 numbers = count()
@@ -59,6 +61,8 @@ CASES = {
     "healthy_cluster_stalls": (13, "has_quorum violated in 3 steps"),
     "gives_up": (13, "faults end after step 2"),
     "nobody_is_down": (65, "cannot tell which Id takes any step"),
+    "never_replies": (15, "no call Take returns"),
+    "time_stops": (15, "time cannot advance past the timer 'watch'"),
     "init_not_run": (0, "the nodes begin as init() leaves them"),
 }
 
@@ -67,6 +71,50 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_the_verdict_is_right(write, case):
     result, (code, said) = check(write(case)), CASES[case]
+    assert (result.exit_code, said in result.output) == (code, True), result.output
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("engine", ["reduced", "untranslated", "python", "native"])
+@pytest.mark.parametrize("case", ["never_replies", "time_stops"])
+def test_every_engine_warns_of_an_empty_check(write, monkeypatch, case, engine):
+    edit, options = (), ()
+    if engine == "reduced":
+        monkeypatch.setattr(node_code, "SMALL_STATES", 0)
+    elif engine == "untranslated":
+        edit = "    def on_request", "    weight: float = 0.5\n    def on_request"
+    else:
+        options = "--engine", engine
+    result = check(write(case, *edit), *options)
+    assert (result.exit_code, CASES[case][1] in result.output) == (15, True), result.output
+
+
+def test_a_timer_beyond_the_end_of_time_is_named(write):
+    result = check(
+        write("time_stops", '"watch", 200', '"watch", 300'), "--const", "max_time_ms=250"
+    )
+    assert "time ends before any timer 'watch' can expire" in result.output
+
+
+def test_a_liveness_check_without_a_fair_behaviour_warns(write, monkeypatch):
+    """A planted fault makes fairness ask for receipts that have no effect, and are no steps."""
+    monkeypatch.setattr(StepFairness, "ignored", lambda *_: set())
+    resending = "self.broadcast(True)", 'self.broadcast(True); self.set_timer("greet", 10)'
+    assert (
+        "no behaviour is fair"
+        in check(write("timed_liveness", *resending), "--size", "Id=1").output
+    )
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("case", "code", "said"),
+    [("progress_swallows_error", 65, "BP504"), ("progress_skipped", 15, "not checked with Id=3")],
+)
+def test_the_check_of_progress_hides_nothing(write, monkeypatch, case, code, said):
+    monkeypatch.setattr(NodeGrowth, "run", lambda _: None)
+    monkeypatch.setattr(NodeGrowth, "has_sampled", True)
+    result = CliRunner().invoke(main, ["check", write(case), "--strict"])
     assert (result.exit_code, said in result.output) == (code, True), result.output
 
 

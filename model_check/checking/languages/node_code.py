@@ -32,7 +32,7 @@ from ...explore.search import (
     RuntimeErrorFound,
     StopReason,
 )
-from ...explore.system import Transition, UnusedCodeWarning
+from ...explore.system import OUT_OF_TIME, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
@@ -41,8 +41,9 @@ from ...nodes.system import ClusterState, TabulatedSystem
 from ...nodes.validation import validate_tables
 from ...passes.strict_quantifiers import order_dependent_spans
 from ...support.resources import NO_RESOURCES, count_processors
+from ..emptiness import warn_of_empty_runs
 from ..search_plan import Plan
-from .base import LoadedModel, search_interpreted
+from .base import LoadedModel, run_within_deadline, search_interpreted
 from .python import LoadedProtocol
 
 if TYPE_CHECKING:
@@ -322,6 +323,20 @@ class LoadedCluster(LoadedProtocol):
 
     # ---------------------------------------------------------------------------------- report
     def build_search_evidence(self, found: Exploration) -> Evidence:
+        evidence = self._build_evidence_of_engine(found)
+        if not found.complete or found.findings or self.plan.most_work is not None:
+            return evidence
+        local_states = None if self._reduced is None else self._reduced.system.show_local_states
+        empty = warn_of_empty_runs(
+            self.model.protocol, self.universe, self.system, found, local_states
+        )
+        try:
+            warnings = run_within_deadline(self.plan, lambda: list(empty))
+        except LimitReached:
+            warnings = [OUT_OF_TIME]
+        return replace(evidence, warnings=(*evidence.warnings, *warnings))
+
+    def _build_evidence_of_engine(self, found: Exploration) -> Evidence:
         if self._tables is None or (self._reduced is None and self._refusal is None):
             return super().build_search_evidence(found)
         warnings: list[UnusedCodeWarning] = list(self.report_on_liveness(found))

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
+from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import is_cluster
@@ -138,8 +139,10 @@ class NodeGrowth:
                 if error.code in LIMITS or error.behaviour is None:
                     continue
                 return self._report(origin, model, [], [], error)
-            except (SpecError, Unsupported):  # the text is not meant for this size
-                continue
+            except (SpecError, Unsupported) as error:
+                if isinstance(error, SpecError) and error.code == Diagnostic.NODE_CLASS.code:
+                    return self._report(origin, model, [], [], RuntimeErrorWithTrace(error, None))
+                continue  # the text is not meant for this size
             if isinstance(raise_if_interrupted(verdict), Violated):
                 return self._report(origin, model, [], [], verdict)
             if isinstance(verdict, Holds):

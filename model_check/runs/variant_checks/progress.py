@@ -10,6 +10,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache
+from operator import itemgetter
 from typing import Any
 
 from ....spec.lang.errors import SpecError, Unsupported
@@ -23,11 +24,12 @@ from ...answers.expectation import outcome_of
 from ...answers.instance_bounds import liveness_property_names
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated, headline
-from ...checking.check import check, raise_if_interrupted
+from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
 from ...explore.search import Limits
+from ...explore.system import UnusedCodeWarning
 from ...support.time_limit import Deadline
 
 __all__ = ["ProgressCheck", "progress_models_of"]
@@ -42,6 +44,10 @@ OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 def progress_models_of(models: Sequence[Model]) -> Iterator[Model]:
     """Yield the progress models for a variant, with the further sizes and constants of its own
     ``models``. A base whose rules a shipped class has changed gives it none."""
+    return (adapted for _, adapted in _pair_with_known(models) if adapted is not None)
+
+
+def _pair_with_known(models: Sequence[Model]) -> Iterator[tuple[Model, Model | None]]:
     variant = models[0].protocol
     base = next(filter(_is_base, variant.__mro__), None)
     if base is None or (module := companions_of(base).progress) is None:
@@ -49,7 +55,7 @@ def progress_models_of(models: Sequence[Model]) -> Iterator[Model]:
     for known in getattr(load_companion(base, module), "MODELS", ()):
         if _base_of(known.protocol) is base:
             adapted = (_adapt(known, own, base) for own in models if own.protocol is variant)
-            yield from [x for x in adapted if x is not None][:1]
+            yield known, next(filter(None, adapted), None)
 
 
 def _is_base(cls: type[Any]) -> bool:
@@ -103,9 +109,27 @@ class ProgressCheck:
     def __init__(self, found: Sequence[FoundModel], deadline: Deadline) -> None:
         self._found, self._deadline = found, deadline
         self.lines: list[str] = []
+        self.skipped: list[UnusedCodeWarning] = []
+
+    def _skip(self, message: str, advice: str = "") -> None:
+        opt_out = "write `PROGRESS = False` in the file"
+        advice = f"{advice}, or {opt_out}" if advice else f"to accept that, {opt_out}"
+        self.skipped.append(UnusedCodeWarning(message, advice=advice))
+
+    def _warn_of_other_sizes(self, own: Sequence[Model]) -> None:
+        """Only in the largest progress models may a node be down."""
+        sizes = [(*next(iter(x.sizes.items())), y) for x, y in _pair_with_known(own)]
+        if sizes:
+            sort, count, adapted = max(sizes, key=itemgetter(1))
+            if adapted is None:
+                self._skip(
+                    f"progress was not checked with {sort.__name__}={count}, "
+                    "since the constants or quorums are given only for other sizes",
+                    "add a model of that size",
+                )
 
     def run(self) -> ModelResult | None:
-        """Return the result of the first progress model that is violated, if there is one."""
+        """Return the result of the first progress model that fails, if there is one."""
         own = [x.model for x in self._found]
         variant = own[0].protocol
         if getattr(sys.modules.get(variant.__module__), "PROGRESS", True) is False:
@@ -115,18 +139,24 @@ class ProgressCheck:
         ):
             return None
         held = list[str]()
+        self._warn_of_other_sizes(own)
         for model in progress_models_of(own):
             name = model.name.removeprefix("progress: ")
             progress = model.protocol.__bases__[0]
             added = {x for x in dir(progress) if x[0] != "_"}.difference(dir(_base_of(progress)))
             if clashes := sorted(added & {*dir(variant), *field_names(variant)}):
-                self.lines.append(f"progress was not checked: rename {clashes[0]}, which it needs")
+                self._skip(
+                    f"progress was not checked: it needs the name {clashes[0]}", "rename yours"
+                )
                 return None
             try:
                 verdict = self._check(model)
+            except RuntimeErrorWithTrace as error:
+                error.instance = f"the model of progress `{name}`"
+                return ModelResult(replace(self._found[0], model=model), None, error)
             except (SpecError, Unsupported) as error:
                 reason = getattr(error, "message", error)
-                self.lines.append(f"progress was not checked ({name}): {reason}")
+                self._skip(f"progress was not checked ({name}): {reason}")
                 continue
             if isinstance(verdict, Violated):
                 evidence = verdict.evidence
@@ -136,7 +166,7 @@ class ProgressCheck:
             if isinstance(verdict, Holds):
                 held.append(name)
             else:
-                self.lines.append(f"progress is {headline(verdict)} ({name})")
+                self._skip(f"progress is {headline(verdict)} ({name})")
         if held:
             self.lines.append(f"progress holds once faults end: {', '.join(held)}")
         return None
@@ -145,7 +175,7 @@ class ProgressCheck:
         limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_S))
         try:
             return raise_if_interrupted(check(model, engine=Engine.INTERPRET, limits=limits))
-        except SpecError:  # node code that only the tables can run
-            if not is_cluster(model.protocol):
+        except SpecError as error:  # node code that only the tables can run
+            if isinstance(error, RuntimeErrorWithTrace) or not is_cluster(model.protocol):
                 raise
             return raise_if_interrupted(check(model, limits=limits))

@@ -72,6 +72,8 @@ class VariantCheck:
         self._verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
         self._wants_progress = False
         self.lines: list[str] = []
+        self.skipped: list[UnusedCodeWarning] = []
+        """The checks that were left out or not finished."""
         self.warning: UnusedCodeWarning | None = None
 
     def run(self, related: Sequence[type[Protocol]]) -> ModelResult | None:
@@ -143,6 +145,7 @@ class VariantCheck:
             return progress.run()
         finally:
             self.lines += progress.lines
+            self.skipped += progress.skipped
 
     def _listed_models(self, related: Sequence[type[Protocol]]) -> Iterator[FoundModel]:
         """Yield the models that the file has for these classes."""
