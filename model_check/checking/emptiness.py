@@ -51,6 +51,10 @@ def warn_of_empty_runs(
         sample, others = _sample(system, found, SAMPLE), _list_states(system, found)
         return _find_unfinished(*(map(read, map(system.show, x)) for x in (sample, others)))
 
+    if found.outside and not found.long_run and len(found.expanded) >= found.states > found.initial:
+        for action in _find_actions_cut_off(system, found):
+            message = f"every {action} leaves the constraints, so nothing after one is checked"
+            yield UnusedCodeWarning(message, at, f"widen them, or write `{action} = None`")
     if description.has_history:
         for kind in find_unfinished(_read_calls, "calls", "returns"):
             message = f"no call{kind} returns, so linearizable checks none of its results"
@@ -70,6 +74,17 @@ def warn_of_empty_runs(
     for kind in find_unfinished(_read_timers, "timers", "waits") if description.clocks else ():
         message = f"time ends before any timer{kind} can expire"
         yield UnusedCodeWarning(message, at, "raise max_time_ms, or shorten the delay")
+
+
+def _find_actions_cut_off(system: System, found: Exploration) -> list[str]:
+    counts = found.actions.items()
+    cut = {name for name, x in counts if x.enabled_in and name in ("request", "receive", "timeout")}
+    for state in found.expanded:
+        if not cut:
+            break
+        steps = (x for x in system.successors(state) if x.action in cut)
+        cut -= {x.action for x in steps if system.is_within_constraints(x.target)}
+    return sorted(cut)
 
 
 def _find_unfinished(sample: Iterable[Progress], others: Iterable[Progress]) -> list[str]:

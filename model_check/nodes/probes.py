@@ -109,6 +109,15 @@ class Probes:
             self._compare(site, left, right)
         return left in right
 
+    def is_instance(self, site: int, value: Any, cls: Any) -> bool:
+        """An entry of ``outputs`` or ``sent`` is easily taken for its value."""
+        is_entry = type(value) is tuple and len(value) > 1 and isinstance(value[0], Sort)
+        if (result := isinstance(value, cls)) or not is_entry:
+            self.settled.add(site)
+        elif isinstance(value[-1], cls):
+            self._clashes.setdefault(site, (value, value[-1]))
+        return result
+
     def subject(self, site: int, value: Any, *cases: Any) -> Any:
         self._compare(site, value, cases)
         return value
@@ -148,6 +157,9 @@ class Probes:
                 return Diagnostic.NEVER_MEMBER.error(
                     at, element=left, collection=f"a collection of {right}"
                 )
+            if isinstance(node, ast.Call) and left == "tuple":
+                error = Diagnostic.MATCH_SUBJECT.error(at, type="this tuple", cls=right)
+                return error.advised("unpack it, as in `for node, value in self.outputs`")
             return Diagnostic.INCOMPARABLE.error(at, left=left, right=right)
         return None
 
@@ -299,6 +311,8 @@ class AddProbes(ast.NodeTransformer):
                 each.elt = self._probe_condition(each.elt)
             case ast.Expr(ast.Attribute() | ast.Call(ast.Name("map")) as unused):
                 node.value = self._probe_condition(unused)
+            case ast.Call(ast.Name("isinstance"), [value, cls], []):
+                return self._probe(node, "is_instance", value, cls)
             case ast.Compare(_, _, [ast.Constant(None)]):
                 pass
             case ast.Compare(left, [operator], [right]) if type(operator) in COMPARISONS:

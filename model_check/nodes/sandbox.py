@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 from functools import cache, partial, partialmethod
-from types import BuiltinFunctionType, CodeType, FrameType, MethodType
+from types import BuiltinFunctionType, CodeType, FrameType, MethodType, MethodWrapperType
 from typing import Any, NoReturn
 
 from ...spec.lang.errors import Span, SpecError
@@ -225,6 +225,7 @@ class _Guard(Unique):
 
     def __init__(self, real: Any, model: Callable[..., Any]) -> None:
         self.real, self._model, self.__name__ = real, model, getattr(real, "__name__", "")
+        self.__wrapped__ = real
 
     def __call__(self, /, *given: Any, **named: Any) -> Any:
         if (sandbox := _active.get()) is None or not _is_called_by_node(sys._getframe(1)):
@@ -261,11 +262,11 @@ class _Tripwire(Unique):
             )
         return getattr(self._real, attribute)
 
-    def _forward(self, method: str, /, *given: Any) -> Any:
-        return self.__getattr__(method)(*given)
+    def _forward(self, method: str, /, *given: Any, **named: Any) -> Any:
+        return self.__getattr__(method)(*given, **named)
 
 
-for _name in "setattr next iter len contains getitem setitem enter exit".split():  # noqa: SIM905
+for _name in "call setattr next iter len contains getitem setitem enter exit".split():  # noqa: SIM905
     setattr(_Tripwire, f"__{_name}__", partialmethod(_Tripwire._forward, f"__{_name}__"))
 _STREAMS: Any = _CAPTURE, _CAPTURE, _Tripwire(sys.__stdin__, lambda: "sys.stdin")
 
@@ -380,10 +381,14 @@ def substitute(path_to: Callable[[Any], str], value: Any) -> Any:
     """Return what stands for a shared value during a search, as after ``from time import time``."""
     if any(value is x for x in (sys.stdout, sys.stderr, sys.__stdout__, sys.__stderr__)):
         return None if value is None else _CAPTURE
-    is_code = callable(value) or hasattr(type(value), "__get__")
-    if not is_code and shape_of(type(value)) is None:
+    owner = value.__self__ if type(value) in (BuiltinFunctionType, MethodWrapperType) else value
+    if shape_of(type(owner)) is None and not _is_code(owner):
         return _Tripwire(value, partial(path_to, value))
     return _guards.get(id(value)) or (guard_callee(value) if _is_calendar(value) else value)
+
+
+def _is_code(value: Any) -> bool:
+    return (callable(value) and hasattr(value, "__name__")) or hasattr(type(value), "__get__")
 
 
 def _is_calendar(function: Any) -> bool:

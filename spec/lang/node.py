@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
 from enum import Enum
+from inspect import unwrap
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, dataclass_transform, get_args
 
@@ -212,6 +213,17 @@ def _copy_of_object(default: Any) -> Callable[[], Any] | None:
     return None if id(default) in kept else CopyOf(default, kept)
 
 
+def _is_class_variable(cls: type[Any], name: str) -> bool:
+    """A postponed annotation is still a text, which dataclasses reads in the same way."""
+    try:
+        hint = cls.__annotations__[name]
+    except NameError:  # since Python 3.14, of a class that is defined later
+        return False
+    if isinstance(hint, str):
+        return hint.removeprefix("typing.").partition("[")[0] == "ClassVar"
+    return typing.ClassVar in (hint, typing.get_origin(hint))
+
+
 def _declare_fields(cls: type[Any]) -> None:
     """Make a node class a dataclass, in which each node gets its own copy of a mutable default."""
     own = annotated_names(cls)
@@ -223,6 +235,8 @@ def _declare_fields(cls: type[Any]) -> None:
         if name not in vars(cls):
             raise _error(cls, f"gives {name} no initial value", "add `= ...` after the type", name)
         default = vars(cls)[name]
+        if _is_class_variable(cls, name):
+            continue
         if isinstance(default, deque) and default.maxlen is not None:
             raise _error(cls, f"gives {name} a maxlen", "remove items with popleft()", name)
         if type(default) in (list, set, dict, deque) and not default:
@@ -262,7 +276,7 @@ def node_types(cls: type[Any]) -> NodeTypes:
         advice = f"write `class Id(Sort)` and `class {cls.__name__}(Node[Id, Message])`"
         raise _error(cls, "does not name the sort of its nodes", advice)
     for name, parameters in HANDLERS.items():
-        code = getattr(getattr(cls, name), "__code__", None)
+        code = getattr(unwrap(getattr(cls, name)), "__code__", None)
         if code is None or code.co_argcount != 1 + len(parameters):
             advice = f"write `def {name}({', '.join(('self', *parameters))})`, with types"
             raise _error(cls, f"has the wrong parameters for {name}()", advice, name)
@@ -328,7 +342,7 @@ def _may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:
 def _input_type(cls: type[Any], handler: str) -> Any:
     if not overrides(cls, handler):
         return None
-    method = getattr(cls, handler)
+    method = unwrap(getattr(cls, handler))
     name = method.__code__.co_varnames[1]
     if name not in (hints := written_hints_of(method)):
         advice = f"annotate `{name}` with a sort, an enumeration, a record or str"

@@ -185,7 +185,9 @@ def method_ast(method: Callable[..., Any]) -> Function:
             raise Diagnostic.LAMBDA.error(span_in(_source_file_of(method), found))
         if not _is_compiled_from(method, source.tree):
             span = name_span(_source_file_of(method), found)
-            raise Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
+            error = Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
+            error.is_mistake = not hasattr(method, "__wrapped__")  # a decorator has renamed it
+            raise error
         if renaming := method.__globals__.get(RENAMING):
             rename_attributes(found := copy.deepcopy(found), renaming)
         _methods[method] = found, source.text

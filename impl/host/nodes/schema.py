@@ -68,7 +68,7 @@ def refuse_undeclared_attributes(kinds: Iterable[Any]) -> None:
     for kind in reachable_types(kinds):
         cls, fields = split_type(kind)[0], field_types(kind)
         members = () if fields is None else (x for base in cls.__mro__ for x in vars(base).values())
-        for method in filter(is_user_function, members):
+        for method in map(inspect.unwrap, filter(is_user_function, members)):
             for name in _list_assigned_attributes(method):
                 if name not in (fields or ()) and not isinstance(
                     getattr(cls, name, None), property

@@ -256,7 +256,7 @@ class PythonLiveness:
     def warn_of_steps_without_node(self) -> Iterator[UnusedCodeWarning]:
         """Warn of a receipt that goes on although its node may be down.
 
-        **Errors** BP624 if no step at all stops, so that the verdict would claim too much.
+        **Errors** BP624 if messages name nodes and yet no step at all stops.
         """
         environment = self.environment
         if environment.is_plain or environment.is_cluster or not self.events.choices_of_down()[0]:
@@ -265,10 +265,6 @@ class PythonLiveness:
         events, sort = [x for x in self.events.listed if not x.is_fault], type(nodes[0]).__name__
         ends = (end for x in events for m in x.received for end in ends_of(m))
         advice = f"add a parameter of the sort {sort}, or name the fields `dest` and `source`"
-        if events and all(x.node is None for x in events) and not any(x in nodes for x in ends):
-            raise environment.error(
-                "faults end", f"cannot tell which {sort} takes any step", advice
-            )
         unknown = {
             x.action
             for x in events
@@ -277,6 +273,11 @@ class PythonLiveness:
             if ends_of(m)[1] is None
             if any(name != "source" and value in nodes for name, value in record_fields(m))
         }
+        if events and all(x.node is None for x in events) and not any(x in nodes for x in ends):
+            problem = f"cannot tell which {sort} takes any step"
+            if unknown:
+                raise environment.error("faults end", problem, advice)
+            yield UnusedCodeWarning(f"faults_end() {problem}", self.model.at("fairness"), advice)
         for name in sorted(unknown):
             message = f"{name} is taken even if the {sort} in its message is down"
             yield UnusedCodeWarning(message, span_of(getattr(self.model.protocol, name)), advice)

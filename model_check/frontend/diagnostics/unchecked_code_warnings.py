@@ -16,7 +16,7 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
 from ....spec.lang.node import node_types
-from ....spec.lang.nodes.description import description_of, roles_of
+from ....spec.lang.nodes.description import description_of, is_node_class, roles_of
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
@@ -155,6 +155,8 @@ def _may_belong_to_protocol(node: ast.ClassDef, method: str, file: str, module: 
         result = vars(module).get(node.name)
         if isinstance(result, type) and _is_protocol_or_base(result):
             return True
+        if is_node_class(result):
+            return False
     elif node.bases:  # a local class, which may not exist yet
         return True
     for x in ast.walk(tree):

@@ -35,6 +35,7 @@ from ...explore.system import UnusedCodeWarning
 from ..analysis.shared_mutation import suggest_copy
 from ..read import find_cross_step_aliases, refinement_targets
 from .impossible_comparisons import warn_of_impossible_comparisons
+from .node_code_warnings import warn_of_node_code
 from .unchecked_code_warnings import (
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
@@ -101,6 +102,7 @@ def warn_of_unused_parts(protocol: type[Protocol]) -> tuple[UnusedCodeWarning, .
             *_warn_of_missing_self(protocol),
             *warn_of_unchecked_methods(protocol),
             *warn_of_impossible_comparisons(protocol),
+            *warn_of_node_code(protocol),
         )
     return _found[protocol]
 

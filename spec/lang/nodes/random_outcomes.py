@@ -35,7 +35,8 @@ def draws_of(node_class: type[Any], handler: str, *, is_own: bool = False) -> li
     return [
         call
         for f in reached
-        if id(f) in methods or not is_own
+        if (id(f) in methods or not is_own) and DRAWS.keys() & set(names_in(f.__code__))
+        if not hasattr(f, "__wrapped__")
         for statement in statements_in(method_ast(f))
         if isinstance(statement, ast.stmt)
         for call in draws_in(statement, method_ast(f))

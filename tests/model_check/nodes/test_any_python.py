@@ -52,6 +52,13 @@ STATE = [
     case(65, "a threading.Thread in `self.x`", "self.x = threading.Thread()"),
 ]  # fmt: skip
 SHARED = [
+    case(65, "changes `Peer.seen`", "self.seen[sender] = 1", "seen: ClassVar[dict] = {}", before="from typing import ClassVar"),
+    case(65, "sqlite3.Connection", "DB.execute('select 1')", before="import sqlite3\nDB = sqlite3.connect(':memory:'); DB.close()"),
+    case(65, "`take`", "self.x = take()", before="take = (i for i in range(999)).__next__"),
+    case(15, "B differs between processes", "self.x = B", before="A = random.random()\nB = A + 1"),
+    case(15, "x differs between processes", "self.weight = self.x", "x: float = time.time()"),
+    case(15, "A differs between processes", "self.x = A", before="A = list({'a', 'b'})"),
+    case(0, "", "self.x = A", before="A = sorted(list({'a', 'b'}))\nB = time.time()"),
     case(65, "changes `one()`", "one().setdefault(0, self.me)", before="@functools.cache\ndef one(): return {}"),
     case(0, "", "self.x = twice(2)", before="@functools.cache\ndef twice(n): return [n, n]"),
     case(65, "changes `add.__defaults__[0]`", "add()", before="def add(seen=[]): seen.append(1)"),
@@ -84,6 +91,9 @@ OUTSIDE = [
     case(0, "", "import colorsys\nprint(colorsys.ONE_THIRD, file=sys.stderr)"),
 ]  # fmt: skip
 MISTAKES = [
+    case(15, "true whenever it is not empty", "pass", X, "[a == b for a in Id for b in Id]"),
+    case(65, "BP214", "pass", X, "not any(isinstance(m, str) for m in self.sent)"),
+    case(15, "`@invariant` has no effect", "pass", "@invariant\n    def safe(self) -> bool: return False"),
     case(15, "could not store x: expected int", "self.x /= 2", "x: Durable[int] = 1"),
     case(65, "BP324", "pass", X, "(a == b for a in Id for b in Id)"),
     case(65, "BP327", "pass", HELPER, "n.is_ready"),
@@ -148,3 +158,30 @@ def test_a_library_may_take_a_set_in_any_order(run, tmp_path, claim, code):
 
 def test_what_a_property_prints_stays_out_of_json(run):
     assert run(plain("pass", X, "print('a') or not n.heard"), "--json", nodes=1).stdout[0] == "{"
+
+
+@pytest.mark.parametrize("target", ["def on_message", "def double"])
+def test_decorated_code_is_searched(run, target):
+    before = """import functools
+def logged(f):
+    @functools.wraps(f)
+    def wrapper(*given): return f(*given)
+    return wrapper"""
+    text = plain(
+        "self.weight = self.double(random.choice([1, 2]))",
+        "def double(self, n: int) -> int: return 2 * n",
+        "n.weight < 4",
+        before,
+    )
+    result = run(
+        text.replace("float = 0.5", "int = 0").replace(target, f"@logged\n    {target}"), nodes=1
+    )
+    assert result.exit_code == 12, result.output
+
+
+def test_a_constraint_that_every_receipt_leaves_is_named(run):
+    text = (
+        plain("pass")
+        + "\n    @constraint\n    def few(self) -> bool:\n        return not any(n.heard for n in self.nodes.values())"
+    )
+    assert "every receive leaves the constraints" in run(text, "--no-grow", nodes=1).output
