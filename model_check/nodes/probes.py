@@ -111,11 +111,12 @@ class Probes:
 
     def is_instance(self, site: int, value: Any, cls: Any) -> bool:
         """An entry of ``outputs`` or ``sent`` is easily taken for its value."""
-        is_entry = type(value) is tuple and len(value) > 1 and isinstance(value[0], Sort)
+        parts = list[Any](value) if type(value) is tuple else []
+        is_entry = len(parts) > 1 and isinstance(parts[0], Sort)
         if (result := isinstance(value, cls)) or not is_entry:
             self.settled.add(site)
-        elif isinstance(value[-1], cls):
-            self._clashes.setdefault(site, (value, value[-1]))
+        elif isinstance(parts[-1], cls):
+            self._clashes.setdefault(site, (value, parts[-1]))
         return result
 
     def subject(self, site: int, value: Any, *cases: Any) -> Any:

@@ -13,7 +13,7 @@ import copy
 import dataclasses
 import typing
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
 from enum import Enum
@@ -198,7 +198,7 @@ def _may_be_mutable(value: Any) -> bool:
     return type(value).__hash__ is None or dataclasses.is_dataclass(value)
 
 
-def _copy_of_object(default: Any) -> Callable[[], Any] | None:
+def _copy_of_object(default: Any) -> Any:
     """Return the factory for an object of any other class, unless it is a named constant."""
     if isinstance(default, int | str | bytes | Enum | dataclasses.Field | FunctionType | None):
         return None
