@@ -98,8 +98,8 @@ def refuse_copied_sorts(base: type[Protocol], model: Model, target: str) -> None
     for sort in sorts_of(base):
         if sort.__name__ in sized and sort not in model.sizes:
             raise UsageError(
-                f"{model.protocol.__name__} has a sort {sort.__name__} of its own, so its states are "
-                f"not those of {target}; compare a subclass: ballotproof new NAME --base {target}"
+                f"{model.protocol.__name__} has a sort {sort.__name__} of its own, so its states "
+                f"are not those of {target}; write a subclass: ballotproof new NAME --base {target}"
             )
 
 

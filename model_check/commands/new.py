@@ -282,6 +282,8 @@ def resolve_base_protocol(base: str) -> type[Protocol]:
     """Return the protocol that a target names. Among several, prefer the one with that name, and
     then the one that most of the others extend."""
     there = list(dict.fromkeys(found.model.protocol for found in find_models(base)))
+    if not there:
+        raise UsageError(f"{base} has no models to begin with; `ballotproof list` shows the bases")
     named = [p for p in there if p.__name__.lower() == base.lower()]
     return named[0] if named else max(there, key=lambda p: sum(issubclass(q, p) for q in there))
 
