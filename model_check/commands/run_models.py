@@ -388,7 +388,7 @@ class ModelCommandRunner:
             if call:  # what was never enabled is only a consequence
                 evidence = replace(evidence, dead=(), vacuous=())
                 advice = "look for an endless loop or a huge value there"
-                warnings.append(UnusedCodeWarning(f"{call} at the time limit", advice))
+                warnings.append(UnusedCodeWarning(f"{call} at the time limit", advice=advice))
             verdict = verdict.with_evidence(
                 replace(evidence, warnings=(*warnings, *evidence.warnings))
             )

@@ -28,6 +28,7 @@ from ..discovery.model_overrides import (
 from ..explore.system import UnusedCodeWarning
 from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ..support.shell import join_words, quote_word
+from ..support.supervision import tell_supervisor
 from ..support.time_limit import Deadline
 from ..sweep.grid import ParameterRange, safety_property_names
 from ..sweep.known_bugs import known_bugs_needing_larger_instances
@@ -92,6 +93,7 @@ def sweep(
     swept = _run_portfolio(options, settings, deadline, announce)
     if (failure := swept.failure) is None:
         return _report_without_failure(swept, deadline)
+    _keep_verdict(SweepResult(swept, swept.exit_code(), (), failure))
     warnings = _urgent_warnings(swept)
     is_own = not is_shipped_model(failure.model) and not options.properties
     if is_own and violates_only_auxiliary(failure.model, failure.verdict):
@@ -102,6 +104,12 @@ def sweep(
     warnings = list(dict.fromkeys([*warnings_of(failure.verdict), *warnings]))
     again = format_reproduction_command(failure, options, settings)
     return SweepResult(swept, swept.exit_code(), warnings, failure, again)
+
+
+def _keep_verdict(result: SweepResult) -> None:
+    """A sweep uses up its time, so a late report must not cost the verdict."""
+    lines = [result.verdict, *(f"warning: {x.message}" for x in result.warnings)]
+    tell_supervisor(conclusion=(result.exit_code, lines))
 
 
 def _urgent_warnings(swept: Portfolio) -> list[UnusedCodeWarning]:
@@ -119,6 +127,7 @@ def _report_without_failure(swept: Portfolio, deadline: Deadline) -> SweepResult
         deadline = Deadline()
     with suppress(TimeoutError), deadline.enforce(LATE_S):
         result = replace(result, warnings=_urgent_warnings(swept))
+        _keep_verdict(result)
         protocol, covered = swept.grid.model.protocol, swept.verified_models()
         result = replace(result, missed=known_bugs_needing_larger_instances(protocol, covered))
     return result

@@ -59,6 +59,10 @@ def report_overrun(command: str, given: Mapping[str, Any], facts: Facts, overrun
     lines = list(_describe(facts, overrun))
     why = StopReason.MEMORY if overrun.is_memory else StopReason.TIME
     stop = {"verdict": "unknown", "why": why.value, "stopped_by": "\n".join(lines)}
+    if facts.conclusion is not None:
+        code, verdict = ExitCode(facts.conclusion[0]), facts.conclusion[1]
+        lines = [*verdict, "  the time limit ended the rest of the report; raise --time"]
+        stop |= {"verdict": verdict[0], "stopped_by": "\n".join(lines)}
     document: dict[str, Any] = {"exit_code": code, "seconds": round(overrun.seconds, 3), **stop}
     if command in MODEL_COMMANDS:
         document |= {"tool": dict(software_versions()), "models": [], "error": None}

@@ -52,6 +52,8 @@ class Facts(msgspec.Struct):
     results: list[tuple[int, str, Any, str]] = []
     draft: tuple[int, str, Any, str] | None = None
     """A result whose report is not ready."""
+    conclusion: tuple[int, list[str]] | None = None
+    """The exit code and the verdict, once only the rest of the report is missing."""
     unfinished: list[Any] = []
     """The JSON entries that stand for the models without a result."""
     folders: list[str] = []

@@ -100,3 +100,22 @@ main()
     assert done.returncode == 14
     assert "while preparing the report" in done.stdout
     assert "1 proof obligations proved, 0 open" in done.stdout
+
+
+def test_a_sweep_keeps_its_verdict_if_its_report_is_late():
+    late = """
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.runs import sweep
+def stall(*_):
+    sweep.tell_supervisor(time_s=0.1)
+    sum(range(10**12))
+sweep.known_bugs_needing_larger_instances = stall
+main()
+"""
+    words = ["sweep", "flags.py", "--size", "Id=2", "--time", "1h"]
+    done = subprocess.run(
+        [sys.executable, "-c", late, *words], capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0
+    assert done.stdout.startswith("no violation found")
+    assert "ended the rest of the report" in done.stdout
