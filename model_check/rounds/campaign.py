@@ -11,6 +11,7 @@ import gc
 import math
 from collections.abc import Callable, Generator, Sequence
 from contextlib import closing
+from dataclasses import replace
 from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError
@@ -19,7 +20,7 @@ from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.phrases import pluralise
 from ..nodes.local_graph import NotLocal
 from .confirmation import ConfirmedRun, confirm
-from .instances import Growth, why_not_sampled
+from .instances import Growth, overrides_between, why_not_sampled
 from .scripts import Cue, write_script
 from .search import RoundSearch
 from .shrinking import shrink
@@ -169,6 +170,8 @@ class Campaign:
                 return sampling
         growth, sampling.origin = self.growths[shard.origin], shard.origin
         model, script = shrink(growth, self.instance_of(shard), self.reading, result.script)
+        if overrides := overrides_between(growth.written, model):
+            model = replace(model, name=f"{model.name} with {overrides.describe()}")
         sampling.failure = confirm(model, self.reading, script)
         return sampling
 

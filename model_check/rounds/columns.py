@@ -47,10 +47,11 @@ def fields_of(value: Any) -> list[tuple[str, Any]] | None:
     """Return the attributes of a record or any other object; None if it has none."""
     if isinstance(value, Sort | Enum) or callable(value):
         return None
-    if (names := record_field_names(type(value))) is not None:
-        return [(x, getattr(value, x)) for x in names]
-    names = [*getattr(value, "__dict__", ()), *getattr(value, "__slots__", ())]
-    return [(x, getattr(value, x, None)) for x in sorted(names)] or None
+    cls: Any = type(value)
+    if (names := record_field_names(cls)) is not None:
+        return [(x, getattr(value, x, None)) for x in names]
+    attributes = sorted([*getattr(value, "__dict__", ()), *getattr(cls, "__slots__", ())])
+    return [(x, getattr(value, x, None)) for x in attributes] or None
 
 
 class Columns:

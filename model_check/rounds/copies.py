@@ -41,7 +41,8 @@ class Copies:
             inside = [*value]
         else:
             inside = [x for _, x in fields_of(value) or ()]
-            if isinstance(value, Sort) or type(value).__hash__ is not object.__hash__:
+            cls: Any = type(value)
+            if isinstance(value, Sort) or cls.__hash__ is not object.__hash__:
                 with suppress(TypeError):
                     yield from {value}
         for x in inside:

@@ -144,7 +144,9 @@ class Runner:
         if not (events := self._simulator.stimuli(local).get(action)):
             return None
         count = len(self.trail)
-        if len(events) > 1 and self._random() < 0.75:  # a class with one value gets a fair share
+        if len(events) > 1 and self._random() < (
+            0.8 if len(events) < 4 else 0.4
+        ):  # a class with one value gets a fair share
             events = self._pick(self._split_by_class(tuple(events)))
             if action == "request" and len(events) == 2:  # a conflict needs different values
                 events, self._has_asked = [events[self._turn]], True

@@ -23,7 +23,7 @@ __all__ = ["FailingRun", "RoundSearch"]
 GUIDES = (0, 0, 0, 1, 2, 3, 3, 4, 4)
 """Whose turn it is: the outlines of stored data, of that with modes and ballots, and of all fields;
 rare traits; the states with the fewest copies of an output."""
-RARE, PROBES = 12, 0.25
+RARE, PROBES = 12, 0.15
 """At a new outline each old message is tried, and kept if it has a trait that has occurred fewer
 times. That gets this part of the work."""
 ROUNDS = (1, 2, 2, 3, 5)
@@ -35,6 +35,7 @@ PATIENCE = 1000
 ROUND, ENTRY, LOCAL, WHOLE_STATE = 30, 15, 40, 300
 """The work of a round, of a new entry and a new local state in the tables, and of evaluating a
 property on a copy of the whole state. The unit is a step that is only looked up."""
+AFTER_ERROR = 400_000
 UNTRANSLATED = 3
 """Calls of code that is not translated are checked for determinism, and cost this much more."""
 
@@ -104,7 +105,7 @@ class RoundSearch:
                 found = FailingRun(failure.name, self._runner.trail)
                 if found.name != ERROR:
                     return found
-                error = error or found
+                error, work = error or found, min(work, self.work + AFTER_ERROR)
         return error
 
     def _choose(self, guide: int) -> Snapshot:
@@ -123,7 +124,9 @@ class RoundSearch:
             for step in self._simulator.steps(local, message)[:1]:
                 if step.target == local:
                     continue
-                traits = [(x, bool(snapshot.outputs)) for x in self._traits.of_step(step)]
+                traits = [
+                    (x, bool(snapshot.outputs)) for x in self._traits.of_step(step, snapshot.locals)
+                ]
                 is_news = self._copies.with_outputs(snapshot.outputs, step) != snapshot.outputs
                 if is_news or any(counts.get(x, 0) < RARE for x in traits):
                     self.rounds += 1
@@ -155,7 +158,7 @@ class RoundSearch:
                 runner.outputs = self._copies.with_outputs(runner.outputs, step)
                 if (step, has_outputs) not in self._described:
                     self._described.add((step, has_outputs))
-                    traits += [(x, has_outputs) for x in self._traits.of_step(step)]
+                    traits += [(x, has_outputs) for x in self._traits.of_step(step, runner.locals)]
         self.steps += len(runner.trail) - before.steps
         if news := runner.outputs - before.outputs:
             traits.append(self._copies.least(news, runner.locals))

@@ -7,9 +7,10 @@ for Fuzzers" (2021).
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Hashable, Sequence
 from enum import Enum
 from itertools import combinations
+from operator import ne
 
 from .columns import Columns, Kind, fields_of
 from .simulator import LocalStep, Simulator
@@ -30,6 +31,7 @@ class Traits:
     def __init__(self, simulator: Simulator, columns: Columns) -> None:
         self._simulator, self._graph, self._columns = simulator, simulator.graph, columns
         self._changes: dict[tuple[int, int, int], int] = {}
+        self._relations: dict[tuple[int, int], tuple[int, ...]] = {}
         self._inputs: dict[int, int] = {}
         self._of_fields: dict[tuple[int, ...], frozenset[int]] = {}
         self._orders: dict[Hashable, frozenset[int]] = {}
@@ -72,10 +74,28 @@ class Traits:
             self._of_fields[fields] = found
         return found
 
-    def of_step(self, step: LocalStep) -> list[Hashable]:
-        """Return how a step changes each field, and which comparisons it makes true."""
-        before, after = self._graph.states[step.source], self._graph.states[step.target]
+    def _relate(self, slot: int, own: int, other: int) -> tuple[int, ...]:
+        """Return for each part of a field whether it is behind another node's, or contradicts it."""
+        if (found := self._relations.get((own, other))) is None:
+            signs, parts = list[int](), self._columns.parts
+            for a, b in zip(parts(slot, own), parts(slot, other), strict=False):
+                sign = (a.numbers > b.numbers) - (a.numbers < b.numbers)
+                signs.append(2 * sign if any(map(ne, a.numbers, b.numbers)) else sign)
+            found = self._relations[own, other] = tuple(signs)
+        return found
+
+    def of_step(self, step: LocalStep, locals_: Sequence[int]) -> list[Hashable]:
+        """Return how a step changes each field, which comparisons it makes true, and how its node
+        stands to the sender, who may have moved on since."""
+        states = self._graph.states
+        before, after = states[step.source], states[step.target]
         kind = self._describe_input(step.event)
         changed = [x for x in self._columns.slots if before[x] != after[x]]
-        changes = [(kind, self._describe_change(x, before[x], after[x])) for x in changed]
-        return [*changes, *sorted(self._compare_numbers(after) - self._compare_numbers(before))]
+        traits: list[Hashable] = [
+            (kind, self._describe_change(x, before[x], after[x])) for x in changed
+        ]
+        if step.event >= 0 and changed:
+            sender = states[locals_[self._graph.messages[step.event].source]]
+            differing = [x for x in self._columns.stored if after[x] != sender[x]]
+            traits += [(kind, x, self._relate(x, after[x], sender[x])) for x in differing]
+        return [*traits, *sorted(self._compare_numbers(after) - self._compare_numbers(before))]

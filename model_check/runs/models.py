@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Literal
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
@@ -209,6 +210,21 @@ class ModelRun:
             from ..checking.bound import check_bounded  # noqa: PLC0415  # brings Z3
 
             assert isinstance(model, Model), "a TLA+ module has been imported"
+            requested = () if options.strict else options.selected_properties  # --strict has a code
+            is_for_solver = (
+                options.solver != "z3" or options.resources or options.any_counterexample
+            )
+            if is_cluster(model.protocol) and not is_for_solver:
+                from ..checking.bound_nodes import check_bounded_cluster  # noqa: PLC0415  # likewise
+
+                return check_bounded_cluster(
+                    model,
+                    options.steps,
+                    deadline,
+                    memory_bytes=options.memory_bytes,
+                    report=report,
+                    requested=requested,
+                )
             return check_bounded(
                 model,
                 options.steps,
@@ -219,8 +235,7 @@ class ModelRun:
                 deadline=deadline,
                 memory_bytes=options.memory_bytes,
                 report=report,
-                # --strict has its own exit code
-                requested=() if options.strict else options.selected_properties,
+                requested=requested,
             )
         limits = replace(search_limits_from_options(options), seconds=deadline.left_s)
         if self.method == "simulate":

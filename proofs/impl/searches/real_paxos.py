@@ -26,7 +26,7 @@ class PaxosNode(Node[Id, Any, object]):
     """A server with its host. Its outputs are what the core delivers."""
 
     proposers = Const[int]()
-    """How many of the servers start a ballot. Each starts one, and proposes a value of its own."""
+    """How many ballots may start, by the servers in turn. Each proposes a value of its own."""
 
     disk: Durable[Any] = None
     server: Any = None
@@ -51,7 +51,7 @@ class PaxosNode(Node[Id, Any, object]):
 
     def carry_out(self, s: Any, effects: tuple[Any, ...]) -> None:
         """Do what ``impl.core`` requires of a host."""
-        require(s.durable.round <= (self.me.index < self.proposers))
+        require((s.durable.round - 1) * len(Id) + self.me.index < self.proposers)
         self.server = s
         assert_record_first(effects)
         perform_as_node(self, effects)
