@@ -13,7 +13,7 @@ from .runs import Snapshot
 
 __all__ = ["OutlineArchive", "TraitArchive"]
 
-WEIGHTS = (2, 6, 8, 4, 1)
+WEIGHTS = (1, 6, 9, 3, 1)
 """How often a state is chosen, by how far its longest sequence has grown. Outlines multiply with
 the length of a log, and few bugs need a long one."""
 RIVALS = 4
@@ -33,10 +33,10 @@ def _cost(snapshot: Snapshot) -> int:
 
 
 class _Cell:
-    __slots__ = ("snapshot", "visits")
+    __slots__ = ("snapshot", "visits", "weight")
 
-    def __init__(self, snapshot: Snapshot) -> None:
-        self.snapshot, self.visits = snapshot, 0.0
+    def __init__(self, snapshot: Snapshot, weight: int) -> None:
+        self.snapshot, self.visits, self.weight = snapshot, 0.0, weight
 
 
 class OutlineArchive:
@@ -48,10 +48,10 @@ class OutlineArchive:
         self._by_length: dict[int, list[_Cell]] = {}
         self._lengths: list[int] = []
 
-    def add(self, length: int, outline: Hashable, snapshot: Snapshot) -> bool:
+    def add(self, length: int, outline: Hashable, snapshot: Snapshot, weight: int) -> bool:
         """Return whether the outline is new."""
         if (cell := self._cells.get(outline)) is None:
-            cell = self._cells[outline] = _Cell(snapshot)
+            cell = self._cells[outline] = _Cell(snapshot, weight)
             if length not in self._by_length:
                 self._by_length[length] = []
                 weights = zip(sorted(self._by_length), WEIGHTS, strict=False)
@@ -67,7 +67,7 @@ class OutlineArchive:
         random = self._random
         cells = self._by_length[self._lengths[int(random() * len(self._lengths))]]
         rivals = [cells[int(random() * len(cells))] for _ in range(RIVALS)]
-        cell = min(rivals, key=lambda x: (x.visits + 1) * _cost(x.snapshot))
+        cell = min(rivals, key=lambda x: (x.visits + 1) * _cost(x.snapshot) / x.weight)
         cell.visits += 1
         return cell.snapshot if cell.visits < EXHAUSTED or random() < 0.2 else None
 

@@ -178,18 +178,21 @@ class Growth:
 
     def for_sampling(self, nodes: int, turn: int = 0) -> Model | None:
         """Return an instance with this many nodes and with high bounds; None if none is allowed.
-        Odd turns have more of the other roles and values."""
+        Every other turn has more of the other roles and values."""
         if not self._may_grow:
             return self.model if nodes == self.count_nodes(self.model) else None
         choices = [self.instance(x, {}) for x in self.sizes_with(nodes)]
         if not (choices := [*filter(is_admissible, choices)]):
             return None
         model = choices[turn % len(choices)]
+        is_rich = turn % 2 == 1 if nodes <= 3 else turn > 0 and turn % 2 == 0
         for sort, size in model.sizes.items():
             if sort not in self.roles:
-                wanted = size + 2 if issubclass(sort, TotalOrder) else max(size, 1 + turn % 2)
+                wanted = (
+                    size + 2 if issubclass(sort, TotalOrder) else max(size, 2 if is_rich else 1)
+                )
             else:
-                wanted = 3 if size == 2 < nodes and turn % 2 and not self.tied_to_size else size
+                wanted = 3 if size == 2 < nodes and is_rich and not self.tied_to_size else size
             larger = replace(model, sizes={**model.sizes, sort: wanted})
             model = larger if wanted > size and is_admissible(larger) else model
         for name, value in self._raised_bounds():

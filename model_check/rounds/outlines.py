@@ -4,10 +4,18 @@ replaced by its rank. States with one outline count as one kind."""
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from itertools import pairwise
+from typing import NamedTuple
 
 from .columns import Columns, Kind, Part
 
-__all__ = ["Outliner"]
+__all__ = ["Outline", "Outliner"]
+
+
+class Outline(NamedTuple):
+    number: int
+    length: int  # of the longest sequence
+    conflicts: int  # how often the nodes' numbers branch, as logs do that contradict each other
 
 
 class Outliner:
@@ -24,7 +32,7 @@ class Outliner:
         self._of_local: dict[int, int] = {}
         self._views: dict[tuple[int, ...], int] = {}
         self._described: list[tuple[int, tuple[float, ...], int]] = []
-        self._outlines: dict[tuple[int, ...], tuple[int, int]] = {}
+        self._outlines: dict[tuple[int, ...], Outline] = {}
         graph = columns.graph
         self._clock = (
             graph.nodes.names.index("now") if graph.timing and "now" in graph.nodes.names else 0
@@ -64,8 +72,7 @@ class Outliner:
         self._of_local[local] = view
         return view
 
-    def outline(self, locals_: Sequence[int]) -> tuple[int, int]:
-        """Return the length of the longest sequence in a state, and the number of its outline."""
+    def outline(self, locals_: Sequence[int]) -> Outline:
         known = self._of_local
         views = tuple(sorted([known[x] if x in known else self._view(x) for x in locals_]))
         if (found := self._outlines.get(views)) is None:
@@ -73,5 +80,7 @@ class Outliner:
             numbers = [y for x in nodes for y in x[1]]
             ranks = map(sorted(set(numbers)).index, numbers)
             outline = self._columns.number((*[x[0] for x in nodes], *ranks))
-            found = self._outlines[views] = max([x[2] for x in nodes]), outline
+            rows = sorted({x[1] for x in nodes})
+            conflicts = sum([b[: len(a)] != a for a, b in pairwise(rows)])
+            found = self._outlines[views] = Outline(outline, max([x[2] for x in nodes]), conflicts)
         return found

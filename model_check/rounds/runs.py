@@ -360,7 +360,7 @@ class Runner:
         ):
             sends = self._insist(sends)
         elif last != self._actor or random() < self._habits.regroups:
-            self._draw_group(is_any_size=last == self._actor)
+            self._draw_group(sends or (), is_any_size=last == self._actor)
         self.has_won = bool(sends) and not self._was_request and not self.has_won
         if sends is None and self.sent:
             return self._recall()

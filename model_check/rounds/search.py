@@ -28,8 +28,10 @@ RARE, PROBES = 12, 0.15
 times. That gets this part of the work."""
 ROUNDS = (1, 2, 2, 3, 5)
 """A run continues for this many rounds, not counting those that only win an election."""
-MOST_GROWTH = 4
-"""It ends sooner if a sequence has grown by more than this."""
+MOST_GROWTH = (2, 2, 3, 5)
+"""It ends sooner if it makes a sequence longer than this, not counting the initial length."""
+CONFLICT = 5
+"""A state whose nodes store conflicting data is chosen up to this many times as often."""
 PATIENCE = 1000
 """A search ends if no outline was new for this many rounds, nor for half of all."""
 ROUND, ENTRY, LOCAL, WHOLE_STATE = 30, 15, 40, 300
@@ -73,7 +75,7 @@ class RoundSearch:
         self._described = set[tuple[LocalStep, bool]]()
         self.rounds = self.runs = self.steps = self.longest = self._last_new = self._length = 0
         self._record(self._runner.initial)
-        self._most_length = self._length + MOST_GROWTH
+        self._first_length = self._length
 
     @property
     def work(self) -> int:
@@ -138,6 +140,8 @@ class RoundSearch:
         runner = self._runner
         runner.resume(snapshot)
         left = ROUNDS[self.runs % len(ROUNDS)]
+        most = self._first_length + MOST_GROWTH[self.runs % len(MOST_GROWTH)]
+        most = max(most, self._outliners[0].outline(snapshot.locals).length + self.runs % 2)
         while left:
             self.rounds += 1
             runner.play_round()
@@ -145,7 +149,7 @@ class RoundSearch:
                 left -= 1
             if len(runner.trail) > snapshot.steps:
                 snapshot = self._record(snapshot)
-                if self._length > self._most_length:
+                if self._length > most:
                     break
         self.longest = max(self.longest, snapshot.steps)
 
@@ -167,17 +171,20 @@ class RoundSearch:
         calls = public[1] if self._graph.max_calls else 0
         outlines = [x.outline(runner.locals) for x in self._outliners]
         pairs = zip(outlines, self._archives, strict=True)
-        are_new = [x.add(max(length, calls), (y, public), snapshot) for (length, y), x in pairs]
+        outline, self._length, conflicts = outlines[0]
+        weight = CONFLICT if conflicts else 1
+        are_new = [
+            x.add(max(y.length, calls), (y.number, public), snapshot, weight) for y, x in pairs
+        ]
         if any(are_new):
             self._last_new = self.rounds
-        self._length, outline = outlines[0]
         if are_new[0] or are_new[1]:
             self._order += 1
-            cost = snapshot.steps * max(2, self._length) * (1 if are_new[0] else 2)
+            cost = snapshot.steps * max(2, self._length) * (1 if are_new[0] else 2) // weight
             heapq.heappush(self._unprobed, (cost, self._order, snapshot))
         if (copies := self._copies.least(runner.outputs, runner.locals)) not in self._by_copies:
             self._by_copies[copies] = OutlineArchive(self._random)
-        self._by_copies[copies].add(max(self._length, calls), (outline, public), snapshot)
+        self._by_copies[copies].add(max(self._length, calls), (outline, public), snapshot, weight)
         return snapshot
 
     def _outline_outputs(self) -> tuple[int, ...]:

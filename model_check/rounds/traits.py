@@ -75,7 +75,7 @@ class Traits:
         return found
 
     def _relate(self, slot: int, own: int, other: int) -> tuple[int, ...]:
-        """Return for each part of a field whether it is behind another node's, or contradicts it."""
+        """Return whether each part of a field is behind another node's, or contradicts it."""
         if (found := self._relations.get((own, other))) is None:
             signs, parts = list[int](), self._columns.parts
             for a, b in zip(parts(slot, own), parts(slot, other), strict=False):

@@ -92,6 +92,7 @@ class RaftNode(Node[Id, Any]):
         self.leads = s.term if s.role is Role.LEADER else None
         assert_record_first(effects)
         perform_as_node(self, effects)
+        assert s.commit == len(self.machine), "the commit index differs from what is applied"
         in_memory = records.Durable(s.term, s.voted_for, s.log, s.snapshot, s.counts)
         assert self.disk == in_memory, "the disk differs from the memory"
 
@@ -124,11 +125,13 @@ class RealRaft(Cluster[RaftNode]):
     snapshots = Const[bool]()
     """Whether a server may compact all that it has applied."""
     removal = Const[bool]()
-    """Whether a leader may remove the last server."""
+    """Whether a leader may remove the last server; of more than three, any but the first."""
 
     def requests(self, node: Id) -> frozenset[Any]:
-        change = ChangeMembership((Remove(len(Id) - 1),))
-        return frozenset([change if self.removal else Propose(b""), *[Compact] * self.snapshots])
+        leaving = range(1, len(Id)) if len(Id) > 3 else [len(Id) - 1]
+        changes: list[Any] = [ChangeMembership((Remove(x),)) for x in leaving]
+        asked = changes if self.removal else [Propose(b"")]
+        return frozenset([*asked, Compact] if self.snapshots else asked)
 
     @invariant
     def election_safety(self) -> bool:

@@ -11,6 +11,25 @@ class CommitsAnyTerm(raft.Raft):
         return True
 
 
+class PrefersLongerLog(raft.Raft):
+    def is_up_to_date(self, m: raft.RequestVote) -> bool:
+        return m.last_log_term > self.term_at(len(self.log)) or m.last_log_index >= len(self.log)
+
+
+class AlwaysTruncates(raft.Raft):
+    def store(self, index: int, entry: raft.Entry) -> None:
+        self.log = (*self.log[: index - 1], entry)
+
+
+class FollowerCommits(raft.Raft):
+    """Two copies are a majority only of three."""
+
+    def on_append_entries(self, sender: raft.Id, m: raft.AppendEntries) -> None:
+        super().on_append_entries(sender, m)
+        if m.entry is not None and self.term_at(m.prev_log_index + 1) == self.current_term:
+            self.commit(m.prev_log_index + 1)
+
+
 class CountsVotes(raft.Raft):
     """Counts a repeated vote twice, which is harmless with three servers."""
 
@@ -74,6 +93,15 @@ class PromisesBriefly(lease.Lease):
 class Figure8(raft.RaftCluster, Cluster[CommitsAnyTerm]): ...
 
 
+class Longer(raft.RaftCluster, Cluster[PrefersLongerLog]): ...
+
+
+class Truncating(raft.RaftCluster, Cluster[AlwaysTruncates]): ...
+
+
+class Eager(raft.RaftCluster, Cluster[FollowerCommits]): ...
+
+
 class Counting(raft.RaftCluster, Cluster[CountsVotes]): ...
 
 
@@ -95,7 +123,7 @@ class ShortPromise(lease.LeaseCluster, Cluster[PromisesBriefly]): ...
 MODELS = [
     replace(base.MODELS[1], name=cluster.__name__, protocol=cluster, expect=None)
     for base, clusters in {
-        raft: [Figure8, Counting, StaleMatch, StaleReply],
+        raft: [Figure8, Longer, Truncating, Eager, Counting, StaleMatch, StaleReply],
         paxos: [LastReport],
         abd: [NoWriteBack],
         lease: [ShortPromise],

@@ -66,7 +66,7 @@ def test_a_base_raises_no_alarm(base):
 
 @pytest.mark.parametrize("base", BASES)
 def test_the_text_of_a_random_run_gives_the_same_steps(base):
-    with simulating(Growth(BASES[base]).for_sampling(4, 1), Reading(True)) as simulator:
+    with simulating(Growth(BASES[base]).for_sampling(4, 2), Reading(True)) as simulator:
         runner, steps = Runner(simulator, Columns(simulator), Random(0)), 0
         for _ in range(10):
             runner.resume(runner.initial)
