@@ -47,6 +47,7 @@ from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ..runs.cache_keys import VerdictCacheKeys, is_cacheable, open_verdict_cache
 from ..runs.options import Options
 from ..runs.project import apply_project_settings
+from ..runs.settings import effort_from_options
 from ..support.memory_share import sharing_memory
 from ..support.resources import count_processors
 from ..support.supervision import keep_result, tell_supervisor
@@ -234,6 +235,7 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                     continue
                 asked = [found.identity, repr(at), f"strict={options.strict}"]
                 asked += [keys.compute_key(subject), f"details={options.details}"]
+                asked.append(f"effort={effort_from_options(options)}")
                 # Warnings depend on other files too.
                 name = keys.compute_key(subject, *asked, *describe_static_warnings(found))
                 questions.append(
