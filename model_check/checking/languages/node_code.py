@@ -6,7 +6,7 @@ The front end's refusal of a handler does not end a check, since the tables need
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, nullcontext
+from contextlib import ExitStack, nullcontext, suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
@@ -58,6 +58,12 @@ SMALL_STATES, SMALL_STEPS = 50_000, 400_000
 """A search within both numbers is not reduced, so it has exact counts and shortest counterexamples.
 """
 
+MOST_TRANSLATED_CALLS = 5
+"""Six calls have 46,656 sequences."""
+LONG_HISTORY = SpecError(
+    "BP301", "run as plain Python, which decides long histories sooner", "", None
+)
+
 
 class LoadedCluster(LoadedProtocol):
     """A model of a :class:`Cluster`."""
@@ -100,6 +106,21 @@ class LoadedCluster(LoadedProtocol):
             self.claims = PropertyChecker(
                 self.system, self.model.properties, deadlock=self.model.deadlock
             )
+        else:
+            self._run_long_histories_in_python()
+
+    def _run_long_histories_in_python(self) -> None:
+        """The translation of `linearizable` tries every order, where plain Python searches."""
+        if not description_of(self.model.protocol).has_history:
+            return
+        is_long = self.universe.constants["max_calls"] > MOST_TRANSLATED_CALLS
+        if is_long and self._has_choice_of_engine() and not why_not_tabulated(self.model):
+            with suppress(NotLocal):
+                self.system = self._tabulate(is_translated=False)
+                self._refusal, self.engine = LONG_HISTORY, "tables"
+                self.claims = PropertyChecker(
+                    self.system, self.model.properties, deadlock=self.model.deadlock
+                )
 
     def _tabulate(self, *, is_translated: bool) -> TabulatedSystem:
         permutations = None
@@ -357,7 +378,9 @@ class LoadedCluster(LoadedProtocol):
             notes += review.notes
             first = self._refusal.each[0]
             notes += [
-                f"run as plain Python; `prove` and `bound` stop at {first.span} ({first.code})"
+                first.message
+                if first is LONG_HISTORY
+                else f"run as plain Python; `prove` and `bound` stop at {first.span} ({first.code})"
             ]
             remarks = replace(remarks, is_translated=False)
         if self._reduced is not None:

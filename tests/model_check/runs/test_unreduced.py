@@ -31,3 +31,10 @@ def test_a_cluster_says_that_it_drops_the_reduction(monkeypatch):
     said = "the search is not reduced; without --cluster and --engine"
     assert said in result.stderr
     assert said in result.stdout
+
+
+def test_walks_with_twenty_calls_are_checked():
+    model = "nodes.abd/3-replicas-1-call --const max_calls=20"
+    result = run(f"simulate {model} --walks 5 --steps 400 --seed 1")
+    assert result.exit_code == 14, result.output
+    assert "decides long histories" in result.output
