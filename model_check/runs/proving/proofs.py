@@ -32,6 +32,7 @@ from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSe
 from ...support.resources import count_processors
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
+from ..settings import effort_from_options
 from ..vacuity import warn_of_unchecked_parts, warn_of_vacuous_proof
 from .certify import Certifier
 from .core_failures import format_core_run
@@ -39,6 +40,7 @@ from .core_search import CoreSearch, is_shipped_core
 from .infer import GRACE_S, QUERY_RESOURCES, InferenceResult, UnresolvedCti, infer_lemmas_and_prove
 from .open_obligations import find_cti_in_tiny_instance
 from .prove import ProofAttempt, ProofResult, prove
+from .refutation import refute_written_proof
 
 __all__ = ["ProofAnswer", "ProofRun", "with_lemmas_first"]
 
@@ -108,6 +110,11 @@ class ProofRun:
             result = self._prove_core(search, settings)
         else:
             result, cti = self._prove_or_find_cti(found.proof, settings)
+            if result.unproved and not (self.options.cells or result.witnesses.broken):
+                goals, effort = result.conditions.goals, effort_from_options(self.options)
+                if broken := refute_written_proof(found.proof, goals, effort, self.deadline):
+                    witnesses = replace(result.witnesses, broken=broken)
+                    result, cti = replace(result, witnesses=witnesses), None
         self._earlier.append(result)
         code = ExitCode.INTERRUPTED if self._interrupted else (inference or result).code
         timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0

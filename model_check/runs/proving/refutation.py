@@ -3,17 +3,23 @@
 from __future__ import annotations
 
 import math
+import sys
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model
+from ....spec.lang.network import SetNetwork
 from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.proof import Proof
+from ....spec.lang.protocol import methods_of
 from ...answers.verdict import Unknown, Verdict, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check
-from ...discovery.discover import FoundModel
+from ...discovery.discover import FoundModel, own_or_inherited_models
 from ...explore.search import Limits, StopReason
 from ...induction.vacuity_witnesses import InvariantViolation
 from ...support.time_limit import Deadline
@@ -22,10 +28,11 @@ if TYPE_CHECKING:
     from ...rounds.campaign import Campaign
     from ...sweep.incomplete_searches import ResumableSwarmSearch
 
-__all__ = ["Refuter"]
+__all__ = ["Refuter", "refute_written_proof"]
 
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
+WRITTEN_TURNS = 3
 SHARDS_PER_TURN = 1.5
 """Two turns then sample three, four and five nodes."""
 
@@ -105,6 +112,32 @@ class Refuter:
             if (states := states - verdict.evidence.states) <= 0:
                 break
         return None
+
+
+def refute_written_proof(
+    proof: Proof, goals: Sequence[str], effort: float, deadline: Deadline
+) -> InvariantViolation | None:
+    """Search the node code of a proof that has failed, unless the proof assumes more than it."""
+    assumed = [methods_of(x, "assumption") for x in (proof.of, proof.protocol)]
+    if (
+        not is_cluster(proof.of)
+        or assumed[0] != assumed[1]
+        or not isinstance(proof.network, SetNetwork | None)
+    ):
+        return None
+    listed = getattr(sys.modules.get(proof.of.__module__), "MODELS", ())
+    found = own_or_inherited_models(proof.of, "", [FoundModel("", x) for x in listed])
+    own = tuple(x for x in goals if x in methods_of(proof.of, "invariant"))
+    refuter = Refuter(
+        [x.model for x in found],
+        own,
+        lambda _: deadline.cap(math.inf),
+        restarts=proof.restarts,
+        may_grow=deadline.left_s != 0,
+    )
+    with suppress(TimeoutError, SpecError):  # the report of the open obligations then stands
+        return refuter.continue_swarm_search(int(WRITTEN_TURNS * effort))
+    return None
 
 
 def _violation_of(verdict: Verdict, model: Model) -> InvariantViolation | None:

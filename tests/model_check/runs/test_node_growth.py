@@ -168,3 +168,11 @@ def test_ci_grows_too(run):
 def test_a_wrong_option_is_refused(run, option):
     code, out = run(f"check FILE {option}")
     assert (code, option.split()[0] in out) == (64, True)
+
+
+@pytest.mark.costly
+def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
+    monkeypatch.setenv("BALLOTPROOF_EFFORT", "1")
+    proof = "PROOFS = [Proof(name='p', protocol=Election, of=Election)]\nMODELS ="
+    code, out = run("prove FILE --jobs 1", ("MODELS =", proof))
+    assert (code, "small with Id=4" in out, "round 2" in out) == (12, True, True), out
