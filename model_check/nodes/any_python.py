@@ -56,6 +56,7 @@ class PythonChecks(DeterminismChecks):
         super().__init__(description.roles[0], ObjectGraphs())
         self.shared = SharedState((*description.roles, cluster), constants)
         self.values.constants = self.shared.objects
+        self.orders.rank = self.values.rank
         self.reads_clock = may_read_clock(self.shared.has)
         self.probes = Probes(nested_hints(*description.roles, *description.types))
         samples = self._read_samples(cluster)

@@ -13,7 +13,7 @@ import itertools
 import math
 import sys
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from types import FunctionType
 from typing import Any, NamedTuple
@@ -60,6 +60,7 @@ class Orders:
         self.turn = self.largest = 0
         self.files: set[str] = set()
         """The files whose code has iterated over such a collection, since this was cleared."""
+        self.rank: Callable[[Any], str] = rank
         self._wrappers: dict[int, Any] = {}
 
     def further_turns(self) -> Iterator[int]:
@@ -91,7 +92,7 @@ class Orders:
         return _Text(shown if type(value) is set else f"frozenset({shown})")
 
     def _arrange(self, collection: Any) -> list[Any]:
-        items, size = sorted(collection, key=rank), len(collection)
+        items, size = sorted(collection, key=self.rank), len(collection)
         self.largest = max(self.largest, size)
         if size <= EXHAUSTIVE:
             return [items[i] for i in _permutations(size)[self.turn % math.factorial(size)]]

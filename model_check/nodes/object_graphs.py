@@ -18,7 +18,7 @@ from functools import cache
 from types import FunctionType, NoneType
 from typing import Any, NamedTuple
 
-from ...spec.lang.nodes.shapes import Instance, Leaf, NotUnderstood, Shape, rank, shape_of
+from ...spec.lang.nodes.shapes import Instance, Leaf, NotUnderstood, Shape, Unique, rank, shape_of
 from ...spec.lang.stored_types import adopt_record_class
 from ...spec.lang.values import Map, Set, Sort
 from .values import Values, build_record, frozen_twin, is_immutable_record, record_field_names
@@ -50,6 +50,8 @@ class _Reference:
 
 _reference = cache(_Reference)
 _NODE = _reference(-1)
+_ABSENT_NODE = Unique()
+"""What a field that is copied by itself has in place of its node."""
 
 
 class _Object(NamedTuple):
@@ -86,6 +88,7 @@ class ObjectGraphs(Values):
         self._known: dict[int, Any] = {}
         """The forms of the immutable objects in ``_kept``, by ``id``."""
         self._known_numbers: dict[int, int] = {}
+        self._ranks: dict[int, str] = {}
         self._kept: list[object] = []
         self._atoms: dict[Hashable, Any] = {}
         self._graphs: dict[Hashable, _Graph] = {}
@@ -145,8 +148,8 @@ class ObjectGraphs(Values):
         if shape is None or shape.has_identity:
             return self._places.get(id(value)) or self._refer_to(value, shape)
         layout, parts = shape.split(value)
-        if shape.is_unordered:
-            parts = sorted(parts, key=rank)
+        if shape.is_unordered and len(parts) > 1:
+            parts = sorted(parts, key=self.rank)
         forms = self._pack_parts(parts)
         if (atom := self._atoms.get((shape, layout, forms))) is not None:
             return atom
@@ -156,6 +159,14 @@ class ObjectGraphs(Values):
         self._atoms[shape, layout, forms] = self._known[id(value)] = atom
         self._remember(parts, forms)
         return atom
+
+    def rank(self, value: Any) -> str:
+        """Return the key of a set's member. That of a known immutable one is computed once."""
+        if (key := self._ranks.get(id(value))) is None:
+            key = rank(value)
+            if id(value) in self._known:
+                self._ranks[id(value)] = key
+        return key
 
     def _remember(self, parts: Sequence[Any], forms: Sequence[Any]) -> None:
         """Let later values find the forms of these parts at once, since they often share them."""
@@ -188,7 +199,7 @@ class ObjectGraphs(Values):
             assert shape is not None
             layout, parts = shape.split(value)
             if shape.is_unordered:
-                parts = [*parts[: len(layout)], *sorted(parts[len(layout) :], key=rank)]
+                parts = [*parts[: len(layout)], *sorted(parts[len(layout) :], key=self.rank)]
             made = _Object(shape, layout, self._pack_parts(parts))
             objects.append(first := self._objects.setdefault(made, made))
             if first is made:
@@ -237,7 +248,7 @@ class ObjectGraphs(Values):
         if cls is tuple or cls is frozenset:
             return cls(map(self.shown, packed))
         if packed not in self._shown:
-            self._shown[packed] = _show(self.unpack(packed, _NODE), set())
+            self._shown[packed] = _show(self.unpack(packed), set())
         return self._shown[packed]
 
 
@@ -246,7 +257,7 @@ class _Builder:
 
     def __init__(self, graph: _Graph, node: object) -> None:
         self._graph = graph
-        self._made: dict[int, Any] = {_NODE.index: node}
+        self._made: dict[int, Any] = {_NODE.index: _ABSENT_NODE if node is None else node}
         self._unfilled: list[tuple[Instance, Any, Any, list[Any]]] = []
 
     def build(self) -> list[Any]:
@@ -282,7 +293,7 @@ def _show(value: Any, around: set[int]) -> Any:
     """Return a value in the immutable form of reports. Code and cycles are shown as text."""
     cls: Any = type(value)
     shape = shape_of(cls)
-    if value is _NODE:
+    if value is _ABSENT_NODE:
         return "<self>"
     if isinstance(shape, Leaf):
         return value

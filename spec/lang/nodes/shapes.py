@@ -514,7 +514,7 @@ def rank(value: Any, depth: int = 4) -> str:
     shape = shape_of(type(value))
     if isinstance(shape, Leaf):
         return repr(value)
-    if shape is None or not depth or is_node_class(type(value)):
+    if shape is None or not depth or (shape.has_identity and is_node_class(type(value))):
         return type(value).__name__
     parts = [rank(x, depth - 1) for x in shape.split(value)[1]]
     return f"{type(value).__name__}({','.join(sorted(parts) if shape.is_unordered else parts)})"

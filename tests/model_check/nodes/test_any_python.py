@@ -5,8 +5,11 @@
 import os
 import random
 import time
+from collections import Counter
 
 import pytest
+
+from ballotproof.model_check.nodes.object_graphs import ObjectGraphs
 
 from .test_check import plain, run
 
@@ -185,3 +188,10 @@ def test_a_constraint_that_every_receipt_leaves_is_named(run):
         + "\n    @constraint\n    def few(self) -> bool:\n        return not any(n.heard for n in self.nodes.values())"
     )
     assert "every receive leaves the constraints" in run(text, "--no-grow", nodes=1).output
+
+
+def test_a_field_that_refers_to_its_node_can_be_copied_alone():
+    node, values = Counter(), ObjectGraphs()
+    node.callbacks = [node.total]
+    (callback,) = values.copy(values.number_fields(node)["callbacks"])
+    assert (callback.__func__, callback.__self__ is node) == (Counter.total, False)
