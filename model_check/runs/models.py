@@ -44,6 +44,8 @@ __all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model"]
 
 Method = Literal["check", "bound", "simulate"]
 
+UNFINISHED = UnusedCodeWarning("the time limit ended the test of the change", advice="raise --time")
+
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
 
@@ -108,23 +110,28 @@ class ModelRun:
                 with self.deadline.enforce():
                     failures += filter(None, [variant.run(classes) or variant.check_progress()])
             except TimeoutError:
-                variant.lines.append("the time limit ended the test of the change; raise --time")
-            self._annotate(results[0], variant.lines, variant.warning)
+                variant.skipped.append(UNFINISHED)
+            self._annotate(results[0], variant.lines, variant.warning, variant.skipped)
         self.results += failures
         return failures
 
     def _annotate(
-        self, result: ModelResult, lines: Sequence[str], untested: UnusedCodeWarning | None
+        self,
+        result: ModelResult,
+        lines: Sequence[str],
+        untested: UnusedCodeWarning | None,
+        skipped: Sequence[UnusedCodeWarning],
     ) -> None:
         assert result.outcome is not None
         verdict = result.outcome.verdict
         remarks = replace(verdict.evidence.remarks, notes=(*verdict.evidence.remarks.notes, *lines))
         self.variant_remarks += lines
         if untested is not None:
-            verdict = _add_warnings(verdict, [untested])
             remarks = replace(remarks, caveat="the change is untested")
+        for warning in filter(None, (untested, *skipped)):
+            verdict = _add_warnings(verdict, [warning])
             result.outcome = outcome_of(verdict, result.outcome.expect, strict=self.options.strict)
-            self.variant_remarks += format_warning(untested)
+            self.variant_remarks += format_warning(warning)
         verdict = verdict.with_evidence(replace(verdict.evidence, remarks=remarks))
         result.outcome = replace(result.outcome, verdict=verdict)
 

@@ -146,7 +146,6 @@ class VariantCheck:
         finally:
             self.lines += progress.lines
             self.skipped += progress.skipped
-            self.warning = self.warning or next(iter(self.skipped), None)
 
     def _listed_models(self, related: Sequence[type[Protocol]]) -> Iterator[FoundModel]:
         """Yield the models that the file has for these classes."""
