@@ -24,6 +24,10 @@ from ballotproof.spec.lang.errors import BallotproofError
 numbers = count()
 
 
+class Trees(Values):
+    rank = staticmethod(repr)
+
+
 @pytest.fixture
 def write(tmp_path):
     def write(case, *edit):
@@ -130,7 +134,7 @@ def test_prints_stay_out_of_json(write):
 def test_validation_alone_voids_a_wrong_verdict(write, monkeypatch, case, small):
     """The tables compare trees by ==, no call is repeated, and nothing watches the globals."""
     monkeypatch.setattr(node_code, "SMALL_STATES", small)
-    monkeypatch.setattr(any_python, "ObjectGraphs", Values)
+    monkeypatch.setattr(any_python, "ObjectGraphs", Trees)
     monkeypatch.setattr(any_python.PythonChecks, "check_outside_state", lambda *_, **__: None)
     monkeypatch.setattr(any_python.PythonChecks, "run_handler", lambda _, call, *__: call())
     result = check(write(case))
