@@ -33,9 +33,9 @@ __all__ = ["contact", "heard", "loyal", "quorum_timeout", "quorum_timer"]
 def contact(s: Server, leader: NodeId) -> tuple[Server, Effects]:
     """Handle contact from the term's leader: follow it, and reset the election timer (5.2)."""
     recent = s.config.check_quorum
-    if s.role is not Role.FOLLOWER or s.leader != leader or s.recent != recent:
+    if s.role is not Role.FOLLOWER or s.leader != leader or s.recent != recent or s.vetoes > 0:
         votes = frozenset[NodeId]() if s.role is Role.PRE_CANDIDATE else s.votes  # the poll is over
-        s = replace(s, role=Role.FOLLOWER, leader=leader, recent=recent, votes=votes)
+        s = replace(s, role=Role.FOLLOWER, leader=leader, recent=recent, votes=votes, vetoes=0)
     return s, (election_timer(s),)
 
 

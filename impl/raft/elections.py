@@ -119,6 +119,7 @@ def become_leader_if_elected(s: Server) -> tuple[Server, Effects]:
         leader=s.me,
         recent=False,
         transfer=None,
+        vetoes=0,
         progress=tuple((n, begin) for n in members(s)),
         reads=Reads(first=s.log.last_index + 1),
     )

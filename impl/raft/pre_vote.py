@@ -20,6 +20,9 @@ from .terms import adopt
 
 __all__ = ["on_pre_vote", "on_pre_vote_reply", "poll"]
 
+_MOST_VETOES = 4
+"""After so many polls, a voter that could win would most likely have done so."""
+
 
 def poll(s: Server, skip: bool = False) -> tuple[Server, Effects]:
     """Ask who would vote for this server in the next term. With ``skip``, or if its own vote is
@@ -35,7 +38,20 @@ def on_pre_vote(s: Server, sender: NodeId, m: PreVote) -> tuple[Server, Effects]
     if m.term > s.term and loyal(s):
         return s, ()
     granted = m.term > s.term and up_to_date(s, m.last_index, m.last_term) and s.counts
-    return s, (Send(sender, PreVoteReply(m.term if granted else s.term, granted)),)
+    s, waits = _count_veto(s, m)
+    return s, (*waits, Send(sender, PreVoteReply(m.term if granted else s.term, granted)))
+
+
+def _count_veto(s: Server, m: PreVote) -> tuple[Server, Effects]:
+    """Let a non-voter stand if its log keeps blocking a candidate that counts it as a voter.
+
+    The candidate has an uncommitted promotion, which a later leader lacked. If only this server has
+    that leader's entries, nobody else can win. It leads until it has committed them (4.2.2).
+    """
+    diverges = m.last_term < s.log.last_term and m.last_index > s.commit
+    if not (diverges and s.counts) or s.configuration.votes(s.me) or s.vetoes >= _MOST_VETOES:
+        return s, ()
+    return replace(s, vetoes=s.vetoes + 1), (election_timer(s),)
 
 
 def on_pre_vote_reply(s: Server, sender: NodeId, m: PreVoteReply) -> tuple[Server, Effects]:

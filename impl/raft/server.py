@@ -163,6 +163,8 @@ class Server(Struct, frozen=True):
     """The server to which this leader is handing over. Meanwhile it accepts no command."""
     incoming: Incoming | None = None
     """The snapshot that this follower is receiving."""
+    vetoes: int = 0
+    """How many polls it has refused without being a voter, since it last heard a leader."""
 
     @property
     def configuration(self) -> Configuration:

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from ..core import SetTimer
 from .elections import may_stand
-from .pre_vote import poll
+from .pre_vote import _MOST_VETOES, poll
 from .requests import ForgetLeader
 from .server import Effects, Role, Server, Timer
 
@@ -23,7 +23,7 @@ def election_timeout(s: Server) -> tuple[Server, Effects]:
         return s, ()  # an old timer
     if s.recent:
         return replace(s, recent=False), (SetTimer(Timer.ELECTION, 0, s.config.election_ticks),)
-    if not may_stand(s):
+    if not may_stand(s) and s.vetoes < _MOST_VETOES:
         return s, ()
     return poll(s, skip=not s.config.pre_vote)
 

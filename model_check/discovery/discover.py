@@ -132,9 +132,9 @@ def shipped_modules(package: str = SPEC) -> list[str]:
     root = Path(next(iter(importlib.import_module(package).__path__)))
     found: list[tuple[str, ...]] = []
     for at, folders, files in os.walk(root):
-        folders[:] = [x for x in folders if not x.startswith(("__pycache__", "_release_"))]
+        folders[:] = [x for x in folders if not x.startswith("_")]
         above = Path(at).relative_to(root).parts
-        found += [(*above, x[:-3]) for x in files if x.endswith(".py") and x != "__init__.py"]
+        found += [(*above, x[:-3]) for x in files if x.endswith(".py") and not x.startswith("_")]
     names = (".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS)
     return [name for name in names if not name.startswith(f"{ON_REQUEST}.")]
 
@@ -274,6 +274,8 @@ def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]
         return chosen
     modules = shipped_modules(PROOFS)
     pattern, _, slug = left.lower().partition("/")
+    if (private := _TARGETS.PROGRESS.get(left.lower())) is not None:
+        return [FoundProof(pattern, x.proof) for x in shipped_proofs([private])]
     named = [m for m in modules if _matches_module(pattern, m)]
     found = shipped_proofs(named or None)
     if named:

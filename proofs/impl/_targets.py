@@ -30,3 +30,9 @@ MODULES = {
     "impl.paxos.real": "impl.searches.real_paxos",
     "impl.raft.real": "impl.searches.real_raft",
 }
+PROGRESS = {
+    "impl.raft/progress": "impl._progress.raft",
+    "impl.paxos.multi/progress": "impl._progress.multi_paxos",
+    "impl.paxos.single_decree/progress": "impl._progress.single_decree",
+}
+"""The module of each proof of progress. It runs only if it is named, since it takes minutes."""

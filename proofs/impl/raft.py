@@ -7,7 +7,8 @@ of the Raft paper, and raise no error. They implement a replicated log
 with restarts, leadership transfer, snapshots, single and joint changes of membership, and leaders
 that send entries before they sync.
 
-**Not covered** Lost disks and liveness. Reads under a lease need a bound on the drift of clocks;
+**Not covered** Lost disks; ``prove impl.raft/progress`` is about liveness.
+Reads under a lease need a bound on the drift of clocks;
 the other properties need no clock. ``raft_core/instance.py`` has the contracts that replace data
 structures, and ``raft_core/cluster.py`` the model of the host.
 

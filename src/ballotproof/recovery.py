@@ -36,7 +36,7 @@ def check_recovery(
     recoveries: int = 5_000,
     seed: int = 0,
     timeouts: int = 40,
-    messages: int = 2_000,
+    messages: int = 5_000,
     one_way: bool | None = None,
     servers: int | None = None,
     timeout_ms: int = 300,

@@ -578,9 +578,8 @@ MUTANTS = (
     raft(
         "impl-prevote-contact",
         "pre_vote",
-        "    return s, (Send(sender, PreVoteReply(m.term if granted",
-        "    s = replace(s, recent=s.config.check_quorum)\n"
-        "    return s, (Send(sender, PreVoteReply(m.term if granted",
+        "_count_veto(s, m)",
+        "_count_veto(replace(s, recent=s.config.check_quorum), m)",
         "validated",
     ),
     raft(

@@ -205,8 +205,7 @@ LASTING: Sequence[Kind] = (
     ),
 )
 TOLERATED = 3
-"""The cores of the first kinds tolerate any broken links. Multi-Paxos has no pre-vote and no check
-of its quorum, so one server that sends but does not receive can stall it."""
+"""A seed without a kind chooses among so many of the first kinds, those of Raft."""
 RECOVERY_TICKS = 2000
 """The time that a healthy majority gets to settle, after the last fault has begun."""
 

@@ -78,7 +78,7 @@ def finish_step(before: Server, s: Server) -> tuple[Server, Effects, Effects, Ef
     """Do what follows every handler. Return the final state, the effects that precede the
     handler's (the record, and perhaps a timer), further messages, and the entries to execute."""
     after, proposed = propose_in_free_slots(s)
-    has_proposed = any(isinstance(effect, Send) for effect in proposed)
+    has_proposed = _count_proposals(after) > _count_proposals(s)
     news = () if has_proposed else announce_chosen_slots(before, after)
     handover = _announce_handover(before, s)
     messages = (*send_prepare_to_new_members(before, after), *proposed, *news, *handover)
@@ -144,6 +144,10 @@ def compact(s: Server, given: Compact) -> Server:
     snapshot = Snapshot(given.through, groups, given.state)
     chosen = s.durable.chosen[len(entries) :]
     return replace(s, durable=replace(s.durable, snapshot=snapshot, chosen=chosen))
+
+
+def _count_proposals(s: Server) -> int:
+    return 0 if s.leading is None else len(s.leading.proposals)
 
 
 def announce_chosen_slots(before: Server, s: Server) -> Effects:

@@ -21,7 +21,7 @@ class LogCluster(TimedCluster):
     def __init__(self, rng: Random) -> None:
         founders, spares = rng.choice(((3, 0), (3, 0), (3, 0), (3, 2), (3, 2), (1, 3), (5, 0)))
         self.founders = tuple(range(founders))
-        self.changes_members = spares > 0 or rng.random() < 0.2
+        self.changes_members = self.is_defended and (spares > 0 or rng.random() < 0.2)
         self.compacts = rng.random() < 0.7
         self.executed: dict[int, int] = {}
         """The last index that each server has delivered since its start."""
@@ -106,7 +106,7 @@ class LogCluster(TimedCluster):
 
     def converge(self, is_thorough: bool) -> None:
         self.reach("catch up, without further commands", self.is_settled)
-        if not is_thorough:
+        if not (is_thorough and self.is_defended):
             return
         leader = self.await_stable_leader()
         self.propose(leader, b"once")

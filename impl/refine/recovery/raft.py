@@ -19,13 +19,16 @@ class RaftCluster(LogCluster):
     survives_lost_disks = True
 
     def __init__(self, rng: Random) -> None:
+        self.is_defended = rng.random() < 0.8
         self.config = Config(
+            pre_vote=self.is_defended,
+            check_quorum=self.is_defended,
             heartbeat_ticks=25,
             most_entries=rng.choice((1, 3, 64)),
             most_bytes=rng.choice((8, 1 << 20)),
             window=rng.choice((0, 1, 2, 16)),
             backtrack=rng.random() < 0.8,
-            lease_ticks=rng.choice((0, 0, 50)),
+            lease_ticks=rng.choice((0, 0, 50)) if self.is_defended else 0,
             chunk_bytes=rng.choice((2, 64)),
             keep_entries=rng.choice((0, 0, 3)),
             most_uncommitted=rng.choice((0, 0, 3)),

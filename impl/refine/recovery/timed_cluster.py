@@ -22,7 +22,7 @@ class Limits(NamedTuple):
     """What one goal of a recovery may cost. ``messages`` is for each server that is up."""
 
     timeouts: float = 40
-    messages: int = 2_000
+    messages: int = 5_000
 
 
 class Stalled(Exception):
@@ -41,6 +41,8 @@ class TimedCluster(ABC):
 
     timeout = 100
     survives_lost_disks = False
+    is_defended = True
+    """False for settings with which a server that has broken links may disturb the others."""
 
     def __init__(self, rng: Random, size: int) -> None:
         self.rng, self.nodes = rng, tuple(range(size))

@@ -56,7 +56,9 @@ def run_trials(
     timeouts, messages = 0.0, 0
     futures = ((x, future) for x in count(seed) for future in _list_futures(make(Random(x))))
     for done, (past, cluster) in zip(range(recoveries), futures, strict=False):
-        others = cluster.rng.choice((DOWN, DOWN, ONE_WAY, SOME_LINKS)) if one_way else DOWN
+        others = DOWN
+        if one_way and cluster.is_defended:
+            others = cluster.rng.choice((DOWN, DOWN, ONE_WAY, SOME_LINKS))
         cluster.limits = limits
         _end_faults(cluster, others)
         try:

@@ -6,7 +6,8 @@ Tags instantiate an integer variable with every index. If a formula relates ``en
 
 * where a sequence, map or set that the formula reads at this variable is read, and
 * with the query's Skolem constants and ground extrema, which are finitely many; with
-  ``integers="all"``, also with the keys that the goal computes from them.
+  ``integers="all"``, also with the keys that the goal computes from them. With
+  ``integers="read"``, also with 0, but a row of several integers only where it is read.
 
 A quorum is read only together with a member, so its quantifiers keep their tags. Nothing is added
 but patterns, and atoms that are true of everything.
@@ -39,6 +40,8 @@ class ReadTriggers:
     def __call__(self, problem: Sequence[tuple[str, Term]]) -> list[tuple[str, Term]]:
         made = [(name, self._rewrite(f, True)) for name, f in problem]
         marks = dict.fromkeys(x for _, f in problem for x in self._marks(f))
+        if self._signature.style.integers == "read":
+            marks[mention_tag(t.int_literal(0))] = None
         return made + [(f"mark.{i}", x) for i, x in enumerate((_ALL_MENTIONED, *marks))]
 
     def _marks_of(self, f: Term) -> Iterator[Term]:
@@ -99,6 +102,10 @@ class ReadTriggers:
         reads = dict.fromkeys(y for x in applied for y in self._readable(x, f))
         keys = [x for x in f.binders if x.sort not in self._signature.subsets]
         whole = [y for y in reads if all(x in keys and x in y.args for x in f.binders)]
+        is_wide = sum(x.sort == t.INT for x in f.binders) > 1
+        if is_wide and self._signature.style.integers == "read":
+            if rows := [(y,) for y in reads if all(x in y.args for x in f.binders)]:
+                return rows
         choices = [
             [mention_tag(x), *(y for y in reads if x in keys and x in y.args and y not in whole)]
             for x in f.binders

@@ -143,9 +143,7 @@ class RankingFormulas:
         never_rises = self._guard_by_goal_not_reached(self.rank_comparison_formula(strictly=False))
         yield self._make_premise(PremiseKind.RANK_NEVER_RISES, never_rises, rank)
         for helpful in argument.helpful:
-            kept = self._quantify_over_helpful_arguments(
-                n.FoldOp.ALL, helpful, partial(self._helpful_after_step_formula, helpful)
-            )
+            kept = self._helpful_kept_formula(helpful)
             stays = self._guard_by_goal_not_reached(
                 n.Or((self.rank_comparison_formula(strictly=True), kept))
             )
@@ -264,6 +262,13 @@ class RankingFormulas:
             self.builder.quantify_over_enabled_steps(op, a, of_step) for a in helpful.actions
         )
         return n.Or(cases) if op is n.FoldOp.ANY else n.And(cases)
+
+    def _helpful_kept_formula(self, helpful: HelpfulAction) -> n.Expr:
+        """Each H(x) that holds before the step holds after it."""
+        after = partial(self._helpful_after_step_formula, helpful)
+        if len(helpful.actions) > 1 and not helpful.fairness.each:  # linear in the actions
+            return n.Implies(self.helpful_condition_formula(helpful), after(()))
+        return self._quantify_over_helpful_arguments(n.FoldOp.ALL, helpful, after)
 
     def _helpful_after_step_formula(self, helpful: HelpfulAction, each: Sequence[n.Var]) -> n.Expr:
         """H(x) holds after the step."""

@@ -515,6 +515,10 @@ class Prover:
             )
             named = named[1:]
         split = cell.part is ObligationKind.DEFINED and cell.action is not None
+        if self.conditions.proof.rankings:  # their lemmas range over all classes of messages
+            narrow = replace(main, laws=False, integers="read")
+            name = f"{named[0].name}, without laws, at reads only"
+            yield ProofStrategy(name, named[0].lemmas, narrow, most, split)
         yield from strategies_by_reads(main, named[0], min(most, 10 * FIRST_TRY_RESOURCES), split)
         if self.settings.thorough and not self._in_haste:
             yield from strategies_by_reads(main, named[0], most, split)

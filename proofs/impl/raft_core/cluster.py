@@ -440,7 +440,7 @@ class RaftCore(ReplicatedLog):
 
     @invariant
     def step_composed(self) -> bool:
-        """``step`` returns its disk write before any message or delivery, and entries before reads.
+        """A step returns its disk write before any message or delivery, and entries before reads.
         Each of its stages is an action of this model, and it returns their final state."""
         return is_composed(self.outcomes)
 

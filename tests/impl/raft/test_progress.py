@@ -4,9 +4,16 @@ import pytest
 
 from ballotproof.impl.core import Receive, SetTimer
 from ballotproof.impl.raft.config import Config
-from ballotproof.impl.raft.messages import AppendReply, Refused
+from ballotproof.impl.raft.messages import AppendEntries, AppendReply, Refused
 from ballotproof.impl.raft.records import Durable
-from ballotproof.impl.raft.requests import AddVoter, ChangeMembership, Compact, Propose, Restored
+from ballotproof.impl.raft.requests import (
+    AddLearner,
+    AddVoter,
+    ChangeMembership,
+    Compact,
+    Propose,
+    Restored,
+)
 from ballotproof.impl.raft.server import Role, Timer
 
 from .cluster import Cluster
@@ -85,3 +92,26 @@ def test_the_log_is_not_kept_for_a_follower_that_fails_during_a_transfer():
     for _ in range(100):
         keep_compacting(c, 1, 1)
         assert len(c.servers[0].log.entries) <= 2 * 12
+
+
+def test_a_learner_stands_if_its_log_blocks_every_voter():
+    """Server 1 alone has the promotion of 3, which alone has an entry of the next leader."""
+    c = Cluster(spares=1)
+    c.elect(1)
+    c.change(1, ChangeMembership((AddLearner(3),)))
+    c.settle()
+    c.change(1, ChangeMembership((AddVoter(3),)))
+    c.drop()
+    c.start(1)
+    c.lose_touch([0, 2])
+    c.time_out(0)
+    for _ in range(5):
+        c.deliver(lambda p: p[1] != 1 and (p[1] == 3 or not isinstance(p[2], AppendEntries)))
+    c.drop()
+    c.down.add(0)
+    c.lose_touch([1, 2, 3])
+    for n in (1, 2, 3) * 6:
+        c.time_out(n)
+        c.settle()
+    assert c.leader() in (1, 2)
+    assert c.members(1).learners == (3,)

@@ -7,6 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.impl.host.simulator.runs import CHANGING, KINDS, calm, lasting, run_of
+from ballotproof.impl.paxos.multi.server import Options
 from ballotproof.impl.refine.soak import judged, main, stalled, stuck, unsettled
 
 
@@ -34,7 +35,11 @@ def test_a_healthy_majority_of_raft_commits_under_lasting_faults(seed: int) -> N
     assert stalled(lasting(seed))[1] is None
 
 
-def test_a_server_that_sends_but_does_not_receive_stalls_multi_paxos() -> None:
-    result = CliRunner().invoke(main, ["--lasting", "--kind", "3", "--first", "13", "--runs", "1"])
+def test_a_deaf_server_stalls_only_undefended_multi_paxos(monkeypatch):
+    arguments = ["--lasting", "--kind", "3", "--first", "13", "--runs", "1"]
+    assert CliRunner().invoke(main, arguments).exit_code == 0
+    undefended = Options(pre_vote=False, check_quorum=False)
+    monkeypatch.setattr("ballotproof.impl.host.simulator.multi_paxos.Options", lambda: undefended)
+    result = CliRunner().invoke(main, arguments)
     assert result.exit_code == 13
     assert "[0, 1] cannot send to [2]" in result.output

@@ -20,12 +20,14 @@ from ballotproof.impl.host.live.program import HandlerError
 from ballotproof.impl.host.live.stored_state import open_or_create_server_store
 from ballotproof.impl.host.live.targets import load_program
 from ballotproof.impl.host.live.trace_file_writer import TraceFileWriter
-from ballotproof.impl.host.live.wire import Call
+from ballotproof.impl.host.live.wire import Call, Packet
 from ballotproof.impl.host.nodes import host as node_host
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
 from ballotproof.impl.host.transport.frames import MalformedFrame
 from ballotproof.impl.paxos.ballot import Ballot
 from ballotproof.impl.paxos.multi.messages import Accept, Execute
+from ballotproof.impl.raft.messages import VoteReply
+from ballotproof.impl.raft.server import Timer
 from ballotproof.model_check.commands.group import main
 
 NODES = Path(__file__).with_name("nodes.py")
@@ -188,3 +190,19 @@ def test_a_handler_that_raises_has_no_effect_and_is_reported_at_its_line(tmp_pat
     line = next(n for n, x in enumerate(NODES.read_text().splitlines(), 1) if "100 //" in x)
     assert ([type(x) for x in bench.errors], bench.sent) == ([HandlerError], [])
     assert f"nodes.py:{line}: ZeroDivisionError in on_request()" in str(bench.errors[0])
+
+
+@pytest.mark.parametrize(("polls", "asked"), [(True, "PreVote"), (False, "RequestVote")])
+def test_raft_does_not_wait_for_a_server_that_answers_no_poll(polls, asked, tmp_path):
+    """A server of 0.3.0 leaves ``polls`` out of its packets."""
+    bench = Bench("impl.raft", tmp_path)
+
+    async def act():
+        bench.hosts[0].receive(1, Packet(0, VoteReply(0, False), polls))
+        for _ in range(2):
+            bench.hosts[0].on_timer(Timer.ELECTION)
+        for _ in range(9):
+            await asyncio.sleep(0)
+
+    bench.run(act)
+    assert [type(x.message).__name__ for _, to, x in bench.sent if to == 1] == [asked]
