@@ -121,7 +121,8 @@ class ExtendedComparison(TraceInclusionChecker[Interpreter]):
         }
         cls: Any = next((x for x in type(value).__mro__ if x in options), None)
         if cls is None or (
-            cls in (str, bytes) and enum_member_name_for_string(value) not in self._strings
+            isinstance(value, str | bytes)
+            and enum_member_name_for_string(value) not in self._strings
         ):
             raise _NotInBaseError
         parts = get_args(options[cls])
