@@ -294,8 +294,9 @@ def _with_records(declared: Any, kinds: Iterable[Any]) -> Any:
 
 
 def _variants_in(cls: type[Any]) -> list[type[Any]]:
-    """Return the classes of a node that extend another node class."""
-    return [x for x in cls.__mro__ if any(Node in y.__mro__[1:] for y in x.__bases__)]
+    """Return the classes and mixins that a node adds to the first node class that it extends."""
+    first = next(x for x in reversed(cls.__mro__) if Node in x.__bases__)
+    return list(cls.__mro__[: cls.__mro__.index(first)])
 
 
 def _received_types(cls: type[Any]) -> Iterator[Any]:
@@ -307,15 +308,22 @@ def _received_types(cls: type[Any]) -> Iterator[Any]:
 
 
 def _added_outputs(cls: type[Any]) -> Iterator[Any]:
-    """Yield the class of each call ``self.output(Class(...))`` in the methods of a variant."""
+    """Yield the class of each value that a method of a variant constructs and outputs."""
     methods = (x for variant in _variants_in(cls) for x in methods_in_class_body(variant).values())
     for method in (x for x in methods if "output" in x.__code__.co_names):
+        made: dict[str, list[ast.expr]] = {}  # the classes that each local is assigned
+        given: list[str] = []
         for node in ast.walk(method_ast(method)):
             match node:
-                case ast.Call(ast.Attribute(ast.Name(), "output"), [ast.Call(made)]):
-                    yield resolve_expression(method, made)
+                case ast.Call(ast.Attribute(ast.Name(), "output"), [ast.Call(record)]):
+                    yield resolve_expression(method, record)
+                case ast.Call(ast.Attribute(ast.Name(), "output"), [ast.Name(name)]):
+                    given.append(name)
+                case ast.Assign([ast.Name(name)], ast.Call(record)):
+                    made.setdefault(name, []).append(record)
                 case _:
                     pass
+        yield from (resolve_expression(method, x) for name in given for x in made.get(name, ()))
 
 
 def _refuse_uncalled_handlers(cls: type[Any]) -> None:

@@ -179,7 +179,7 @@ def output(p):
         p.on_request("if self.holds_lease():", "    self.output(0)")
     else:
         p.define("@record\nclass Asked: ...")
-        p.on_request("self.output(Asked())")
+        p.on_request("news = Asked()", "self.output(news)")
 
 
 def timer(p):

@@ -16,7 +16,7 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
 from ....spec.lang.node import node_types
-from ....spec.lang.nodes.description import description_of, is_node_class, roles_of
+from ....spec.lang.nodes.description import description_of, is_cluster, is_node_class, roles_of
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
@@ -29,6 +29,7 @@ from ....spec.lang.source import (
     span_of,
     tree_of,
 )
+from ....spec.lang.stored_types import alternatives
 from ...explore.system import UnusedCodeWarning
 from ..context import ProtocolContext
 from ..declarations import check_methods, is_language_decorator
@@ -55,12 +56,28 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWa
         yield from _warn_of_stray_decorators(file, module)
         yield from _warn_of_nodes_without_cluster(protocol, module)
     yield from _warn_of_overrides_changing_decorator(classes)
+    yield from _warn_of_unlisted_requests(protocol)
     for role in roles_with_unrecorded_outputs(protocol):
         own, output = node_types(role), show_type(description_of(protocol).types.output)
         yield UnusedCodeWarning(
             f"no property sees the outputs of {role.__name__}, since it declares no type for them",
             class_span(role),
             f"declare it, as in `Node[{show_type(own.id)}, {show_type(own.message)}, {output}]`",
+            urgent=True,
+        )
+
+
+def _warn_of_unlisted_requests(protocol: type[Protocol]) -> Iterator[UnusedCodeWarning]:
+    """Warn of the requests that a variant adds, if it inherits a list that cannot have them."""
+    owner = next((x for x in protocol.__mro__ if "requests" in vars(x)), None)
+    if owner is None or not is_cluster(owner):
+        return
+    old, new = (alternatives(description_of(x).types.request) for x in (owner, protocol))
+    for added in (x for x in new if x is not None and x not in old and Any not in old):
+        yield UnusedCodeWarning(
+            f"no client sends {show_type(added)}, since {owner.__name__} lists the requests",
+            class_span(protocol),
+            f"define requests() in {protocol.__name__} too, and include it",
             urgent=True,
         )
 

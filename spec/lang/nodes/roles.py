@@ -100,6 +100,9 @@ def cluster_types(classes: Classes) -> ClusterTypes:
         for other in (c for c, x in zip(classes, each[:i], strict=False) if _clash(x.id, types.id)):
             advice = "give each role its own sort, with its own name and prefix"
             raise _error(cls, f"names its nodes as {other.__name__} does", advice)
+    for cls, base in ((x, y) for x in classes for y in classes if y in x.__mro__[1:]):
+        advice = "move the code that they share to functions, or to a mixin that is no Node"
+        raise _error(cls, f"extends {base.__name__}, which is another role", advice)
     messages = [x.message for x in each]
     if classes[1:]:
         messages += [accepted_by(x, classes)[1] for x in classes]

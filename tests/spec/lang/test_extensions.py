@@ -113,3 +113,40 @@ def test_a_store_is_refused_by_code_that_lacks_a_stored_subclass(tmp_path):
 def test_the_host_refuses_a_subclass_whose_changes_it_would_miss(tmp_path):
     with pytest.raises(SpecError, match="a base class and a mutable field"):
         NodeClass(write(tmp_path, "pass", KINDS.replace("size: int", "size: list[int]")), 1)
+
+
+VARIANTS = {
+    "a subclass is sent to another role": (12, "all_true violated", """
+class Far(Sort): ...
+class Reader(Node[Far, Item, bool]):
+    def on_message(self, sender: Id, message: Item) -> None: self.output(message.is_on)
+class Own(Keeper):
+    def on_request(self, request: bool) -> None: self.broadcast(Big(False, 1))
+class Mine(Keepers, Cluster[Own, Reader]): ...
+SIZES = {Id: 1, Far: 1}"""),
+    "a mixin adds a message": (12, "all_true violated", """
+class Mixin:
+    def on_request(self, request: bool) -> None: self.broadcast(Item(False))
+    def on_message(self, sender: Id, message: Carry | Item) -> None: self.output(False)
+class Own(Mixin, Keeper): ...
+class Mine(Keepers, Cluster[Own]): ..."""),
+    "an inherited list lacks a request": (15, "no client sends Carry", """
+class Listed(Keepers):
+    def requests(self, node: Id) -> frozenset[bool]: return frozenset({True})
+class Own(Keeper):
+    def on_request(self, request: bool | Carry) -> None: super().on_request(True)
+class Mine(Listed, Cluster[Own]): ..."""),
+    "a role extends a role": (65, "extends Keeper, which is another role", """
+class Far(Sort): ...
+class Own(Keeper, Node[Far, Carry, bool]): ...
+class Mine(Keepers, Cluster[Keeper, Own]): ..."""),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize(("code", "text", "variant"), VARIANTS.values(), ids=VARIANTS)
+def test_a_variant_gets_its_verdict(code, text, variant, tmp_path):
+    models = 'MODELS = [Model(name="m", protocol=Mine, sizes=SIZES)]'
+    base = KINDS.partition("MODELS")[0]
+    file = write(tmp_path, "self.output(True)", f"{base}SIZES = {{Id: 1}}{variant}\n{models}\n")
+    found, said = run_here(["check", f"{file}::Mine", "--no-grow", "--strict"], tmp_path)
+    assert (found, text in said) == (code, True), said
