@@ -12,7 +12,7 @@ from types import CodeType, FrameType
 from typing import Any
 
 import msgspec
-from book_hosts import INITIAL_FIELDS, FailingWrite, Id, RaftHost, Restart, SessionHost, term_of
+from book_hosts import INITIAL_FIELDS, FailingWrite, Id, RaftHost, Restart, SessionHost
 from book_scenarios import Move, Scenario
 from printed_steps import NoSuchStep
 
@@ -23,6 +23,7 @@ from ballotproof.impl.raft.configuration import Configuration
 from ballotproof.impl.raft.log import Entry
 from ballotproof.impl.raft.requests import Propose, Read
 from ballotproof.impl.raft.server import Server
+from ballotproof.impl.testing.monitors import term_of
 from ballotproof.model_check.answers.player.trace_data import (
     ActionSource,
     MessageData,
