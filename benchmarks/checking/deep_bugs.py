@@ -54,9 +54,12 @@ def time_stateright(seeds: int, limit_s: int) -> None:
             time_check(f"{BUGS}::{bug}", seeds)
             for mode in ("simulation", "dfs", "bfs"):
                 words = map(str, (bug, *instance, mode, limit_s, 0))
-                took = run([folder / "target" / "release" / "raft-bugs", *words])
+                took = run(
+                    [folder / "target" / "release" / "raft-bugs", *words], most_s=limit_s + 1
+                )
                 print(
-                    f"  Stateright, {mode}: {took.output.strip()}, {took.cpu_s:.2f} s", flush=True
+                    f"  Stateright, {mode}: {took.output.strip() or 'nothing'}, {took.cpu_s:.2f} s",
+                    flush=True,
                 )
 
 
