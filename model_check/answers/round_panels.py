@@ -24,7 +24,10 @@ class _Step(Protocol):
 
 
 def format_rounds(
-    states: Sequence[Mapping[str, Any]], all_steps: Sequence[_Step], rounds: Sequence[tuple[Any, int]], paint: Colouriser
+    states: Sequence[Mapping[str, Any]],
+    all_steps: Sequence[_Step],
+    rounds: Sequence[tuple[Any, int]],
+    paint: Colouriser,
 ) -> list[str]:
     """``rounds`` has the node that acts in each, and its number of steps."""
     lines, done, width = list[str](), 0, len(str(len(all_steps)))
@@ -39,7 +42,9 @@ def format_rounds(
         lines += ["", paint("action", f"round {number}: {render(actor)}{company}")]
         for step in steps:
             lines.append(f"  {done + 1:>{width}}  {step.call()}")
-            lines += [indent + paint("added", x) for x in _list_results(states[done], states[done + 1])]
+            lines += [
+                indent + paint("added", x) for x in _list_results(states[done], states[done + 1])
+            ]
             done += 1
         lines += [f"{indent}| {x}" for x in tables[number]]
     return lines[1:]

@@ -42,7 +42,9 @@ def _rebind(module: ModuleType, original: ModuleType, copy: ModuleType) -> Modul
             return substitute
         names = vars(found)
         if found.__name__ == original.__package__:
-            return SimpleNamespace(**{k: substitute if x is original else x for k, x in names.items()})
+            return SimpleNamespace(
+                **{k: substitute if x is original else x for k, x in names.items()}
+            )
         classes = (x for x in names.values() if isinstance(x, type))
         if any(x.__module__ == original.__name__ for x in classes):
             return _rebind(found, original, copy)

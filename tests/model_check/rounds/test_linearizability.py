@@ -23,6 +23,7 @@ def test_it_agrees_with_trying_every_order():
             )
             calls = frozenset(enumerate(requests))
             vars(whole).update(call_count=count, calls=calls, returns=returns)
-            assert (verdict := fast.holds([History(calls, returns)])) == whole.linearizable()
+            verdict = fast.holds([History(calls, returns)])
+            assert verdict == whole.linearizable()
             verdicts[verdict] += 1
     assert min(verdicts[True], verdicts[False]) > 100
