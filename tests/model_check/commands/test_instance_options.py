@@ -108,7 +108,7 @@ OBEYED = {
     "faulty.py": {"size", "quorum", "const", "network", "no restarts", "restarts"},
     "crashing.py": {"size", "quorum", "const"},
     "nodes.py": {"size", "network", "no restarts", "restarts"},
-    CORE: {"size"},
+    CORE: {"size", "no restarts", "restarts"},
     "Count.tla": {"const", "config"},
 }
 """What `check` obeys. It refuses the rest."""
@@ -170,9 +170,8 @@ def test_no_command_accepts_what_check_refuses(command, target, folder):
 
 
 @pytest.mark.parametrize("option", ["network", "no restarts", "restarts"])
-@pytest.mark.parametrize("command", ["prove", "sweep"])
-def test_only_a_search_of_one_instance_limits_the_faults_of_node_code(command, option, folder):
-    code, text = run_here([command, "nodes.py", *OPTIONS[option]], folder)
+def test_a_proof_does_not_limit_the_faults_of_node_code(option, folder):
+    code, text = run_here(["prove", "nodes.py", *OPTIONS[option]], folder)
     assert code == 64, text
 
 
