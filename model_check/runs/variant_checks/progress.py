@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from dataclasses import is_dataclass, replace
 from functools import cache
 from operator import itemgetter
 from typing import Any
@@ -17,13 +17,15 @@ from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model, constants_of, sorts_of
-from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.node import node_types
+from ....spec.lang.nodes.description import description_of, is_cluster, roles_of
 from ....spec.lang.protocol import field_names
+from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import SubsetOf
 from ...answers.expectation import outcome_of
 from ...answers.instance_bounds import liveness_property_names
 from ...answers.text_report import ModelResult
-from ...answers.verdict import Holds, Verdict, Violated, headline
+from ...answers.verdict import Holds, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
@@ -75,15 +77,9 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
     has_constants = bool(constants_of(own.protocol).keys() - constants_of(base).keys())
     if (has_quorums or has_constants) and own.sizes.get(nodes) != count:
         return None
-    fairness = list(known.fairness)
     classes: Any = known.protocol, own.protocol
-    if has_quorums:  # which may need more than a majority on purpose
-        kept = (
-            x
-            for x in fairness
-            if not isinstance(x, FaultAssumption) or x.kind is not Kind.FAULTS_END
-        )
-        fairness = [faults_end(nodes, down=0), *kept]
+    # Other quorums may need more than a majority on purpose.
+    fairness = _keep_all_up(known, nodes) if has_quorums else known.fairness
     return replace(
         known,
         name=f"progress: {known.name}",
@@ -95,6 +91,28 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
         slow=False,
         expect=None,
     )
+
+
+def _keep_all_up(model: Model, nodes: Any) -> list[Any]:
+    """Return a model's assumptions, changed so that no node stays down."""
+    kept = (
+        x
+        for x in model.fairness
+        if not isinstance(x, FaultAssumption) or x.kind is not Kind.FAULTS_END
+    )
+    return [faults_end(nodes, down=0), *kept]
+
+
+def _find_added_request(verdict: Verdict, base: type[Any]) -> str | None:
+    """Name a request in a counterexample that the base lacks. It may change the members, after
+    which a majority of all nodes need not be a quorum."""
+    if not is_cluster(base):
+        return None
+    known = alternatives(description_of(base).types.request)
+    runs = filter(None, (x.counterexample.behaviour for x in violations_of(verdict)))
+    steps = (x for run in runs for x in run.steps if x.action == "request")
+    kinds = (type(x.arguments.get("request")) for x in steps)
+    return next((x.__name__ for x in kinds if is_dataclass(x) and x not in known), None)
 
 
 @cache
@@ -151,6 +169,15 @@ class ProgressCheck:
                 return None
             try:
                 verdict = self._check(model)
+                if request := _find_added_request(verdict, _base_of(progress)):
+                    nodes = node_types(roles_of(progress)[0]).id
+                    verdict = self._check(replace(model, fairness=_keep_all_up(model, nodes)))
+                    if isinstance(verdict, Holds):
+                        self._skip(
+                            f"after a request {request}, progress needs more than a majority of "
+                            f"all nodes, and was checked with all of them up ({name})"
+                        )
+                        continue
             except RuntimeErrorWithTrace as error:
                 error.instance = f"the model of progress `{name}`"
                 return ModelResult(replace(self._found[0], model=model), None, error)

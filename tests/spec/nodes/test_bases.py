@@ -8,7 +8,7 @@ import pytest
 from ballotproof.impl.host.nodes.node_class import NodeClass
 from ballotproof.running import InvalidUsage, LocalCluster, NoAnswer
 from ballotproof.spec.lang.errors import UsageError
-from ballotproof.spec.nodes import lease, paxos, raft
+from ballotproof.spec.nodes import lease, paxos, progress, raft
 
 from ...docs.command import run_here
 
@@ -184,3 +184,33 @@ def test_the_proof_is_certified(base, tmp_path):
     """The formulas of a handler are large enough to need shared parameters in a certificate."""
     code, said = run_here(["prove", base, "--jobs", "1", "--certify", "out"], tmp_path)
     assert (code, "certified: " in said) == (0, True), said
+
+
+UNANIMOUS = """
+from dataclasses import replace
+from ballotproof import Cluster, Durable, record
+from ballotproof.spec.nodes import paxos
+from ballotproof.spec.nodes.paxos import Id, Paxos, PaxosCluster, Propose
+@record
+class Tighten: ...
+class Strict(Paxos):
+    is_tight: Durable[bool] = False
+    def on_request(self, request: Propose | Tighten) -> None:
+        if isinstance(request, Propose):
+            super().on_request(request)
+        elif self.me != Id.first():
+            self.is_tight = True
+    def is_phase_2_quorum(self, nodes: frozenset[Id]) -> bool:
+        return RULE if self.is_tight else super().is_phase_2_quorum(nodes)
+class Mine(PaxosCluster, Cluster[Strict]): ...
+MODELS = [replace(paxos.MODELS[0], protocol=Mine, expect=None)]
+"""
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(("rule", "expected"), [("len(nodes) == len(Id)", 0), ("False", 13)])
+def test_a_request_may_change_how_many_nodes_must_be_up(rule, expected, tmp_path, monkeypatch):
+    monkeypatch.setattr(progress, "MODELS", progress.MODELS[:1])
+    (tmp_path / "strict.py").write_text(UNANIMOUS.replace("RULE", rule))
+    code, said = run_here(["check", "strict.py"], tmp_path)
+    assert (code, "after a request Tighten" in said) == (expected, expected == 0), said
