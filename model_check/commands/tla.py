@@ -35,6 +35,7 @@ def given_python_only_flags(options: Options) -> list[str]:
         "--quorum": options.quorums,
         "--network": options.network is not None,
         "--restarts": options.restarts is not None,
+        "--run": options.run is not None,
     }
     return [flag for flag, is_given in for_python.items() if is_given]
 

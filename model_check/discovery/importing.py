@@ -169,7 +169,7 @@ def _find_package_of_copy(text: bytes) -> str | None:
     return SPEC if levels[0] == "." else next((f"{SPEC}.{x.name}" for x in fitting), None)
 
 
-_CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.")
+_CHECKER = ("ballotproof.model_check.", "ballotproof.spec.lang.", "ballotproof.impl.refine.")
 _INSTALLED = frozenset({"site-packages", "dist-packages"})
 
 

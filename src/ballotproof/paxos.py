@@ -72,8 +72,11 @@ __all__ = [
 ]
 
 Config = Options
+"""The timeouts, limits and defences of a node."""
 Record = DurableStateUpdate
+"""What one step adds to the disk."""
 written = apply_record
+"""Return the durable state after a record."""
 
 _DEFAULT = Config()
 

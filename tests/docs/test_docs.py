@@ -19,6 +19,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 from types import ModuleType
 
@@ -105,7 +106,7 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
         verdict = check(model)
         verdicts = [verdict]
         if verdict.evidence.states <= FEW and verdict.evidence.remarks.is_translated:
-            verdicts.append(check(model, engine=Engine.PYTHON))
+            verdicts.append(check(replace(model, symmetry=None), engine=Engine.PYTHON))
         for given in verdicts:
             outcome = outcome_of(given, model.expect)
             engine = given.evidence.engine

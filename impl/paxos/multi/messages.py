@@ -88,6 +88,7 @@ class Reconfigure(Struct, frozen=True, tag=True):
 
 
 Entry = Execute | Noop | Reconfigure
+"""What a slot holds."""
 
 
 class Vote(Struct, frozen=True):
@@ -185,3 +186,4 @@ class Install(Struct, frozen=True, tag=True):
 
 
 Message = Prepare | Promise | Accept | Accepted | Refused | Heartbeat | Missing | Chosen | Install
+"""What servers send to each other."""

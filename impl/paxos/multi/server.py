@@ -86,6 +86,8 @@ class Options(Struct, frozen=True):
 
 
 class Timer(Enum):
+    """The timers of a server."""
+
     ELECTION = "election"
     HEARTBEAT = "heartbeat"
 
@@ -273,8 +275,10 @@ class Rejected(Struct, frozen=True):
 
 
 Input = Propose | ChangeMembership | Compact | TimerExpired[Timer] | Receive[Message]
+"""What a host gives to a server."""
 Output = SlotChosen | SnapshotInstalled | Rejected
 Effect = Persist[DurableStateUpdate] | Send[Message] | SetTimer[Timer] | Deliver[Output]
+"""What a server asks of its host."""
 Effects = tuple[Effect, ...]
 
 

@@ -130,7 +130,7 @@ def is_formed(s: Server) -> bool:
     return 0 <= s.log.base <= s.commit <= s.log.last_index
 
 
-@seeds(8)
+@seeds(32)
 def hosts_follow_the_model(chance: Random) -> None:
     from .storms import Storm  # noqa: PLC0415  # the hosts are slow to load
 

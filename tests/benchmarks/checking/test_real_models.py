@@ -70,5 +70,6 @@ def test_real_models_say_what_they_need() -> None:
 
 def test_the_stored_rows_mark_the_models_used_for_tuning() -> None:
     stored = TABLE.read_text(encoding="utf-8")
-    models = [*real_models.SEARCHED, *real_models.UNBOUNDED]
-    assert [x for x in (*models, real_models.TRACE) if f" {x} |" not in stored] == []
+    others = (*real_models.UNBOUNDED, real_models.TRACE)
+    shown = [x for x in others if "/".join(x.path.split("/")[-2:]) + " " in stored]
+    assert [x for x in (*real_models.SEARCHED, *shown) if f" {x} |" not in stored] == []

@@ -54,7 +54,7 @@ async def session(file):
         assert step.message == "4  grant(c2)"
         assert "def grant" in lines[step.location.range.start.line]
 
-        edited = TEXT.replace("        require(self.now < 6)", TYPO)
+        edited = TEXT.replace("        self.now += 1", TYPO)
         change = [lsp.TextDocumentContentChangeWholeDocument(edited)]
         versioned = lsp.VersionedTextDocumentIdentifier(2, uri)
         client.text_document_did_change(lsp.DidChangeTextDocumentParams(versioned, change))

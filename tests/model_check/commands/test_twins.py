@@ -23,7 +23,7 @@ from ballotproof.model_check.cli import main
 from .twins import TWINS, Twin, run
 
 CHECK = [
-    "--no-grow", "--full",
+    "--no-grow", "--full", "--effort 2 --seed 1",
     "", "--all", "--const Capacity=4", "--property Sane", "--deadlock", "--no-deadlock",
     "--invariant Sane",
     "--engine interpret", "--engine native", "--no-cache", "--keep-going", "--symmetry",
@@ -50,6 +50,7 @@ PYTHON_ONLY = {
 }  # fmt: skip
 PYTHON_ONLY["check"] = [
     *PYTHON_ONLY["simulate"], "--cluster local --engine native", "--workers 2", "--forget-outside",
+    "--run 1",
 ]  # fmt: skip
 TLA_ONLY = {"check": ["--config Tank.cfg", "--replay-module R.tla"], "simulate": ["--config T.cfg"]}
 

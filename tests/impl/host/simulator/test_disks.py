@@ -233,7 +233,7 @@ def test_a_store_that_relies_on_what_is_in_memory(monkeypatch: pytest.MonkeyPatc
 
     monkeypatch.setattr(Store, "_rewrite_segment", synced)
     kind = next(k for k in ERRORS if k.name.startswith("multi-paxos"))
-    results = [run_of(seed, kind).run() for seed in range(20)]
+    results = [run_of(seed, kind).run() for seed in range(120)]  # one in fifty loses data
     assert any(result.lost for result in results)
     assert all(result.lost == (result.violation is not None) for result in results)
 

@@ -217,6 +217,7 @@ def test_the_digest_covers_each_module_that_makes_queries():
                     name = resolve_name("." * x.level + (x.module or ""), package)
                     imported.add(root.joinpath(*name.split(".")[1:]).with_suffix(".py"))
     assert {x.relative_to(root).as_posix() for x in imported - hashed if x.is_file()} == {
+        "model_check/backends/z3_limits.py",  # limits the effort, and changes no formula
         "model_check/induction/bounded/cores.py",  # suggests lemmas, which the digest has
         "model_check/induction/file_names.py",
         "model_check/native/machine/cache.py",
