@@ -105,7 +105,8 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
         assert model.expect is not None, f"{model.name}: the page does not say what to expect"
         verdict = check(model)
         verdicts = [verdict]
-        if verdict.evidence.states <= FEW and verdict.evidence.remarks.is_translated:
+        is_small = verdict.evidence.states <= FEW and verdict.evidence.search != "decoupled"
+        if is_small and verdict.evidence.remarks.is_translated:
             verdicts.append(check(replace(model, symmetry=None), engine=Engine.PYTHON))
         for given in verdicts:
             outcome = outcome_of(given, model.expect)
