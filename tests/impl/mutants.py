@@ -824,7 +824,7 @@ def simulation(mutant: Mutant) -> str | None:
     soak, runs = module("refine.soak"), module("host.simulator.runs")
     words = mutant.kinds.split() or ["raft"]
     kinds = [k for k in runs.KINDS if any(w in k.name for w in words)]
-    for seed in range(400):
+    for seed in range(1600):
         _, wrong = soak.judged(runs.run_of(seed, kinds[seed % len(kinds)]))
         if wrong is not None:
             return f"run {seed}: {wrong}"
@@ -842,7 +842,7 @@ def progress(mutant: Mutant) -> str | None:
 
 def changes(mutant: Mutant) -> str | None:
     soak, runs = module("refine.soak"), module("host.simulator.runs")
-    for seed in range(60):
+    for seed in range(240):
         wrong = soak.unsettled(runs.calm(seed, runs.CHANGING))
         if wrong is not None:
             return f"run {seed}: {wrong}"
