@@ -13,7 +13,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...spec.lang import Proof, invariant
-from ...spec.nodes.lease import LEASE_MS, MODELS, Grant, Id, LeaseCluster
+from ...spec.nodes.lease import LEASE_MS, MODELS, Ask, Grant, Id, LeaseCluster
 
 
 class LeaseProof(LeaseCluster):
@@ -32,8 +32,11 @@ class LeaseProof(LeaseCluster):
         Holds because the round is durable, and a grant repeats the round that was asked for.
         """
         return all(
-            m.round <= self.nodes[to if isinstance(m, Grant) else source].round
+            m.round <= self.nodes[n].round
+            for n in Id
             for source, to, m in self.sent
+            if isinstance(m, Ask | Grant)  # a variant may have further messages and roles
+            if n == (to if isinstance(m, Grant) else source)
         )
 
     @invariant
@@ -43,7 +46,8 @@ class LeaseProof(LeaseCluster):
         Holds because a lease begins with that length, and clocks only advance.
         """
         return all(
-            self.lease_left(n) <= (LEASE_MS if self.started[n] else 0) and self.nodes[n].now >= 0
+            self.lease_left(n) <= (LEASE_MS if self._has_started(n) else 0)
+            and self.nodes[n].now >= 0
             for n in Id
         )
 
