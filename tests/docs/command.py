@@ -45,9 +45,21 @@ def run(arguments: Sequence[str], folder: Path) -> tuple[int, str]:
 def run_here(arguments: Sequence[str], folder: Path) -> tuple[int, str]:
     """The same in this process, which has paid for its imports already."""
     environment = {"COLUMNS": str(COLUMNS), "NO_COLOR": "1"}
+    namesakes = {x: sys.modules.pop(x) for x in _list_namesakes(folder)}
     with chdir(folder), patch.object(sys, "path", [*sys.path]):
         result = CliRunner().invoke(main, arguments, env=environment, prog_name="ballotproof")
     for name, module in list(sys.modules.items()):  # the next reader's files are others
         if str(getattr(module, "__dict__", {}).get("__file__")).startswith(str(folder)):
             del sys.modules[name]
+    sys.modules.update(namesakes)
     return result.exit_code, result.output
+
+
+def _list_namesakes(folder: Path) -> list[str]:
+    """The modules of earlier tests that Python would take for files of this folder."""
+    names = {x.stem for x in folder.glob("*.py")} - sys.stdlib_module_names
+    files = {x: getattr(sys.modules.get(x), "__file__", None) for x in names}
+    own = (str(folder), sys.prefix)
+    return [
+        x for x, file in files.items() if file and Path(file).stem == x and not file.startswith(own)
+    ]
