@@ -21,7 +21,7 @@ from .native.program.batch_store import build_store_program
 from .native.search.fair_cycles import assemble_cycle_kernel
 from .native.tla import kernel_loader
 from .native.tla.kernel_parts import PARTS
-from .nodes import decoupled
+from .nodes import kernel
 
 __all__ = ["build_kernels", "list_kernels"]
 
@@ -33,7 +33,7 @@ def list_kernels() -> Iterator[tuple[str, Callable[[str], bytes]]]:
     programs = (
         *(build_store_program(3, 3, 1, size).program for size in (0, 8, 16)),  # for any state
         assemble_cycle_kernel(),
-        Program(decoupled.assemble_kernel(), decoupled.FUNCTIONS),
+        Program(kernel.assemble_kernel(), kernel.FUNCTIONS),
         Program(bit_parallel.assemble_kernels(), bit_parallel.FUNCTIONS),
     )
     for program in programs:

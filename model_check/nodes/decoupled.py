@@ -7,47 +7,23 @@ needs it. The kernel has its own dense numbers for local states.
 from __future__ import annotations
 
 import itertools
-import re
 from array import array
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from functools import cache
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
-from ...spec.lang.errors import Unsupported
 from ..native.kernels import decoupled_layout as at
-from ..native.kernels import join_kernel_sources
-from ..native.machine.interpreted import InterpretedProgram
+from .kernel import Heap, Words
 from .local_graph import NotLocal
 from .quotient import Quotient
-from .tables import MessageClasses, Tables, ViewsChanged
+from .step_table import StepTable
+from .tables import MessageClasses, ViewsChanged
 
-if TYPE_CHECKING:
-    from ..native.machine.runtime import Code
-
-__all__ = ["Combination", "DecoupledSearch", "Phase", "TooNarrow", "load_kernel"]
+__all__ = ["Combination", "DecoupledSearch", "Phase", "TooNarrow"]
 
 BITS = 63
 """The messages in one word of a mask."""
-CACHE_WORDS = 1 << 25
-FUNCTIONS = ("add_edges", "add_initial_state", "explore", "find_steps", "reserve")
-
-
-def assemble_kernel() -> str:
-    constants = "".join(f"{k} = {x}\n" for k, x in vars(at).items() if k.isupper())
-    return constants + join_kernel_sources("interned_sets", "decoupled")
-
-
-@cache
-def load_kernel(*, native: bool = True, cached: bool = True) -> Code:
-    """Return the kernel as native code. Without LLVM, as in a browser, CPython runs it."""
-    source = assemble_kernel()
-    if native:
-        with suppress(ImportError, Unsupported):
-            from ..native.machine.runtime import CompiledProgram  # noqa: PLC0415  # needs LLVM
-
-            return CompiledProgram(source, exported=FUNCTIONS, cache=cached)
-    return InterpretedProgram(re.sub(r"\bat\.(?=[A-Z])", "", source))
+CACHE_WORDS = 1 << 22
+"""Memoised results are dropped above this size, plus half that of the search's own heap."""
 
 
 class TooNarrow(Exception):
@@ -76,23 +52,6 @@ class Combination(NamedTuple):
     step: int
 
 
-class _Words:
-    """A memory of the kernel that can grow, and its words for Python."""
-
-    def __init__(self, code: Code, size: int) -> None:
-        self._code, self.size = code, size
-        self.memory: Any = code.allocate(size)
-        self.words = code.view(self.memory, 0, 8 * size).cast("q")
-
-    def grow(self, size: int) -> None:
-        self.words.release()
-        self.memory, self.size = self._code.grow(self.memory, size), size
-        self.words = self._code.view(self.memory, 0, 8 * size).cast("q")
-
-    def write(self, first: int, words: Sequence[int]) -> None:
-        self.words[first : first + len(words)] = memoryview(array("q", words))
-
-
 class DecoupledSearch:
     """One search on real tables or on their quotient.
 
@@ -103,16 +62,11 @@ class DecoupledSearch:
     """
 
     def __init__(
-        self,
-        code: Code,
-        tables: Tables,
-        quotient: Quotient | None = None,
-        *,
-        forgets: bool = False,
+        self, table: StepTable, quotient: Quotient | None = None, *, forgets: bool = False
     ) -> None:
-        self.tables, self.graph, self.source = tables, tables.graph, quotient or tables
-        self._code, self._version = code, tables.version
-        self._call = {name: code.function(name) for name in FUNCTIONS}
+        code, tables = table.code, table.tables
+        self.tables, self.graph, self.source = tables, tables.graph, quotient or table
+        self._table, self._code, self._call, self._version = table, code, table.call, tables.version
         self._nodes, self._group = len(self.graph.ids), len(self.graph.permutations)
         self._width = (max(map(len, tables.inboxes)) * (4 if quotient else 5) // 4) // BITS + 1
         self._words = self._nodes * self._width
@@ -120,13 +74,12 @@ class DecoupledSearch:
         self._stride = at.FILLED + self._width + self._views + self._group
         self.locals: list[int] = []
         self._numbers: dict[int, int] = {}
-        self._zones: list[int] = []
         self._batches: dict[int, int] = {}
         self._classes: dict[MessageClasses, int] = {}
         self._placed: set[int] = set()
-        self._h, self._d = self._new_heap(1 << 14), _Words(code, 1)
-        self._c = self._new_heap(1 << 14)
-        self._rows = _Words(code, 1 << 10)
+        self._h, self._d = Heap(code), Words(code, 1)
+        self._c = Heap(code)
+        self._rows = Words(code, 1 << 10)
         self._capacity, self._loud = 0, 1 << 12
         self._make_room(1 << 10)
         self._write_settings(forgets=forgets)
@@ -135,26 +88,9 @@ class DecoupledSearch:
         """How many entries of the tables the kernel has needed."""
 
     # -------------------------------------------------------------------------------- memories
-    def _new_heap(self, size: int) -> _Words:
-        heap = _Words(self._code, size)
-        heap.write(at.TOP, [at.HEADER, size])
-        return heap
-
-    def _grow_full_heaps(self) -> None:
-        for heap in (self._h, self._c):
-            if wanted := heap.words[at.WANTED]:
-                heap.grow(heap.size + max(wanted, heap.size // 2))
-                heap.words[at.END], heap.words[at.WANTED] = heap.size, 0
-
-    def _store(self, words: Sequence[int]) -> int:
-        while not (first := self._call["reserve"](self._h.memory, len(words))):
-            self._grow_full_heaps()
-        self._h.write(first, words)
-        return first
-
     def _make_room(self, capacity: int) -> None:
         """Size the memories for this many local states or views."""
-        self._capacity, state = capacity, self._nodes + self._words + 4
+        self._capacity, state = capacity, self._nodes + self._words + self._views + 4
         self._d.grow(capacity * self._stride)
         sizes = {
             at.KEY: capacity // 32 + state,
@@ -170,7 +106,7 @@ class DecoupledSearch:
         for slot, size in sizes.items():
             header[slot], end = end, end + size
         header[at.SUMMARY_WORDS], header[at.LOUD_END] = capacity // 1024, end
-        self._t = _Words(self._code, end)
+        self._t = Words(self._code, end)
 
     def _write_settings(self, *, forgets: bool) -> None:
         nodes, width, words = self._nodes, self._width, self._words
@@ -191,9 +127,9 @@ class DecoupledSearch:
             at.GROUP: self._group,
             at.ZONED: self.tables.bounds.is_zoned,
             at.FORGETS: forgets,
-            at.CHECKS: self._store([len(checks), *itertools.chain(*checks)]),
-            at.RELEVANT: self._store(inboxes),
-            at.MOVES: self._store(moves),
+            at.CHECKS: self._h.store([len(checks), *itertools.chain(*checks)]),
+            at.RELEVANT: self._h.store(inboxes),
+            at.MOVES: self._h.store(moves),
         }
         for slot, value in settings.items():
             self._h.words[slot] = value
@@ -237,7 +173,7 @@ class DecoupledSearch:
             mask = [0] * self._words
             for bit in map(self._place, self.graph.batches[batch]):
                 mask[bit >> 6] |= 1 << (bit & 63)
-            self._batches[batch] = self._store([0, 0, *mask])
+            self._batches[batch] = self._h.store([0, 0, *mask])
         return self._batches[batch]
 
     def _store_classes(self, node: int, classes: MessageClasses | None) -> int:
@@ -252,7 +188,7 @@ class DecoupledSearch:
                 masks[first] = masks.get(first, 0) | 1 << column
             kept = [x for first, x in masks.items() if first == 0 or x & x - 1]
             words = [x >> BITS * k & (1 << BITS) - 1 for x in kept for k in range(self._width)]
-            self._classes[classes] = self._store([0, len(kept) - 1, *words])
+            self._classes[classes] = self._h.store([0, len(kept) - 1, *words])
         return self._classes[classes]
 
     def _number(self, local: int) -> int:
@@ -263,10 +199,9 @@ class DecoupledSearch:
             numbers.update({x: len(self.locals) + i for i, x in enumerate(orbit)})
             self.locals += orbit
             for each in orbit:
-                node, zone, views = source.describe(each)
+                node, zone, views = self._table.describe(each)
                 while max(len(self.locals), *views) >= self._capacity:
                     self._make_room(2 * self._capacity)
-                self._zones.append(zone)
                 classes = self._store_classes(node, source.message_classes(each))
                 images = [numbers[x] for x in source.images(each)]
                 record = [zone, classes, *[0] * self._width, *views, *images]
@@ -274,31 +209,21 @@ class DecoupledSearch:
         return self._numbers[local]
 
     def _load_missing_edges(self) -> None:
-        size, first = self._width + 1, self.count(at.MISSES)
+        size, first, rows = self._width + 1, self.count(at.MISSES), self._rows
         misses = self._t.words[first : first + size * self.count(at.MISSED)].tolist()
-        self._h.words[at.MISSED] = 0
-        rows: list[int] = []
-        numbers, batches, edges_of = self._numbers, self._batches, self.source.edges
+        wanted: list[int] = []
         for i in range(0, len(misses), size):
-            number = misses[i]
-            local = self.locals[number]
-            for bit in _list_bits(misses[i + 1 : i + size]):
-                before = len(rows)
-                for target, batch in edges_of(local, bit - (bit >> 6)):
-                    if batch or target != local:
-                        to = numbers.get(target) or self._number(target)
-                        sent = 0 if self._zones[to] & 1 else batch  # nobody gets them
-                        rows += number, bit, to, batches.get(sent) or self._batch(sent)
-                if len(rows) == before:
-                    rows += number, bit, -1, 0
-        if len(rows) > self._rows.size:
-            self._rows.grow(2 * len(rows))
-        self._rows.write(0, rows)
-        done, count = 0, len(rows) // 4
-        self.loaded += count
-        add = self._call["add_edges"]
-        while (done := add(self._h.memory, self._d.memory, self._rows.memory, done, count)) < count:
-            self._grow_full_heaps()
+            wanted += self.locals[misses[i]], *misses[i : i + size]
+        end = self._table.list_edges(wanted, self._width, rows, self.source.classes)
+        for place, known, add in (2, self._numbers, self._number), (3, self._batches, self._batch):
+            numbers = [known[x] if x in known else add(x) for x in rows.words[place:end:4].tolist()]
+            rows.words[place:end:4] = memoryview(array("q", numbers))
+        self.loaded += end // 4
+        self._t.write(self.count(at.MISSES), misses)  # this memory may be a new one
+        while not self._call["add_edges"](
+            self._h.memory, self._d.memory, self._t.memory, rows.memory, end // 4
+        ):
+            self._h.grow_if_full()
 
     def _classify_zones(self, block: int) -> None:
         bounds, h = self.tables.bounds, self._h.words
@@ -318,7 +243,8 @@ class DecoupledSearch:
                 raise NotLocal(f"a node has over {at.MOST_GROUPS:,} different steps at once")
             self._h.words[at.CROWDED], self._loud = 0, 4 * self._loud
             self._make_room(self._capacity)
-        self._grow_full_heaps()
+        self._h.grow_if_full()
+        self._c.grow_if_full()
         self.require_same_views()
 
     def require_same_views(self) -> None:
@@ -335,8 +261,8 @@ class DecoupledSearch:
     def advance(self, effort: int) -> list[Combination]:
         """Let the kernel run once, for at most this effort. Return the new combinations of views,
         in the order of their predicates."""
-        if self._c.words[at.TOP] > CACHE_WORDS:
-            self._c = self._new_heap(self._c.size)
+        if self._c.used > CACHE_WORDS + self._h.used // 2:
+            self._c = Heap(self._code, self._c.size)
         if not self._is_started:
             self._rows.write(0, [self._number(x) for x in self.source.initial])
             added = self._call["add_initial_state"](*self._memories(), self._rows.memory)
@@ -365,7 +291,7 @@ class DecoupledSearch:
         h = self._h.words
         new, targets = h[step + at.ITEMS], h[step + at.ITEMS + 1]
         chunk, members = divmod(h[targets + at.ITEMS], 1 << 32)
-        target = self.locals[32 * chunk + next(_list_bits([members]))]
+        target = self._table.real(self.locals[32 * chunk + next(_list_bits([members]))])
         sent = self._messages(new + at.ITEMS) if new > 0 else frozenset[int]()
         return Phase(node, sent, target, self._messages(state + at.NETWORK))
 

@@ -8,8 +8,8 @@ called once for all local states that agree on what it reads.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Mapping, Sequence
-from functools import partial
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from functools import cache, partial
 from types import CoroutineType, GeneratorType
 from typing import Any
 
@@ -28,7 +28,7 @@ from .determinism import DeterminismChecks
 from .effects import RECOVER, Choices, Effects, Fields, Input
 from .values import Values
 
-__all__ = ["NO_EFFECT", "UNKNOWN", "Handlers", "LazyNodes", "as_spec_error"]
+__all__ = ["NO_EFFECT", "UNKNOWN", "Handlers", "LazyNodes", "RecordingHost", "as_spec_error"]
 
 
 def as_spec_error(error: Exception | SystemExit) -> SpecError:
@@ -104,7 +104,7 @@ class LazyNodes:
         return node
 
 
-class _RecordingHost:
+class RecordingHost:
     """The host of one call (:class:`~...spec.lang.node.Host`)."""
 
     is_model = True  # loggers are silent
@@ -180,10 +180,15 @@ UNKNOWN: list[Effects] = []
 FIRST_CHOICES = Choices()
 NOT_RUN = (GeneratorType, CoroutineType)
 MOST_OUTCOMES = 4096
+EMPTY = frozenset[Any]()
+"""Each empty set of its own would take 216 bytes."""
 
 
 class Handlers:
     """The handlers of a node class as a function on numbers. Use it inside the model's universe."""
+
+    call_weight = 1
+    """How much work one call counts for."""
 
     def __init__(
         self,
@@ -211,6 +216,7 @@ class Handlers:
         self.is_frozen = False
         """Whether an entry that is not known yet is ``UNKNOWN``, and no handler is called."""
         self.calls = 0
+        self._share: Callable[[frozenset[Any]], frozenset[Any]] = cache(lambda x: x)
         self.errors: dict[tuple[object, ...], SpecError] = {}
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
         """Finds the errors of a call that plain Python does not raise, such as a misplaced None."""
@@ -226,6 +232,31 @@ class Handlers:
             return UNKNOWN if self.is_frozen else self._learn(fields, given)
         return tree  # type: ignore[return-value]  # a list, after the loop
 
+    def flatten(self, fields: Fields) -> Fields:
+        """Return a state with a slot for each thing that is read by itself
+        (:mod:`.record_parts`)."""
+        return fields
+
+    def unflatten(self, flat: Fields) -> Fields:
+        return flat
+
+    def expand(self, slots: Iterable[int]) -> list[int]:
+        """Return the slots of a flat state that determine these."""
+        return list(slots)
+
+    def flat_effects(self, fields: Fields, given: Input) -> tuple[list[Effects], list[int]]:
+        """Return the effects of a call on the flat state, and the slots on which they depend."""
+        if (found := self._follow_tree(fields, given))[0] is not UNKNOWN or self.is_frozen:
+            return found
+        return self._learn(fields, given), [*dict.fromkeys(self.nodes.reads)]
+
+    def _follow_tree(self, fields: Fields, given: Input) -> tuple[list[Effects], list[int]]:
+        tree, reads = self._trees.get(given, {}).get(self._roots[fields[0]], UNKNOWN), list[int]()
+        while isinstance(tree, tuple):
+            reads.append(slot := tree[0])
+            tree = tree[1].get(fields[slot], UNKNOWN)
+        return tree, reads
+
     def _learn(self, fields: Fields, given: Input) -> list[Effects]:
         self.calls += 1
         self.nodes.reads.clear()
@@ -236,22 +267,27 @@ class Handlers:
             found = [Effects(error=e) if (e := self.validate(cls, x)) else x for x in found]
         if found == NO_EFFECT and not any(found[0].choices.drawn):
             found = NO_EFFECT
+        if not self._add_to_tree(fields, given, found):
+            raise self._checks.changing_result_error(given.handler)
+        return found
+
+    def _add_to_tree(self, fields: Fields, given: Input, found: list[Effects]) -> bool:
+        """Store effects under the latest reads. Return False if an earlier call contradicts
+        them."""
         branches, key = self._trees.setdefault(given, {}), self._roots[fields[0]]
         for slot in dict.fromkeys(self.nodes.reads):
             tree = branches.setdefault(key, (slot, {}))
             if isinstance(tree, list) or tree[0] != slot:
-                raise self._checks.changing_result_error(given.handler)
+                return False
             branches, key = tree[1], fields[slot]
-        if branches.setdefault(key, found) is not found:
-            raise self._checks.changing_result_error(given.handler)
-        return found
+        return branches.setdefault(key, found) is found
 
     def call(self, fields: Fields, given: Input) -> list[Effects]:
         """Call a handler, once for each outcome of its random choices."""
         found: list[Effects] = []
         drawn: list[int] = []
         for _ in range(MOST_OUTCOMES):
-            host = _RecordingHost(self, fields, drawn)
+            host = RecordingHost(self, fields, drawn)
             if (effects := self._call_once(fields, given, host)) and effects not in found:
                 found.append(effects)
             del drawn[len(host.counts) :]
@@ -266,7 +302,7 @@ class Handlers:
     def list_prints(self, fields: Fields, given: Input, choices: Choices) -> list[str]:
         """Return the lines that a call prints."""
         self._checks.orders.turn = choices.turn
-        self._call_once(fields, given, _RecordingHost(self, fields, [*choices.drawn]))
+        self._call_once(fields, given, RecordingHost(self, fields, [*choices.drawn]))
         self._checks.orders.turn = 0
         return self._checks.list_prints()
 
@@ -291,7 +327,7 @@ class Handlers:
             self.errors[key] = as_spec_error(error)
         return self.errors[key]
 
-    def _recover(self, host: _RecordingHost) -> None:
+    def _recover(self, host: RecordingHost) -> None:
         values, fields, slots = self.values, host.fields, self.nodes.slots[host.cls]
         host.node, host.may_draw = object.__new__(host.cls), False
         if self._checks.is_translated:  # its constructor reads no field, and its values are trees
@@ -307,7 +343,7 @@ class Handlers:
         self.nodes.reads += (0, *(slots[x] for x in stored))
         construct_node(host.node, values.copy(fields[0]), stored)
 
-    def _run(self, host: _RecordingHost, handler: str, arguments: list[Any]) -> bool:
+    def _run(self, host: RecordingHost, handler: str, arguments: list[Any]) -> bool:
         """Return whether a handler takes its input. **Errors** SpecError."""
         token = current_host.set(host)
         try:
@@ -327,7 +363,16 @@ class Handlers:
             current_host.reset(token)
         return True
 
-    def _call_once(self, fields: Fields, given: Input, host: _RecordingHost) -> Effects | None:
+    def _list_writes(self, host: RecordingHost, handler: str) -> list[tuple[int, int]]:
+        """Return each slot that a call has loaded or assigned, with its value. **Errors**
+        SpecError."""
+        numbers, slots = self._checks.number_fields(host.node, handler), self.nodes.slots[host.cls]
+        try:
+            return [(slots[name], number) for name, number in numbers.items()]
+        except KeyError as missing:
+            raise self._checks.undeclared_field_error(handler, *missing.args) from None
+
+    def _call_once(self, fields: Fields, given: Input, host: RecordingHost) -> Effects | None:
         """Return None if a ``require`` fails."""
         checks, host.node = self._checks, self.nodes.make(fields)
         handler, sender, value = given
@@ -342,23 +387,19 @@ class Handlers:
                     return None
             finally:
                 checks.check_outside_state(handler, is_quick=True)
-            numbers = checks.number_fields(host.node, handler)
+            assigned = self._list_writes(host, handler)
         except SpecError as error:
             return Effects(error=error.with_traceback(None))
-        reads, slots, writes = self.nodes.reads, self.nodes.slots[host.cls], []
-        for name, number in numbers.items():
-            if (slot := slots.get(name)) is None:
-                return Effects(error=checks.undeclared_field_error(handler, name))
-            if number != fields[slot] or slot not in reads:
-                writes.append((slot, number))
+        reads = self.nodes.reads
+        writes = [x for x in assigned if x[1] != fields[x[0]] or x[0] not in reads]
         turn = checks.orders.turn
         return Effects(
             tuple(sorted(writes)),
-            frozenset(host.timers.items()),
-            frozenset(host.outputs),
-            frozenset(host.sends),
+            self._share(frozenset(host.timers.items())) if host.timers else EMPTY,
+            frozenset(host.outputs) if host.outputs else EMPTY,
+            self._share(frozenset(host.sends)) if host.sends else EMPTY,
             None,
             host.replied,
-            frozenset(host.delays.items() if self._is_timed else ()),
+            frozenset(host.delays.items()) if self._is_timed else EMPTY,
             Choices(tuple(host.drawn), turn) if host.drawn or turn else FIRST_CHOICES,
         )

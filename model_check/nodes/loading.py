@@ -118,7 +118,8 @@ def tabulate(
         turns = permutations or [{}]
         graph = LocalGraph(cluster, checks.values, checks, eager=eager, permutations=turns)
     if "request" in graph.description.actions:
-        graph.requests = Requests(graph)
+        graph.requests = requests = Requests(graph)
+        graph.slots_of_requests = requests.slots
     if is_translated:
         tests = {cls: _make_type_check(graph, cls) for cls in roles_of(cluster)}
         graph.handlers.validate = lambda cls, effects: tests[cls](effects)

@@ -22,7 +22,7 @@ from ...spec.lang.values import Map, Set, Sort
 from ..answers.value_formatting import sort_key
 from .determinism import DeterminismChecks
 from .effects import RECOVER, Effects, Input
-from .handlers import NO_EFFECT, UNKNOWN, Handlers, LazyNodes, as_spec_error
+from .handlers import UNKNOWN, Handlers, LazyNodes, as_spec_error
 from .history import HISTORY_FIELDS, History, is_in_order
 from .ticks import RUNNING, Countdowns, Stage, may_enter
 from .values import Values
@@ -138,10 +138,15 @@ class LocalGraph:
         self.errors: list[SpecError] = []
         self.enabled: set[str] = set()
         """The actions that some local state has enabled."""
-        self.entries = 0
-        """How many pairs of a local state and an input have been looked up."""
+        self.has_all_states = True
+        """False if a search has kept some of its local states only in its kernel."""
         self.requests: Callable[[int], Sequence[int]] = lambda _: ()
         """Returns the numbers of the requests that a node may get in a local state."""
+        self.slots_of_requests: set[int] = set()
+        """The slots that ``requests`` has read so far."""
+        self.trace: list[tuple[tuple[int, ...], Input]] | None = None
+        """If this is a list, the calls of handlers in each step are added to it."""
+        self._message_images: dict[int, list[int]] = {}
         self._numbers: dict[tuple[int, ...], int] = {}
         self._message_numbers: dict[Message, int] = {}
         self._inputs: list[Input] = []
@@ -225,6 +230,9 @@ class LocalGraph:
             self.states.append(state)
             self.node_of.append(node)
         return number
+
+    def number_state(self, state: tuple[int, ...]) -> int:
+        return self._number(state, self.handlers.places[self.values.packed[state[0]]])
 
     def error_of(self, local: int) -> SpecError | None:
         """Return the error of the step that has led to a local state, if it had one."""
@@ -315,36 +323,29 @@ class LocalGraph:
     def receive(self, local: int, message: int) -> list[Edge]:
         """Return the steps of a node on a message. There is none if a ``require`` fails."""
         state = self.states[local]
-        if not self._can_receive(state):
+        if not self.can_receive(state):
             return []
         self.enabled.add("receive")
         return self._run(local, state, self._inputs[message])
 
-    def _can_receive(self, state: tuple[int, ...]) -> bool:
+    def can_receive(self, state: tuple[int, ...]) -> bool:
         is_running = state[self.started] == self._true and state[self.stage] == self._running
         return is_running and self._receives
 
-    def receive_each(self, local: int, messages: Sequence[int]) -> list[tuple[Edge, ...]]:
-        """The same for several messages, where no step counts as a step without an effect."""
-        state, stay = self.states[local], ((local, 0),)
-        if not self._can_receive(state) or not messages:
-            return [stay] * len(messages)
-        self.enabled.add("receive")
-        self.entries += len(messages)
-        effects, inputs = self.handlers.effects, self._inputs
-        found = [effects(state, inputs[x]) for x in messages]
-        return [stay if x is NO_EFFECT else (*self._edges(local, state, x),) or stay for x in found]
-
     def spontaneous(self, local: int) -> Iterator[tuple[Label, Edge]]:
         """Yield the steps of a node that need no message."""
+        yield from self.steps_of_time(local)
+        if self.states[local][self.stage] == self._running:
+            for label in self.list_stimuli(local):
+                yield from self._labelled(label, self.stimulate(local, label))
+
+    def steps_of_time(self, local: int) -> Iterator[tuple[Label, Edge]]:
         if self.states[local][self.stage] != self._running:
             yield Label(BARRIER), (self.pass_barrier(local), 0)
             return
         for ms in self.ticks_ms:
             edges = [(x, 0) for x in self.advance(local, ms).values()]
             yield from self._labelled(Label("tick", ms), edges)
-        for label in self.list_stimuli(local):
-            yield from self._labelled(label, self.stimulate(local, label))
 
     def list_stimuli(self, local: int) -> Iterator[Label]:
         """Yield the start, timeouts, requests and restart that a node may get."""
@@ -388,6 +389,8 @@ class LocalGraph:
         if self.stays_down:
             lost.append((self.started, self.values.number(False)))
         state, edges = self._replaced(state, lost), list[Edge]()
+        if self.trace is not None:
+            self.trace.append((state, RECOVER))
         for recovery in self.handlers.effects(state, RECOVER):
             if self._has_start and not self.stays_down and recovery.error is None:
                 edges += self._run(local, self._apply(state, recovery), START)
@@ -468,29 +471,45 @@ class LocalGraph:
         return tuple(changed)
 
     def _run(self, local: int, state: tuple[int, ...], given: Input) -> list[Edge]:
-        self.entries += 1
+        if self.trace is not None:
+            self.trace.append((state, given))
         return self._edges(local, state, self.handlers.effects(state, given))
 
     def _edges(self, local: int, state: tuple[int, ...], outcomes: list[Effects]) -> list[Edge]:
         edges = []
         for effects in outcomes:
-            writes, timers, outputs, sends, error, reply, _, _ = effects
-            after = state
-            if writes or timers or outputs or error:
-                after = self._apply(state, effects)
-            if sends and self.observed:
-                after = self._remember(after, sends)
-            if (batch := self._batch_numbers.get(sends)) is None:
-                batch = self._add_batch(sends)
-            for each in (
-                (after,) if reply < 0 else self._with_event(after, History.after_reply, reply)
-            ):
+            batch = self.number_batch(effects.sends)
+            for each in self.states_after(state, effects):
                 if (target := self._numbers.get(each)) is None:
                     target = self._number(each, self.node_of[local])
                 edges.append((target, batch))
                 if self._outcomes is not None:
                     self._outcomes.append((effects, edges[-1]))
         return edges
+
+    def states_after(self, state: tuple[int, ...], effects: Effects) -> Sequence[tuple[int, ...]]:
+        writes, timers, outputs, sends, error, reply, _, _ = effects
+        if writes or timers or outputs or error:
+            state = self._apply(state, effects)
+        if sends and self.observed:
+            state = self._remember(state, sends)
+        return (state,) if reply < 0 else self._with_event(state, History.after_reply, reply)
+
+    def list_host_slots(self, effects: Effects) -> list[int]:
+        """Return the slots that :meth:`states_after` reads or changes, besides the node's
+        fields."""
+        slots = [self.timers] if effects.timers else []
+        if effects.timers and self.timing:
+            slots += self.waits, self.deadlines
+        if effects.outputs:
+            slots.append(self.outputs)
+        if effects.error is not None:
+            slots.append(self.error)
+        if effects.sends and self.observed:
+            slots.append(self.sent)
+        if effects.reply >= 0:
+            slots.append(self.history)
+        return slots
 
     def _apply(self, state: tuple[int, ...], effects: Effects) -> tuple[int, ...]:
         changed = list(state)
@@ -529,7 +548,9 @@ class LocalGraph:
             changed = self._changed_sets[number, changes] = self.values.number_of_packed(members)
         return changed
 
-    def _add_batch(self, sends: frozenset[tuple[int, int, int]]) -> int:
+    def number_batch(self, sends: frozenset[tuple[int, int, int]]) -> int:
+        if (batch := self._batch_numbers.get(sends)) is not None:
+            return batch
         ordered = sorted(sends, key=lambda x: (x[1], self.order_of(self.values.packed[x[2]])))
         self.batches.append(tuple(self._number_message(Message(*x)) for x in ordered))
         self._batch_numbers[sends] = len(self.batches) - 1
@@ -609,7 +630,7 @@ class LocalGraph:
         """Return the index of a node's image under a permutation."""
         return self.ids.index(self.permutations[turn].get(self.ids[node], self.ids[node]))
 
-    def _images_of_value(self, number: int) -> tuple[int, ...]:
+    def images_of_value(self, number: int) -> tuple[int, ...]:
         if number not in self._value_images:
             values = self.values
             images = (values.permute(values.packed[number], x) for x in self.permutations)
@@ -621,7 +642,7 @@ class LocalGraph:
         if len(self.permutations) == 1:
             return (local,)
         if local not in self._images:
-            states = zip(*map(self._images_of_value, self.states[local]), strict=True)
+            states = zip(*map(self.images_of_value, self.states[local]), strict=True)
             node = self.node_of[local]
             numbers = (self._number(x, self.node_image(node, i)) for i, x in enumerate(states))
             self._images[local] = tuple(numbers)
@@ -629,17 +650,16 @@ class LocalGraph:
 
     def batch_image(self, batch: int, turn: int) -> int:
         images = (self.message_images(x)[turn] for x in self.batches[batch])
-        sends = frozenset[tuple[int, int, int]](self.messages[x] for x in images)
-        return (
-            self._batch_numbers[sends] if sends in self._batch_numbers else self._add_batch(sends)
-        )
+        return self.number_batch(frozenset(self.messages[x] for x in images))
 
     def message_images(self, message: int) -> list[int]:
-        source, to, value = self.messages[message]
-        return [
-            self._number_message(Message(self.node_image(source, i), self.node_image(to, i), x))
-            for i, x in enumerate(self._images_of_value(value))
-        ]
+        if message not in self._message_images:
+            source, to, value = self.messages[message]
+            self._message_images[message] = [
+                self._number_message(Message(self.node_image(source, i), self.node_image(to, i), x))
+                for i, x in enumerate(self.images_of_value(value))
+            ]
+        return self._message_images[message]
 
 
 class _ListedSet(Set[Any]):

@@ -101,7 +101,25 @@ class ObjectGraphs(Values):
 
     # --------------------------------------------------------------------------------- packing
     def number(self, value: Any) -> int:
-        return self.number_of_packed(self.pack(value))
+        if (number := self._known_numbers.get(id(value))) is None:
+            number = self.number_of_packed(self.pack(value))
+            if id(value) in self._known:
+                self._known_numbers[id(value)] = number
+        return number
+
+    def is_immutable(self, number: int) -> bool:
+        return type(self.packed[number]) not in (_Graph, _SharedField)
+
+    def number_if_immutable(self, value: Any) -> int | None:
+        try:
+            number = self.number(value)
+        except (NotUnderstood, RecursionError):
+            return None
+        return number if self.is_immutable(number) else None
+
+    def number_opaque(self, value: Any) -> int:
+        """Return a new number whose copies are this very object, which is not looked into."""
+        return self.number_of_packed(_Atom(value))
 
     def pack(self, value: Any, node: object = _MISSING) -> Any:
         """Return the hashable form of a field of a node, or else of a value that leaves one."""

@@ -10,6 +10,8 @@ While one has its turn, other threads run the kernels of the others.
 
 from __future__ import annotations
 
+import math
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import cache, partial
@@ -19,11 +21,13 @@ from ...spec.lang.errors import SpecError
 from ..explore.property_checks import PropertyChecker, PropertyKind, ViolatedProperty
 from ..explore.search import LimitReached, Path, Search, SearchContext, StopReason
 from ..native.kernels import decoupled_layout as at
+from ..native.kernels.local_steps_layout import COST
 from ..native.machine.interpreted import InterpretedProgram
 from .counterexample import Goal, find_behaviour
 from .decoupled import Combination, DecoupledSearch, TooNarrow
 from .predicates import Predicate
 from .quotient import Completion, Quotient
+from .step_table import StepTable
 from .system import ClusterState, Move, TabulatedSystem
 from .tables import Tables, ViewsChanged
 
@@ -35,7 +39,9 @@ if TYPE_CHECKING:
 __all__ = ["ReducedSearch"]
 
 # Work is counted in units of about a microsecond.
-CALL, ENTRY, LOCAL, LOAD, EVALUATION, REFINEMENT, EFFORT = 30, 1, 25, 10, 25, 0.1, 0.02
+CALL, ANSWER, LOCAL, SERVICE, EVALUATION = 30, 10, 10, 20, 25
+LOAD, EFFORT, TABLE_EFFORT = 0.5, 0.02, 0.75
+"""The last is the cost of the table's kernel in units of the search's effort."""
 INTERPRETED = 100
 """How many times as long the kernel takes in Python."""
 TURN = 20_000
@@ -43,27 +49,45 @@ HEAD_START = 100_000
 """The complete search has this much work to itself, which is all that most models need."""
 SHARED = 0.1
 """A search is charged this part of its work in Python, whose results all tasks need."""
-GROWTH, MOST_WEIGHT = 0.5e-6, 8
-"""The longer a search on the real tables runs, the less likely it is to beat the quotient."""
+GROWTH, MOST_WEIGHT = 12e-6, 8
+"""The longer a search on the real tables runs, and the more of its states still wait, the less
+likely it is to beat the quotient."""
+SMALL_GROWTH, MOST_SMALL_WEIGHT = 0.7e-6, 24
+"""Likewise, the small network finds most bugs early."""
 SMALL_SHARE = 3
 """The small network gets this many times the work of the other tasks, since it ends soonest."""
 SMALL_NETWORK_BYTES = 1 << 30
-LOCAL_STATE_BYTES, ENTRY_BYTES = 1000, 12
+LOCAL_STATE_BYTES, CALL_BYTES = 1000, 1500
+TABLE_SHARE = 0.5
+"""The completion, which may never end, is given up at this part of the memory."""
+COMPARED = 100
+"""How many entries of the completed table are computed once more in Python."""
 
 
 class _Task:
     """A decoupled search that starts again when its tables have outgrown it."""
 
-    def __init__(
-        self, start: Callable[[], DecoupledSearch], work: float = 0, growth: float = 0
-    ) -> None:
+    def __init__(self, start: Callable[[], DecoupledSearch], work: float = 0) -> None:
         self.start, self.work = start, work
         self.search = start()
-        self.growth = growth
+
+    def weigh(self) -> float:
+        """Return how much a further unit of work counts. Above 1, other tasks get ahead."""
+        return 1
 
     def charge(self, work: float) -> None:
-        """With ``growth``, each further unit counts for more, so that other tasks get ahead."""
-        self.work += work * min(MOST_WEIGHT, 1 + self.growth * max(0, self.work))
+        self.work += work * self.weigh()
+
+
+class _PlainTask(_Task):
+    def weigh(self) -> float:
+        waiting = self.search.count(at.WAITING) / (1 + self.search.count(at.STORED))
+        return min(MOST_WEIGHT, 1 + GROWTH * max(0, self.work) * waiting * waiting * waiting)
+
+
+class _SmallTask(_Task):
+    def weigh(self) -> float:
+        return min(MOST_SMALL_WEIGHT, 1 + SMALL_GROWTH * self.work)
 
 
 class ReducedSearch(Search):
@@ -78,6 +102,7 @@ class ReducedSearch(Search):
     tries_small_network = True
     threads = 1
     _plain: _Task
+    _table: StepTable
     memory_bytes: int | None = None
     on_combination: Callable[[str, Sequence[int]], None] | None = None
 
@@ -103,9 +128,13 @@ class ReducedSearch(Search):
 
     # ----------------------------------------------------------------------------------- turns
     def _work(self) -> float:
-        graph = self.graph
-        own = CALL * graph.handlers.calls + ENTRY * graph.entries + LOCAL * len(graph.states)
-        return self._counted + own
+        graph, table = self.graph, self._table
+        own = (
+            CALL * graph.handlers.call_weight * graph.handlers.calls
+            + ANSWER * table.answered
+            + LOCAL * len(graph.states)
+        )
+        return self._counted + own + TABLE_EFFORT * self._effort * table.r.words[COST]
 
     def explore(self) -> None:
         with ExitStack() as stack:
@@ -113,17 +142,24 @@ class ReducedSearch(Search):
                 from ..support.thread_executor import ThreadExecutor  # noqa: PLC0415  # slow to load
 
                 self._pool = stack.enter_context(ThreadExecutor(self.threads - 1))
+            if not self.graph.checks.is_translated and "msgspec" in sys.modules:
+                from .record_parts import splitting_records  # noqa: PLC0415  # needs msgspec
+
+                stack.enter_context(splitting_records(self.graph))
+            self._table = StepTable(self._code, self.tables)
+            self.graph.has_all_states = False
             while True:
                 with suppress(ViewsChanged):
-                    return self._take_turns()
+                    self._take_turns()
+                    self._table.compare_with_graph(COMPARED)
+                    return self._table.add_examples_to_graph()
                 self._merged = None
 
     def _take_turns(self) -> None:
-        start = partial(DecoupledSearch, self._code, self.tables)
-        self._plain = _Task(start, -self.head_start, GROWTH)
-        self._small = (
-            _Task(partial(start, forgets=True), 0, GROWTH / 4) if self.tries_small_network else None
-        )
+        self._table.renew_descriptions()
+        start = partial(DecoupledSearch, self._table)
+        self._plain = _PlainTask(start, -self.head_start)
+        self._small = _SmallTask(partial(start, forgets=True)) if self.tries_small_network else None
         self._completion, self._completing = None, 0.0
         while True:
             complete, small = self._merged or self._plain, self._small
@@ -176,20 +212,24 @@ class ReducedSearch(Search):
 
     def _complete_tables(self) -> None:
         """Give the completion a turn, and start a search on the quotient once it is done."""
-        completion = self._completion = self._completion or Completion(self.tables)
-        before = self._work()
-        rows = len(completion.descriptions)
-        is_done = completion.advance(lambda: self._work() < before + TURN)
-        self._counted += LOAD * (len(completion.descriptions) - rows)
+        if self._table_bytes() > TABLE_SHARE * (self.memory_bytes or _default_memory_bytes()):
+            self._completing = math.inf
+            return
+        completion = self._completion = self._completion or Completion(self._table)
+        before, is_done = self._work(), False
+        while not is_done and self._work() < before + TURN:
+            is_done = completion.advance(int(TURN / (TABLE_EFFORT * self._effort)) + 1)
+            self._counted += SERVICE
         self._completing += self._work() - before + 1
         if is_done:
             self._completion = None
         if is_done and completion.is_current:
-            quotient = Quotient(completion)
-            cost = REFINEMENT * quotient.rounds * len(completion.locals) * completion.widths[0]
+            before = self._work()
+            quotient = Quotient(completion, self.report_progress)
+            cost = self._work() - before
             self._completing += cost
             self._patience = self._completing + 3 * cost
-            start = partial(DecoupledSearch, self._code, self.tables, quotient)
+            start = partial(DecoupledSearch, self._table, quotient)
             self._merged = _Task(start, self._completing)
             self._alphabet_is_closed = lambda: completion.is_current
 
@@ -205,7 +245,7 @@ class ReducedSearch(Search):
                 task.search = task.start()
                 continue
             in_kernel += (spent := self._effort * (search.count(at.EFFORT) - effort))
-            self._counted += spent + LOAD
+            self._counted += spent + SERVICE
             self._counted += LOAD * (search.loaded - loaded) + EVALUATION * len(found)
             for i, combination in enumerate(found):
                 self._check(search, combination)
@@ -215,10 +255,14 @@ class ReducedSearch(Search):
         task.charge(in_kernel + SHARED * (self._work() - before - in_kernel))
         return task.search.is_finished
 
+    def _table_bytes(self) -> int:
+        objects = (
+            LOCAL_STATE_BYTES * len(self.graph.states) + CALL_BYTES * self.graph.handlers.calls
+        )
+        return objects + self._table.size_bytes
+
     def _require_memory(self, *tasks: _Task | None) -> None:
-        graph = self.graph
-        used = LOCAL_STATE_BYTES * len(graph.states) + ENTRY_BYTES * graph.entries
-        used += sum(x.search.size_bytes for x in tasks if x is not None)
+        used = self._table_bytes() + sum(x.search.size_bytes for x in tasks if x is not None)
         if used > (self.memory_bytes or _default_memory_bytes()):
             raise LimitReached(StopReason.MEMORY)
 

@@ -186,6 +186,30 @@ class SharedState:
         """Also watch the attributes of a class that stands for one of the user's."""
         self._space(cls).saved = dict(vars(cls))
 
+    @contextmanager
+    def replacing_members(self, cls: type, members: Mapping[str, object]) -> Iterator[None]:
+        """Inside the block, a class has other members, and that counts as no change."""
+        if id(cls) not in self._spaces:
+            self.watch_class(cls)
+        space = self._space(cls)
+
+        def assign(values: Mapping[str, object]) -> None:
+            for name, value in values.items():
+                space.assign(name, value)
+            space.saved = {k: x for k, x in {**space.saved, **values}.items() if x is not _ABSENT}
+
+        before = {x: space.live.get(x, _ABSENT) for x in members}
+        try:
+            assign(members)
+            yield
+        finally:
+            assign(before)
+
+    @property
+    def reached(self) -> list[Any]:
+        """All that the code can reach by names."""
+        return [*self._seen.values()]
+
     def path_to(self, value: object) -> str:
         paths = (find_path({name: root}, value) for name, root in self._roots)
         return min(filter(None, paths), key=len, default=f"a {type(value).__name__}")

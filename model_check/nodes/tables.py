@@ -1,17 +1,17 @@
-"""What the decoupled search reads of single nodes: their steps, views and zones."""
+"""What the decoupled search reads of single nodes: their columns, views and zones."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from enum import Enum, auto
-from functools import cache
 from itertools import combinations
 from typing import NamedTuple
 
 from ...spec.lang.errors import SpecError
 from ..native.kernels.decoupled_layout import IN_TICK
+from ..native.kernels.local_steps_layout import MOST_COLUMNS
 from .arity import find_arity
-from .local_graph import Edge, LocalGraph, NotLocal
+from .local_graph import LocalGraph, NotLocal
 from .predicates import Constraint, Predicate
 from .ticks import is_next
 
@@ -133,16 +133,6 @@ class Tables:
         self.inboxes: list[list[int]] = [[-1] for _ in graph.ids]
         """The message of each column."""
         self.columns: dict[int, int] = {}
-        self.results: list[tuple[Edge, ...]] = []
-        """The distinct entries of the tables. No effect is an edge to the same local state."""
-        self.rows: dict[int, list[int]] = {}
-        self._result_numbers: dict[tuple[Edge, ...], int] = {}
-        self._batch_image = cache(graph.batch_image)
-        self._column_sources = cache(self._find_column_sources)
-
-    @property
-    def initial(self) -> Sequence[int]:
-        return self.graph.initial
 
     @property
     def version(self) -> object:
@@ -170,6 +160,8 @@ class Tables:
         if message not in self.columns:
             for image in dict.fromkeys(self.graph.message_images(message)):
                 inbox = self.inboxes[self.graph.messages[image].to]
+                if len(inbox) == MOST_COLUMNS:
+                    raise NotLocal(f"a node gets over {MOST_COLUMNS - 1:,} different messages")
                 self.columns[image] = len(inbox)
                 inbox.append(image)
         return self.columns[message]
@@ -182,57 +174,10 @@ class Tables:
         views += [x.view(local) if x.name in self.open else 0 for x in self.predicates]
         return Description(graph.node_of[local], zone, tuple(views))
 
-    def images(self, local: int) -> Sequence[int]:
-        return self.graph.images(local)
-
-    def message_classes(self, local: int) -> MessageClasses | None:
-        """None, since nothing is known of the futures of a local state."""
-        return None
-
-    def edges(self, local: int, column: int) -> Sequence[Edge]:
-        return self.results[self.fill(local, (column,))[column]]
-
-    def _number_result(self, result: tuple[Edge, ...]) -> int:
-        if (number := self._result_numbers.get(result)) is None:
-            number = self._result_numbers[result] = len(self.results)
-            self.results.append(result)
-        return number
-
-    def fill(self, local: int, columns: Sequence[int]) -> list[int]:
-        """Compute some entries of a row, given in ascending order, and return the row."""
-        graph, row = self.graph, self.rows.setdefault(local, [])
-        row += [-1] * (columns[-1] + 1 - len(row))
-        if not columns[0] and row[0] < 0:
-            edges = [(local, 0), *(edge for _, edge in graph.spontaneous(local))]
-            row[0] = self._number_result(tuple(dict.fromkeys(edges)))
-        if missing := [x for x in columns if row[x] < 0]:
-            inbox, known = self.inboxes[graph.node_of[local]], self._result_numbers.get
-            results = graph.receive_each(local, [inbox[x] for x in missing])
-            for column, result in zip(missing, results, strict=True):
-                row[column] = known(result) or self._number_result(result)
-        return row
-
-    def fill_orbit(self, local: int, width: int) -> list[int]:
-        """Compute the first entries of a row. Those of its images follow without the handlers."""
-        graph, row = self.graph, self.rows.get(local, [])
-        if len(row) >= width and -1 not in row[:width]:
-            return row
-        row = self.fill(local, range(width))
-        for turn, image in enumerate(graph.images(local)):
-            if image != local:
-                moved = {x: self._find_result_image(x, turn) for x in dict.fromkeys(row[:width])}
-                sources = self._column_sources(graph.node_of[local], turn, width)
-                self.rows.setdefault(image, [])[:width] = [moved[row[x]] for x in sources]
-        return row
-
-    def _find_result_image(self, result: int, turn: int) -> int:
-        edges, images = self.results[result], self.graph.images
-        return self._number_result(
-            tuple([(images(x)[turn], self._batch_image(batch, turn)) for x, batch in edges])
-        )
-
-    def _find_column_sources(self, node: int, turn: int, width: int) -> list[int]:
-        """Return for each column of a node's image the column whose image it is."""
-        images = (self.graph.message_images(x)[turn] for x in self.inboxes[node][1:width])
-        places = [0, *(self.columns[x] for x in images)]
-        return sorted(range(width), key=places.__getitem__)
+    @property
+    def described_slots(self) -> list[int]:
+        """The slots on which a description depends, in this version."""
+        graph = self.graph
+        slots = {graph.crashes, graph.error, graph.history, graph.stage}
+        views = (x.slots for x in self.predicates if x.name in self.open)
+        return sorted(slots.union(self.bounds.constraint.slots, *views))

@@ -8,6 +8,7 @@ local state that another history has reached, since the tables claim that those 
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from contextlib import suppress
 from random import Random
@@ -32,7 +33,8 @@ def validate_tables(graph: LocalGraph) -> int:
     graph.checks.check_outside_state()
     with graph.frozen():
         sampler = _Sampler(graph)
-        budget, idle = LEAST_STEPS + graph.handlers.calls // CALLS_PER_STEP, 0
+        calls = graph.handlers.calls * graph.handlers.call_weight
+        budget, idle = LEAST_STEPS + calls // CALLS_PER_STEP, 0
         while sampler.steps < budget and idle < PATIENCE:
             known = len(sampler.taken)
             for place in range(len(graph.ids)):
@@ -45,7 +47,7 @@ def validate_tables(graph: LocalGraph) -> int:
 class _Sampler:
     def __init__(self, graph: LocalGraph) -> None:
         self._graph, self._rng = graph, Random(0)
-        self._searched = len(graph.states)
+        self._searched = len(graph.states) if graph.has_all_states else math.inf
         self._inboxes: list[list[Label]] = [[] for _ in graph.ids]
         for number, message in enumerate(graph.messages):
             self._inboxes[message.to].append(Label("receive", number))

@@ -236,7 +236,7 @@ class LoadedCluster(LoadedProtocol):
 
     def _search_reduced(self) -> Exploration:
         from ...nodes.brief_search import BriefSearch  # noqa: PLC0415  # likewise
-        from ...nodes.decoupled import load_kernel  # noqa: PLC0415  # only for a large model
+        from ...nodes.kernel import load_kernel  # noqa: PLC0415  # only for a large model
 
         tables = self._tables or self._tabulate(is_translated=True)
         claims = PropertyChecker(tables, self.model.properties)

@@ -33,36 +33,39 @@ if TYPE_CHECKING:
     from .intrinsics import ctz, div, ld, mod, sto
 
 
-def add_edges(h: Memory, d: Memory, rows: Memory, first: int, count: int) -> int:
-    """Add rows of a local state, a bit of its inbox, a target (-1 for none) and a batch to the
-    tables. Return the number of the first row for which the heap had no room, or ``count``."""
-    size = at.TRIGGER + ld(h, at.WIDTH)
-    for i in range(first, count):
+def add_edges(h: Memory, d: Memory, t: Memory, rows: Memory, count: int) -> int:
+    """Add the missing edges, as rows of a local state, a bit of its inbox, a target and a batch."""
+    width = ld(h, at.WIDTH)
+    size = at.TRIGGER + width
+    for i in range(count):
         local = ld(rows, 4 * i) * ld(h, at.STRIDE)
-        word = ld(rows, 4 * i + 1) >> 6
-        bit = 1 << (ld(rows, 4 * i + 1) & 63)
         target = ld(rows, 4 * i + 2)
-        if target >= 0:
-            degree = ld(d, local + at.DEGREE)
-            if degree == ld(d, local + at.ROOM):
-                moved = reserve(h, (2 * degree + 4) * size)
-                if moved == 0:
-                    return i
-                for k in range(degree * size):
-                    sto(h, moved + k, ld(h, ld(d, local + at.EDGES) + k))
-                sto(d, local + at.EDGES, moved)
-                sto(d, local + at.ROOM, 2 * degree + 4)
-            edge = ld(d, local + at.EDGES)
-            end = edge + degree * size
-            while edge < end and (ld(h, edge) != target or ld(h, edge + 1) != ld(rows, 4 * i + 3)):
-                edge += size
-            if edge == end:
-                sto(h, edge, target)
-                sto(h, edge + 1, ld(rows, 4 * i + 3))
-                sto(d, local + at.DEGREE, degree + 1)
-            sto(h, edge + at.TRIGGER + word, ld(h, edge + at.TRIGGER + word) | bit)
-        sto(d, local + at.FILLED + word, ld(d, local + at.FILLED + word) | bit)
-    return count
+        degree = ld(d, local + at.DEGREE)
+        if degree == ld(d, local + at.ROOM):
+            moved = reserve(h, (2 * degree + 4) * size)
+            if moved == 0:
+                return 0
+            for k in range(degree * size):
+                sto(h, moved + k, ld(h, ld(d, local + at.EDGES) + k))
+            sto(d, local + at.EDGES, moved)
+            sto(d, local + at.ROOM, 2 * degree + 4)
+        edge = ld(d, local + at.EDGES)
+        end = edge + degree * size
+        while edge < end and (ld(h, edge) != target or ld(h, edge + 1) != ld(rows, 4 * i + 3)):
+            edge += size
+        if edge == end:
+            sto(h, edge, target)
+            sto(h, edge + 1, ld(rows, 4 * i + 3))
+            sto(d, local + at.DEGREE, degree + 1)
+        word = edge + at.TRIGGER + (ld(rows, 4 * i + 1) >> 6)
+        sto(h, word, ld(h, word) | 1 << (ld(rows, 4 * i + 1) & 63))
+    for i in range(ld(h, at.MISSED)):
+        miss = ld(h, at.MISSES) + i * (width + 1)
+        filled = ld(t, miss) * ld(h, at.STRIDE) + at.FILLED
+        for k in range(width):
+            sto(d, filled + k, ld(d, filled + k) | ld(t, miss + 1 + k))
+    sto(h, at.MISSED, 0)
+    return 1
 
 
 def intersects(h: Memory, mask: int, t: Memory, inbox: int) -> int:
@@ -250,7 +253,9 @@ def analyse(
         return 0
     if ld(c, memo + 1):
         return ld(c, memo + 1)
-    if close(h, c, d, t, node, closed, network) == 0:  # the image of a set may still lack edges
+    for i in range(list_members(h, t, closed)):  # as for the image of a set
+        note_missing_edges(h, d, t, ld(t, ld(h, at.WORK) + i), network + node * ld(h, at.WIDTH))
+    if ld(h, at.MISSED):
         return 0
     count = group_loud_steps(h, d, t, node, closed, network)
     result = reserve(c, 2 + count) if count >= 0 else 0
@@ -347,24 +352,47 @@ def find_least_image(h: Memory, d: Memory, t: Memory) -> int:
     return chosen
 
 
-def settle(h: Memory, c: Memory, d: Memory, t: Memory) -> int:
+def find_concerned_nodes(h: Memory, word: int, messages: int, recipient: int) -> int:
+    """Return a bit for each node that sends or receives some messages in one word of a mask. The
+    given recipient counts only as a sender."""
+    concerned = 0
+    own = messages
+    for node in range(ld(h, at.NODES) if messages else 0):
+        common = messages & ld(h, ld(h, at.RELEVANT) + node * ld(h, at.WORDS) + word)
+        if common and node != recipient:
+            concerned |= 1 << node
+            own &= ~common
+    return concerned | 1 << recipient if own else concerned
+
+
+def settle(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, actor: int) -> int:
     """Close the sets of the state in ``t[NEXT:]``, and add the messages that change nothing. With
-    all of them, states that differ only in such messages are equal, and sending one is silent."""
+    all of them, states that differ only in such messages are equal, and sending one is silent.
+
+    A set of the parent stays closed while the messages that concern its node are the same."""
     sets = ld(h, at.NEXT)
     network = sets + ld(h, at.NODES)
     width = ld(h, at.WIDTH)
-    grown = 1
-    while grown:
-        grown = 0
-        for node in range(ld(h, at.NODES)):
+    unsettled = (1 << ld(h, at.NODES)) - 1
+    if parent:
+        unsettled = 1 << actor if actor >= 0 else 0
+        for k in range(ld(h, at.WORDS)):
+            changed = ld(t, network + k) ^ ld(h, parent + at.NETWORK + k)
+            unsettled |= find_concerned_nodes(h, k, changed, -1)
+    node = actor if actor >= 0 else 0  # whose closure `analyse` has memoised
+    while unsettled:
+        if unsettled >> node & 1:
             result = close(h, c, d, t, node, ld(t, sets + node), network)
             if result == 0:
                 return 0
             sto(t, sets + node, ld(c, result))
+            unsettled ^= 1 << node
             for k in range(width):
-                place = network + node * width + k
-                grown |= ld(c, result + 1 + k) & ~ld(t, place)
-                sto(t, place, ld(t, place) | ld(c, result + 1 + k))
+                word = node * width + k
+                added = ld(c, result + 1 + k) & ~ld(t, network + word)
+                sto(t, network + word, ld(t, network + word) | added)
+                unsettled |= find_concerned_nodes(h, word, added, node)
+        node = node + 1 if node + 1 < ld(h, at.NODES) else 0
     return 1
 
 
@@ -394,7 +422,7 @@ def is_covered(h: Memory, t: Memory, sets: int, network: int) -> int:
 
 def add_state(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, node: int, step: int) -> int:
     """Store and enqueue the state in ``t[NEXT:]``, unless a stored one covers it."""
-    turn = find_least_image(h, d, t) if settle(h, c, d, t) else -1
+    turn = find_least_image(h, d, t) if settle(h, c, d, t, parent, node) else -1
     if turn < 0:
         return 0
     nodes = ld(h, at.NODES)
@@ -487,37 +515,52 @@ def list_combinations(h: Memory, t: Memory, product: int, state: int, node: int,
     return 1
 
 
+def find_views(h: Memory, c: Memory, d: Memory, t: Memory, members: int) -> int:
+    """Return a block with the set of the views of some local states, for each predicate."""
+    views = ld(h, at.DIGITS)
+    sto(t, views, members << 4 | at.A_VIEW)
+    memo = intern(c, t, views, 1)
+    if memo and ld(c, memo + 1) == 0:
+        sto(t, views, at.A_VIEW)
+        for predicate in range(ld(h, at.VIEWS)):
+            found = map_members(h, d, t, members, at.FILLED + ld(h, at.WIDTH) + predicate)
+            if found == 0:
+                return 0
+            sto(t, views + 1 + predicate, found)
+        sto(c, memo + 1, intern(h, t, views, 1 + ld(h, at.VIEWS)))
+    return ld(c, memo + 1) if memo else 0
+
+
 def check_sets(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int, step: int) -> int:
     """Have each predicate evaluated on the combinations of the local states in ``t[NEXT:]``."""
-    key = ld(h, at.KEY)
     product = ld(h, at.TRIED)
     checks = ld(h, at.CHECKS)
+    sto(t, product, at.A_CHECK)
     for i in range(ld(h, at.NODES)):
-        local = first_member(h, ld(t, ld(h, at.NEXT) + i))
-        if ld(d, local * ld(h, at.STRIDE) + at.ZONE) & at.IN_TICK:
+        members = ld(t, ld(h, at.NEXT) + i)
+        if ld(d, first_member(h, members) * ld(h, at.STRIDE) + at.ZONE) & at.IN_TICK:
             return 1
+        sto(t, product + 1 + i, find_views(h, c, d, t, members))
+        if ld(t, product + 1 + i) == 0:
+            return 0
+    memo = intern(c, t, product, 1 + ld(h, at.NODES))
+    if memo == 0 or ld(c, memo + 1):
+        return memo
     for check in range(ld(h, checks)):
         predicate = ld(h, checks + 1 + 2 * check)
         sto(t, product, at.A_PRODUCT)
         sto(t, product + 1, predicate)
         for i in range(ld(h, at.NODES)):
-            members = ld(t, ld(h, at.NEXT) + i)
-            sto(t, key, members << 4 | at.A_VIEW)
-            sto(t, key + 1, predicate)
-            memo = intern(c, t, key, 2)
-            if memo and ld(c, memo + 1) == 0:
-                column = at.FILLED + ld(h, at.WIDTH) + predicate
-                sto(c, memo + 1, map_members(h, d, t, members, column))
-            if memo == 0 or ld(c, memo + 1) == 0:
-                return 0
+            views = ld(h, ld(c, memo + at.ITEMS + i) + at.ITEMS + predicate)
             is_varied = ld(h, checks + 2 + 2 * check) >> i & 1
-            sto(t, product + 2 + i, ld(c, memo + 1) if is_varied else 0)
-            sto(t, ld(h, at.BEST) + i, ld(c, memo + 1))
+            sto(t, product + 2 + i, views if is_varied else 0)
+            sto(t, ld(h, at.BEST) + i, views)
         block = intern(h, t, product, ld(h, at.NODES) + 2)
         if block == 0:
             return 0
         if ld(h, block + 1) != 1 and list_combinations(h, t, block, state, node, step) == 0:
             return 0
+    sto(c, memo + 1, 1)
     return 1
 
 

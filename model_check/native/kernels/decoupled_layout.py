@@ -99,6 +99,7 @@ AN_ANALYSIS = 7
 A_VIEW = 8
 A_PRODUCT = 9
 A_COMBINATION = 10
+A_CHECK = 11
 ITEMS = 3  # where the list of a block goes on after its kind
 
 IN_TICK = 2  # a bit of a zone: its states are at the barrier of a tick, and are not checked

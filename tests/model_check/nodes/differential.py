@@ -16,7 +16,7 @@ from ballotproof import Model, TotalOrder
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import RuntimeErrorFound, SearchContext
 from ballotproof.model_check.nodes import search as reduced
-from ballotproof.model_check.nodes.decoupled import load_kernel
+from ballotproof.model_check.nodes.kernel import load_kernel
 from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.spec.lang.errors import InternalError, SpecError
 from ballotproof.spec.lang.model import constants_of
