@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help help-all ci check zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help help-all ci ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -74,7 +74,10 @@ venv: $(READY_DEV)  ## the environment with all development tools, in .venv (hal
 kernels: $(READY)  ## compile the kernels that have changed (ten seconds for all)
 	$(BIN)/python -m ballotproof.model_check.build_kernels
 
-check: kernels  ## model-check and prove the shipped protocols, except the slow ones (over a minute on two cores)
+check: kernels  ## model-check Paxos and Raft, prove their cores, and find known bugs (two minutes on two cores)
+	$(BIN)/ballotproof survey --main
+
+survey: kernels  ## model-check and prove all shipped protocols, except the slow ones (two minutes on two cores)
 	$(BIN)/ballotproof survey
 
 zoo: $(READY)  ## find every known bug of spec/broken: method, length and time (two minutes; ONLY=zab takes some)
@@ -169,10 +172,24 @@ test: lint  ## lint, mypy, docs and the quick tests, sampled (ONLY=frontend test
 	$(if $(ONLY),,$(MAKE) --no-print-directory --jobs 2 mypy docs)
 	$(MAKE) --no-print-directory pytest
 
-ci: lint player  ## all that CI runs: also pyright, `make check`, every case and the slow tests
-	$(MAKE) --no-print-directory --jobs 2 --output-sync docs mypy check
-	$(MAKE) --no-print-directory --jobs 2 pytest pyright TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_make_check
+test-changed: lint kernels  ## the sampled tests that your uncommitted changes are likely to affect (SINCE=main)
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --sample -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
+
+# All stages share the cache of tests/conftest.py, and the survey stands for one of the tests.
+ci ci-survey: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_cache/native
+UNSAMPLED := TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_the_survey
+
+ci: lint player  ## all that CI runs: also pyright, `make survey`, every case and the slow tests
+	$(MAKE) --no-print-directory --jobs 2 --output-sync docs mypy survey
+	$(MAKE) --no-print-directory --jobs 2 pytest pyright $(UNSAMPLED)
 	$(MAKE) --no-print-directory test-long
+
+# The same as four jobs for separate machines. One of them has time for `make check` too.
+ci-static: lint player mypy pyright
+ci-survey: survey check
+ci-quick: player docs mypy
+	$(MAKE) --no-print-directory pytest $(UNSAMPLED)
+ci-slow: player docs kernels test-long
 
 pytest: $(READY_DEV) kernels
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet $(TESTS)

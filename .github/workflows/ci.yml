@@ -12,6 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, ubuntu-24.04-arm]
+        part: [static, survey, quick, slow]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
@@ -19,4 +20,4 @@ jobs:
       - uses: actions/setup-python@v5
         with:
           python-version: "3.13"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}

@@ -267,6 +267,7 @@ def bound(**given: Any) -> int:
 )
 @click.option("--quiet", "-q", is_flag=True, help="Print no progress.")
 @click.option("--details", is_flag=True, help="List every specification, model and proof.")
+@click.option("--main", is_flag=True, help="Only Paxos and Raft, with the proofs of their cores.")
 @JSON
 @DEBUG
 def survey(**given: Any) -> int:
@@ -282,6 +283,10 @@ def survey(**given: Any) -> int:
       ballotproof survey raft --steps 6
       ballotproof survey mine.py
     """
+    if given.pop("main"):
+        from .main_results import show_main_results  # noqa: PLC0415  # keeps --help quick
+
+        return show_main_results(Options(**given))
     from .survey import run_survey  # noqa: PLC0415  # keeps --help quick
 
     return run_survey(Options(**given))

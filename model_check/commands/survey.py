@@ -51,7 +51,7 @@ from .run_models import ModelCommandRunner, select_python_models
 
 __all__ = ["run_survey"]
 
-WHOLE_S = 160.0
+WHOLE_S = 240.0
 """The processor time for all shipped specifications, measured with an empty cache."""
 
 MOST_ROWS = 20
@@ -286,14 +286,14 @@ def format_families(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
         if rows:
             more = " more" * (name in FIRST)
             proofs = [a for row in rows for a in row.proofs]
+            limited = sum(map(is_proved_for_some_sizes_only, proofs))
             lines.append(
                 (
                     name if name in table else f"{name}: {len(rows)}{more}",
                     f"{sum(r.states for row in rows for r in row.explored):,}",
                     count([r for row in rows for r in row.explored], "passed"),
                     count([r for row in rows for r in row.bounded], "passed"),
-                    count(proofs, "proved")
-                    + " (small sizes)" * any(map(is_proved_for_some_sizes_only, proofs)),
+                    count(proofs, "proved") + (f" ({limited} for small sizes)" if limited else ""),
                     format_duration(sum(map(total_seconds_of_row, rows))),
                 )
             )

@@ -17,6 +17,8 @@ from pathlib import Path
 
 import pytest
 
+from ..affected import find_affected
+
 ROOT = Path(__file__).resolve().parents[2]
 
 pytestmark = pytest.mark.skipif(
@@ -111,13 +113,39 @@ def test_pytest_searches_every_folder_with_tests() -> None:
 
 
 def test_a_workflow_runs_each_job() -> None:
-    assert "- run: .ci/run\n" in read(".github/workflows/ci.yml")
-    assert read(".ci/run").endswith("exec make ci\n")
-    (recipe,) = re.findall(r"^ci:.*((?:\n\t.*)*)", read("Makefile"), re.MULTILINE)
-    assert {"docs", "mypy", "pyright", "check", "pytest", "test-long"} <= set(recipe.split())
-    assert "TESTS=--deselect=" in recipe  # instead of --sample
+    workflow = read(".github/workflows/ci.yml")
+    assert "- run: .ci/run ${{ matrix.part }}\n" in workflow
+    assert read(".ci/run").endswith('exec make "ci${1:+-$1}"\n')
+    (parts,) = re.findall(r"part: \[(.*)\]", workflow)
+    for targets in ("ci", f"ci-(?:{parts.replace(', ', '|')})"):
+        rules = re.findall(rf"^{targets}:(.*(?:\n\t.*)*)", read("Makefile"), re.MULTILINE)
+        stages = {"lint", "player", "docs", "mypy", "pyright", "survey", "pytest", "test-long"}
+        assert {*stages, "$(UNSAMPLED)"} <= set(" ".join(rules).split())
+    assert "UNSAMPLED := TESTS=--deselect=" in read("Makefile")  # instead of --sample
     assert re.search(r"^test:.*(\n\t.*)* pytest\b", read("Makefile"), re.MULTILINE)
     nightly = read(".github/workflows/nightly.yml")
     assert "schedule:" in nightly
     assert "make test-nightly\n" in nightly
     assert "make test-arm\n" in nightly
+
+
+def test_a_change_selects_the_tests_of_its_module_and_of_its_importers(tmp_path: Path) -> None:
+    files = {
+        "impl/a/log.py": "",
+        "impl/b/host.py": "from ..a import (\n    log,\n)",
+        "tests/impl/a/test_log.py": "",
+        "tests/impl/b/test_host.py": "",
+        "tests/impl/c/test_user.py": "from ballotproof.impl.b.host import run",
+        "tests/impl/c/test_other.py": "",
+    }
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, encoding="utf-8")
+
+    def select(name: str) -> set[str]:
+        return {x.as_posix() for x in find_affected([Path(name)], [*map(Path, files)], tmp_path)}
+
+    assert select("impl/a/log.py") == {"tests/impl/a", "tests/impl/b", "tests/impl/c/test_user.py"}
+    assert select("README.md") == {"tests/docs"}
+    assert select("Makefile") == {"tests/packaging"}
+    assert select("pyproject.toml") == {"tests"}

@@ -12,9 +12,15 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from ballotproof.model_check.commands import main_results
 from ballotproof.model_check.commands.group import main
 from ballotproof.model_check.commands.survey import proofs_for_models
-from ballotproof.model_check.discovery.discover import shipped_models, shipped_proofs
+from ballotproof.model_check.discovery.discover import (
+    find_models,
+    find_proofs,
+    shipped_models,
+    shipped_proofs,
+)
 from ballotproof.model_check.runs.options import Options
 
 COUNTER = """\
@@ -179,3 +185,32 @@ def test_the_proofs_in_a_folder_are_proved(tmp_path: Path) -> None:
     of_folder = survey(str(tmp_path))
     assert of_folder.exit_code == survey(file).exit_code == 14
     assert cells(of_folder, file)[-1].endswith("!")
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("jobs", [1, 2])
+def test_a_failed_main_result_is_shown_and_decides(jobs, tmp_path, monkeypatch) -> None:
+    file = counter(tmp_path, "self.count != -1")  # true, but not inductive
+    rows = [main_results.Row("counter", x, file, 1) for x in ("check", "bound", "prove")]
+    monkeypatch.setattr(main_results, "ROWS", rows)
+    monkeypatch.setattr(main_results, "count_processors", lambda: jobs)
+    result = survey("--main")
+    assert result.exit_code == 14
+    for text in ("holds in 4 states", "holds for 4 steps", "FAIL", "step/small", "2 of 3 passed"):
+        assert text in result.stdout
+    assert survey("--main", file).exit_code == 64
+
+
+def test_each_main_result_names_something_shipped() -> None:
+    for row in main_results.ROWS:
+        if row.command == "prove":
+            assert len(find_proofs(row.target)) == 1
+        else:
+            assert find_models(row.target)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_the_main_results_hold() -> None:
+    result = survey("--main")
+    assert (result.exit_code, result.stdout.count("proved for every size")) == (0, 5), result.stdout
