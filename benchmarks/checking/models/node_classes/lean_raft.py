@@ -1,4 +1,4 @@
-"""A short Raft that ignores stale messages."""
+"""A short Raft that ignores stale messages. `benchmarks/peers/stateright` has the same node."""
 
 from ballotproof import Cluster, Durable, Model, Node, Sort, invariant, record
 

@@ -1,12 +1,9 @@
 //! `benchmarks/checking/models/node_classes/lean_paxos.py` as a Stateright actor, with the same states.
-//! A client's request is a timer that is always set.
 
-use stateright::actor::{model_timeout, Actor, ActorModel, Id, Network, Out};
-use stateright::{Checker, Model, Property};
-use std::borrow::Cow;
-
-const NODES: usize = 3;
-const BALLOTS: u8 = 2;
+use lean_paxos::{rewrite_set, search, Size};
+use stateright::actor::{model_timeout, Actor, Id, Out};
+use stateright::{Representative, Rewrite, RewritePlan};
+use std::{borrow::Cow, sync::Arc};
 
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 enum Message {
@@ -16,32 +13,40 @@ enum Message {
     Accepted(u8),
 }
 
-#[derive(Clone, Debug, Default, Eq, Hash, PartialEq)]
+/// The symmetry reduction sorts the nodes, so the fields without nodes come first.
+#[derive(Clone, Debug, Default, Eq, Hash, Ord, PartialEq, PartialOrd)]
 struct State {
     promised: u8,
     voted: u8,
-    vote: Option<Id>,
     ballot: u8,
-    promises: u8,
     best: u8,
-    value: Option<Id>,
     proposed: bool,
+    promises: u8,
     accepts: u8,
+    vote: Option<Id>,
+    value: Option<Id>,
     decided: Option<Id>,
 }
 
-#[derive(Clone)]
-struct Peer;
-
-fn broadcast(out: &mut Out<Peer>, message: Message) {
-    for to in 0..NODES {
-        out.send(Id::from(to), message.clone());
+impl Rewrite<Id> for State {
+    fn rewrite<S>(&self, plan: &RewritePlan<Id, S>) -> Self {
+        let [promises, accepts] = [self.promises, self.accepts].map(|x| rewrite_set(x, plan));
+        let [vote, value, decided] = [self.vote, self.value, self.decided].map(|x| x.rewrite(plan));
+        State { promises, accepts, vote, value, decided, ..*self }
     }
 }
 
-fn is_majority(nodes: u8) -> bool {
-    2 * nodes.count_ones() as usize > NODES
+impl Rewrite<Id> for Message {
+    fn rewrite<S>(&self, plan: &RewritePlan<Id, S>) -> Self {
+        match *self {
+            Message::Promise(ballot, voted, value) => Message::Promise(ballot, voted, value.rewrite(plan)),
+            Message::Accept(ballot, value) => Message::Accept(ballot, value.rewrite(plan)),
+            _ => self.clone(),
+        }
+    }
 }
+
+struct Peer(Size);
 
 impl Actor for Peer {
     type Msg = Message;
@@ -58,11 +63,11 @@ impl Actor for Peer {
     fn on_timeout(&self, me: Id, state: &mut Cow<State>, _: &(), out: &mut Out<Self>) {
         out.set_timer((), model_timeout());
         let ballot = state.promised.max(state.ballot) + 1;
-        if ballot <= BALLOTS {
+        if ballot <= self.0.bound {
             let s = state.to_mut();
             (s.ballot, s.promises, s.best, s.value) = (ballot, 0, 0, Some(me));
             (s.proposed, s.accepts) = (false, 0);
-            broadcast(out, Message::Prepare(ballot));
+            self.0.broadcast(out, None, Message::Prepare(ballot));
         }
     }
 
@@ -79,9 +84,9 @@ impl Actor for Peer {
                 if voted > s.best {
                     (s.best, s.value) = (voted, value);
                 }
-                if is_majority(s.promises) {
+                if self.0.is_majority(s.promises) {
                     s.proposed = true;
-                    broadcast(out, Message::Accept(s.ballot, s.value));
+                    self.0.broadcast(out, None, Message::Accept(s.ballot, s.value));
                 }
             }
             Message::Accept(ballot, value) if ballot >= state.promised => {
@@ -92,7 +97,7 @@ impl Actor for Peer {
             Message::Accepted(ballot) if ballot == state.ballot && state.proposed => {
                 let s = state.to_mut();
                 s.accepts |= sender;
-                if is_majority(s.accepts) && s.decided.is_none() {
+                if self.0.is_majority(s.accepts) && s.decided.is_none() {
                     s.decided = s.value;
                 }
             }
@@ -101,43 +106,12 @@ impl Actor for Peer {
     }
 }
 
-/// The actors without the network's record of its last message, which would multiply the states.
-struct Cluster(ActorModel<Peer>);
-
-impl Model for Cluster {
-    type State = <ActorModel<Peer> as Model>::State;
-    type Action = <ActorModel<Peer> as Model>::Action;
-
-    fn init_states(&self) -> Vec<Self::State> {
-        self.0.init_states()
-    }
-
-    fn actions(&self, state: &Self::State, actions: &mut Vec<Self::Action>) {
-        self.0.actions(state, actions)
-    }
-
-    fn next_state(&self, state: &Self::State, action: Self::Action) -> Option<Self::State> {
-        let mut next = self.0.next_state(state, action)?;
-        if let Network::UnorderedDuplicating(_, last) = &mut next.network {
-            *last = None;
-        }
-        Some(next)
-    }
-
-    fn properties(&self) -> Vec<Property<Self>> {
-        vec![Property::always("agreement", |_, state: &Self::State| {
-            let mut decided = state.actor_states.iter().filter_map(|s| s.decided);
-            let first = decided.next();
-            decided.all(|value| Some(value) == first)
-        })]
-    }
+fn agreement(nodes: &[Arc<State>]) -> bool {
+    let mut decided = nodes.iter().filter_map(|s| s.decided);
+    let first = decided.next();
+    decided.all(|value| Some(value) == first)
 }
 
 fn main() {
-    let actors = ActorModel::new((), ())
-        .actors(vec![Peer; NODES])
-        .init_network(Network::new_unordered_duplicating([]));
-    let checker = Cluster(actors).checker().threads(1).spawn_dfs().join();
-    checker.assert_properties();
-    println!("{} states", checker.unique_state_count());
+    search(Peer, agreement, Some(Representative::representative));
 }
