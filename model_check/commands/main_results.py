@@ -29,7 +29,7 @@ __all__ = ["ROWS", "Row", "show_main_results"]
 
 
 class Row(NamedTuple):
-    """A command with its target. ``cpu_s`` was measured with an empty cache, on a 2 GHz Xeon."""
+    """A command with its target. ``cpu_s`` is roughly its cost with an empty cache."""
 
     subject: str
     command: Literal["check", "bound", "prove"]
@@ -50,15 +50,15 @@ ROWS = (
     Row("bug: ignored vote", "check", "broken.paxos_own_value", 1),
     Row("bug: lost promise", "check", "broken.paxos_forgotten_promise", 1),
     Row("bug: second vote", "check", "broken.raft_double_vote", 1),
-    Row("Raft specification", "check", "raft.replication", 5),
-    Row("Raft specification", "bound", "raft.replication", 5),
-    Row("Raft specification", "prove", "raft.replication", 5),
+    Row("Raft specification", "check", "raft.replication", 6),
+    Row("Raft specification", "bound", "raft.replication", 2),
     Row("Paxos node code", "check", "nodes.paxos", 3),
     Row("Raft node code", "check", "nodes.raft/3-servers-2-terms", 3),
     Row("bug: Raft's Figure 8", "check", "broken.node_raft_figure_8", 6),
-    Row("Paxos cores", "check", "impl.paxos.real", 8),
+    Row("Paxos cores", "check", "impl.paxos.real", 12),
     Row("Raft core", "check", "impl.raft.real", 10),
-    Row("Paxos core", "prove", "impl.paxos.single_decree", 5),
+    Row("Raft specification", "prove", "raft.replication", 15),
+    Row("Paxos core", "prove", "impl.paxos.single_decree", 15),
     Row("Multi-Paxos core", "prove", "impl.paxos.multi/any-size", 40),
     Row("Raft core", "prove", "impl.raft/any-size", 80),
 )

@@ -40,7 +40,7 @@ def find_steps(graph: LocalGraph, local: int, message: int) -> tuple[list[Step],
 def _find_spontaneous_steps(graph: LocalGraph, local: int) -> tuple[list[Step], list[int]]:
     handlers, state = graph.handlers, graph.states[local]
     before, steps = handlers.flatten(state), list[Step]()
-    reads = [*range(len(graph.nodes.names), len(state)), *sorted(graph.slots_of_time)]
+    reads = [graph.stage, *range(len(graph.nodes.names), len(state)), *sorted(graph.slots_of_time)]
 
     def add_step(edge: Edge, assigned: set[int]) -> None:
         after = enumerate(handlers.flatten(graph.states[edge[0]]))
@@ -48,7 +48,9 @@ def _find_spontaneous_steps(graph: LocalGraph, local: int) -> tuple[list[Step], 
 
     for _, edge in graph.steps_of_time(local):
         add_step(edge, set())
-    stimuli = [] if graph.is_in_tick([local]) else [*graph.list_stimuli(local)]
+    if graph.is_in_tick([local]):
+        return steps, [graph.stage]
+    stimuli = [*graph.list_stimuli(local)]
     reads += handlers.expand(sorted(graph.slots_of_requests))
     for label in stimuli:
         calls = graph.trace = []

@@ -52,7 +52,7 @@ SHARED = 0.1
 GROWTH, MOST_WEIGHT = 12e-6, 8
 """The longer a search on the real tables runs, and the more of its states still wait, the less
 likely it is to beat the quotient."""
-SMALL_GROWTH, MOST_SMALL_WEIGHT = 0.7e-6, 24
+SMALL_PATIENCE, MOST_SMALL_WEIGHT = 2_500_000, 24
 """Likewise, the small network finds most bugs early."""
 SMALL_SHARE = 3
 """The small network gets this many times the work of the other tasks, since it ends soonest."""
@@ -60,6 +60,8 @@ SMALL_NETWORK_BYTES = 1 << 30
 LOCAL_STATE_BYTES, CALL_BYTES = 1000, 1500
 TABLE_SHARE = 0.5
 """The completion, which may never end, is given up at this part of the memory."""
+MOST_PASSED = 200_000
+"""So many combinations on which an invariant holds are remembered for the other tasks."""
 COMPARED = 100
 """How many entries of the completed table are computed once more in Python."""
 
@@ -87,7 +89,8 @@ class _PlainTask(_Task):
 
 class _SmallTask(_Task):
     def weigh(self) -> float:
-        return min(MOST_SMALL_WEIGHT, 1 + SMALL_GROWTH * self.work)
+        spent = self.work / SMALL_PATIENCE
+        return min(MOST_SMALL_WEIGHT, 1 + spent * spent)
 
 
 class ReducedSearch(Search):
@@ -125,6 +128,7 @@ class ReducedSearch(Search):
         self._completing = self._patience = 0.0
         self._alphabet_is_closed: Callable[[], bool] = lambda: False
         self._error_path: Path | None = None
+        self._passed: set[tuple[int, ...]] = set()
 
     # ----------------------------------------------------------------------------------- turns
     def _work(self) -> float:
@@ -288,6 +292,8 @@ class ReducedSearch(Search):
             return
         locals_ = [predicate.examples[x] for x in found.views]
         version = predicate.version
+        if (key := (found.predicate, version, *found.views)) in self._passed:
+            return
         try:
             is_true = predicate.evaluate(locals_) if found.predicate else bounds.confirm(locals_)
         except SpecError:
@@ -310,8 +316,11 @@ class ReducedSearch(Search):
             path = self._find_path(search, found, goal)
             self.record_violations([ViolatedProperty(PropertyKind.INVARIANT, name)], lambda: path)
             search.require_same_views()
-        elif self.on_combination is not None:
-            self.on_combination(name, locals_)
+        else:
+            if len(self._passed) < MOST_PASSED:
+                self._passed.add(key)
+            if self.on_combination is not None:
+                self.on_combination(name, locals_)
 
     def _find_failing_step(self, search: DecoupledSearch, found: Combination) -> SpecError:
         graph = self.graph
