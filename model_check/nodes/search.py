@@ -40,10 +40,9 @@ __all__ = ["ReducedSearch"]
 
 # Work is counted in units of about a microsecond.
 CALL, ANSWER, LOCAL, SERVICE, EVALUATION = 30, 10, 10, 20, 25
-LOAD, EFFORT, TABLE_EFFORT = 0.5, 0.02, 0.75
-"""The last is the cost of the table's kernel in units of the search's effort."""
-INTERPRETED = 100
-"""How many times as long the kernel takes in Python."""
+LOAD, EFFORT, TABLE_EFFORT = 0.5, 0.02, 0.015
+INTERPRETED, TABLE_INTERPRETED = 100, 500
+"""How many times as long the kernels of the search and of the table take in Python."""
 TURN = 20_000
 HEAD_START = 100_000
 """The complete search has this much work to itself, which is all that most models need."""
@@ -119,7 +118,9 @@ class ReducedSearch(Search):
         self.moves: dict[Path, list[Move]] = {}
         self.failing_move: Move | None = None
         """The step after the current path that raises an error, if one does."""
-        self._effort = EFFORT * (INTERPRETED if isinstance(code, InterpretedProgram) else 1)
+        is_interpreted = isinstance(code, InterpretedProgram)
+        self._effort = EFFORT * (INTERPRETED if is_interpreted else 1)
+        self._table_effort = TABLE_EFFORT * (TABLE_INTERPRETED if is_interpreted else 1)
         self._counted = 0.0
         self._pool: Executor | None = None
         self._merged: _Task | None = None
@@ -138,7 +139,7 @@ class ReducedSearch(Search):
             + ANSWER * table.answered
             + LOCAL * len(graph.states)
         )
-        return self._counted + own + TABLE_EFFORT * self._effort * table.r.words[COST]
+        return self._counted + own + self._table_effort * table.r.words[COST]
 
     def explore(self) -> None:
         with ExitStack() as stack:
@@ -222,7 +223,7 @@ class ReducedSearch(Search):
         completion = self._completion = self._completion or Completion(self._table)
         before, is_done = self._work(), False
         while not is_done and self._work() < before + TURN:
-            is_done = completion.advance(int(TURN / (TABLE_EFFORT * self._effort)) + 1)
+            is_done = completion.advance(int(TURN / self._table_effort) + 1)
             self._counted += SERVICE
         self._completing += self._work() - before + 1
         if is_done:
