@@ -60,7 +60,7 @@ ROWS = (
     Row("Raft specification", "prove", "raft.replication", 15),
     Row("Paxos core", "prove", "impl.paxos.single_decree", 15),
     Row("Multi-Paxos core", "prove", "impl.paxos.multi/any-size", 40),
-    Row("Raft core", "prove", "impl.raft/any-size", 80),
+    Row("Raft core", "prove", "impl.raft/any-size", 120),
 )
 """The quick ones are first, and the longest is last."""
 
