@@ -306,7 +306,7 @@ def _find_large_records(graph: LocalGraph, values: ObjectGraphs) -> dict[int, An
     found: dict[int, Any] = {}
     for local in [*graph.initial, *(y[0] for x in graph.initial for _, y in graph.spontaneous(x))]:
         for slot, number in enumerate(graph.states[local][: len(graph.nodes.names)]):
-            if values.is_immutable(number) and _can_split(cls := type(values.copy(number))):
+            if _can_split(cls := type(values.copy(number))) and values.is_immutable(number):
                 found.setdefault(slot, cls)
     return found
 
