@@ -144,7 +144,8 @@ def _prove(options: Options) -> _Result:
         )
     if attempt.made is None:
         return _Result(attempt.code, "error", errors.getvalue())
-    sizes = "small sizes" if survey.is_proved_for_some_sizes_only(attempt) else "every size"
+    scope = attempt.made.result.scope
+    sizes = "some sizes" if scope is None or scope.limits or scope.fixed else "every size"
     summary = f"proved for {sizes}" if attempt.code is ExitCode.HOLDS else "not proved"
     report = survey.format_proof_result(attempt.made, options, colouriser_for(sys.stdout))
     return _Result(attempt.code, summary, report)

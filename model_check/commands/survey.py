@@ -293,7 +293,7 @@ def format_families(table: Mapping[str, SurveyRow], steps: int) -> list[str]:
                     f"{sum(r.states for row in rows for r in row.explored):,}",
                     count([r for row in rows for r in row.explored], "passed"),
                     count([r for row in rows for r in row.bounded], "passed"),
-                    count(proofs, "proved") + (f" ({limited} for small sizes)" if limited else ""),
+                    count(proofs, "proved") + (f" ({limited} restricted)" if limited else ""),
                     format_duration(sum(map(total_seconds_of_row, rows))),
                 )
             )
