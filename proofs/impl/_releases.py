@@ -46,9 +46,12 @@ class _ModuleByRelease(ModuleType):
         super().__setattr__(name, value)
 
     def __getattribute__(self, name: str) -> Any:
+        caller = sys._getframe().f_back
+        if caller is None or _package_of(caller) in _LIBRARIES:  # most often, in contract tests
+            return super().__getattribute__(name)
         if not name.startswith("__") or name in ("__all__", "__dict__"):  # those of `import *`
             own, inner = _path_of(self.__name__), _path_of(f"{self.__name__}.{name}")
-            if (own in CHANGED or inner in CHANGED) and _wants_0_2(sys._getframe(1)):
+            if (own in CHANGED or inner in CHANGED) and _wants_0_2(caller):
                 return getattr(_import_0_2(own), name) if own in CHANGED else _import_0_2(inner)
         return super().__getattribute__(name)
 
@@ -68,8 +71,6 @@ def _package_of(frame: FrameType) -> str:
 def _wants_0_2(frame: FrameType) -> bool:
     """Whether this frame belongs to a program of 0.2.0: its file, those that are importing it, and
     their neighbours that they import."""
-    if _package_of(frame) in _LIBRARIES:
-        return False
     program, outer = [frame], frame
     while outer.f_back is not None:
         outer = outer.f_back

@@ -56,18 +56,26 @@ def _place_of(function: FunctionType) -> tuple[str, int]:
 
 @contextmanager
 def observe_conditions(protocol: type) -> Iterator[list[Condition]]:
-    """Give the conditions of the unread functions, whose outcomes are noted inside the block."""
+    """Give the conditions of the unread functions, whose outcomes are noted inside the block.
+    A function gets its own code back as soon as each of its conditions has had both."""
     conditions: list[Condition] = []
+    owners: list[tuple[FunctionType, CodeType, list[Condition]]] = []
 
     def note(number: int, value: T) -> T:
-        conditions[number].outcomes.add(bool(value))
+        if (outcome := bool(value)) not in (seen := conditions[number].outcomes):
+            seen.add(outcome)
+            function, code, own = owners[number]
+            if all(len(x.outcomes) == 2 for x in own):
+                function.__code__ = code
         return value
 
     unread = [(m, f, f.__code__) for m, f in unread_functions(protocol) if not f.__closure__]
     try:
-        for module, function, _ in unread:
+        for module, function, code in unread:
             vars(module)[NOTE] = note
             function.__code__ = _compile_with_notes(function, conditions)
+            added = conditions[len(owners) :]
+            owners += [(function, code, added)] * len(added)
         yield conditions
     finally:
         for module, function, code in unread:
