@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable
 
-from msgspec import Struct, msgpack
+from msgspec import UNSET, Struct, msgpack
 
 from ..core import NodeId
 from ..raft.configuration import Configuration
@@ -73,7 +73,7 @@ def build_initial_raft_records_from_backup(
     ]
     revision = max(m.keys.revision for m in machines) + bump_revision
     for machine in machines:
-        machine.state.table = Sessions()
+        machine.state.table, machine.state.clients = Sessions(), UNSET
         if bump_revision:
             machine.keys.revision = revision
             machine.keys.compact(revision)

@@ -11,6 +11,7 @@ but the leader computes its lease from the leader's. Two rules close that gap:
 from __future__ import annotations
 
 from ..core import NodeId
+from . import _decisions
 
 __all__ = ["LeaseGuard"]
 
@@ -23,8 +24,7 @@ class LeaseGuard:
         self.loyal_until = 0
         """No election timer expires before this time, because of a promise of an earlier run."""
         self._earlier_ms = 0
-        self._patient: set[NodeId] = set()
-        """The peers whose latest announcement is at least this server's timeout."""
+        self._announced_ms: dict[NodeId, int] = {}
         self._suspended_until = 0
 
     def keep_earlier_promise(self, promised_ms: int, now: int) -> None:
@@ -36,15 +36,12 @@ class LeaseGuard:
         return self._earlier_ms if now < self.loyal_until else self.election_ms
 
     def record_announcement(self, peer: NodeId, election_ms: int) -> None:
-        if election_ms >= self.election_ms:
-            self._patient.add(peer)
-        else:
-            self._patient.discard(peer)
+        self._announced_ms[peer] = election_ms
 
     def record_acknowledgement(self, peer: NodeId, now: int) -> None:
-        """A lease that rests on this reply began before now, and is shorter than the timeout."""
-        if peer not in self._patient:
-            self._suspended_until = now + self.election_ms
+        self._suspended_until = _decisions.suspension_after_reply(
+            self._suspended_until, now, self.election_ms, self._announced_ms.get(peer, 0)
+        )
 
     def allows_lease(self, now: int) -> bool:
-        return now >= self._suspended_until
+        return _decisions.may_use_lease(self._suspended_until, now)

@@ -5,7 +5,8 @@ responds when it applies that proposal itself. For reads it asks the leader for 
 per turn, and responds when it has applied the log up to there. It retries when the leader changes
 or does not reply.
 
-What may be sent, applied and answered before a sync is decided by :mod:`..raft.turn`.
+What may be sent, applied and answered before a sync is decided by :mod:`..raft.turn`. The rules
+for batches, retries and timers are in :mod:`._decisions`. The core changes only in ``step``.
 """
 
 from __future__ import annotations
@@ -16,7 +17,6 @@ from functools import partial
 from typing import Protocol
 
 from msgspec import Raw, Struct, msgpack
-from msgspec.structs import replace
 
 from ..core import NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from ..raft import sessions, turn
@@ -28,6 +28,7 @@ from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady
 from ..raft.restart import recovered
 from ..raft.server import Effects, Input, Role, Server, Timer
 from ..raft.step import step
+from . import _decisions
 from .commands import Command, Proposal
 from .coroutine_tasks import Waiter, suspend
 from .divergence import (
@@ -44,16 +45,14 @@ from .messages import AskIndex, Forward, Note, Pulse, TellIndex
 from .request_types_and_json import Answer
 from .settings import Tuning
 from .slow_work import BackgroundJobQueue, unwrap_job_result_or_raise
-from .state_machine import EntryOutcome, MachineFactory, StateMachine
+from .state_machine import EntryOutcome, MachineFactory, Result, StateMachine
 from .trace import Tracer
 
 __all__ = ["Replica", "ReplicaHostInterface"]
 
 BATCH_BYTES = 256 << 10
-MOST_FLIGHTS = 8
-"""The most proposals that one server has in flight. Later commands enlarge the next proposal."""
-HOLD_MS, WORTH = 2, 128
-"""While a proposal is in flight, fewer than WORTH commands wait up to HOLD_MS for its commit."""
+LATE_BATCHES = _decisions.WINDOW // 2
+"""A batch that this many others have overtaken is about to stall its session."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
 
@@ -72,6 +71,7 @@ NOTICE_MS = 5
 URGENT = AppendEntries, TellIndex
 
 _encode = msgpack.Encoder().encode
+NO_COMMANDS = _encode([])
 
 
 class ReplicaHostInterface(Protocol):
@@ -99,6 +99,11 @@ class InFlightRequest(Struct):
     tasks: list[Waiter]
     term: int = -1
     again: int = 0
+    session: int = 0
+
+    @property
+    def is_abandoned(self) -> bool:
+        return all(task.over for task in self.tasks)
 
 
 class Replica:
@@ -131,10 +136,13 @@ class Replica:
         self.eager: dict[NodeId, int] = {}
         """For each server: until when it is assumed to have clients waiting for commits."""
         # writes; flight 0 opens the session
-        self.session: int | None = None
-        self.sequence = 0
+        self._outbox = _decisions.Outbox()
         self.queue: deque[tuple[bytes, Waiter]] = deque()
         self.flights: dict[int, InFlightRequest] = {}
+        self._answered: dict[int, InFlightRequest] = {}
+        """The batches that are answered and not acknowledged: a task may yet need its ticket."""
+        self._probes: dict[tuple[int, int], InFlightRequest] = {}
+        """The empty batches of :meth:`probe_batch`, by session and number."""
         self.held_until: int | None = None
         # reads
         self.read_name = origin
@@ -157,6 +165,11 @@ class Replica:
         return self.turn.stable
 
     @property
+    def session(self) -> int | None:
+        """The session of this server's next batch."""
+        return self._outbox.session if self._outbox.is_open else None
+
+    @property
     def is_leader(self) -> bool:
         return self.core.role is Role.LEADER
 
@@ -175,10 +188,9 @@ class Replica:
     @property
     def has_pending_work(self) -> bool:
         """Whether a turn would have work to do now."""
-        if not self.queue or self.session is None:
+        if not self.queue or (self.held_until is not None and self.flights):
             return bool(self.readers)
-        room = MOST_FLIGHTS if self.held_until is None else 1
-        return bool(self.readers) or len(self.flights) < room
+        return bool(self.readers) or _decisions.may_batch(self._outbox, len(self.flights))
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
@@ -195,17 +207,31 @@ class Replica:
         """Wait until the state machine has applied everything committed before this call."""
         return suspend(self.readers.append)
 
+    def keep_response_of(self, task: Waiter) -> tuple[int, int, int] | None:
+        """Return the session, number and position of a task's command, if it is in a batch that is
+        not acknowledged. This server then leaves that session, so that it keeps the response."""
+        for sequence, flight in (self.flights | self._answered).items():
+            if task in flight.tasks:
+                self._outbox = _decisions.without_session(self._outbox, flight.session)
+                return flight.session, sequence, flight.tasks.index(task)
+        return None
+
+    def probe_batch(self, session: int, sequence: int, waiter: Waiter) -> None:
+        """Propose an empty batch in place of any server's, and resume with its outcome."""
+        operation = sessions.Perform(session, sequence, 0, NO_COMMANDS)
+        probe = InFlightRequest(Forward(_encode(Proposal(self.origin, operation))), [])
+        self._probes.setdefault((session, sequence), probe).tasks.append(waiter)
+
     def send_requests_to_leader(self) -> None:
         """Send the leader this turn's writes and reads, and resend what may have been lost."""
-        if self.session is None and not self.flights:
+        if not (self._outbox.is_open or self.flights):
             self.flights[0] = InFlightRequest(
                 Forward(_encode(Proposal(self.origin, sessions.Open()))), []
             )
-        if not self.queue:
-            self.held_until = None
-        elif not self._should_delay_proposal_batch():
-            while self.queue and self.session is not None and len(self.flights) < MOST_FLIGHTS:
-                self._batch_queued_commands(self.session)
+        if self._answered:
+            self._acknowledge_batches()
+        if self.queue or self.held_until is not None:
+            self._batch_unless_held()
         if self.readers:
             self.turn = turn.with_question(self.turn)
             name = self.turn.question
@@ -213,25 +239,30 @@ class Replica:
             self.readers = []
             if self.home.tracer is not None:
                 self.home.tracer.record_read_index_request(self.group, name)
-        if not (self.flights or self.questions) or (leader := self.core.leader) is None:
+        leader = self.core.leader
+        if leader is None or not (self.flights or self.questions or self._probes):
             return
-        home, term = self.home, self.core.term
-        for flight in (*self.flights.values(), *self.questions.values()):
-            # During slow work, a proposal may be committed and only wait to be applied.
-            if flight.term != term or (flight.again <= home.now and not home.slow_work.is_running):
+        home, term, is_busy = self.home, self.core.term, self.home.slow_work.is_running
+        for flight in (*self.flights.values(), *self.questions.values(), *self._probes.values()):
+            if _decisions.is_retry_due(flight.term, term, flight.again, home.now, is_busy):
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_deliver_locally(leader, flight.note)
 
-    def _should_delay_proposal_batch(self) -> bool:
-        if len(self.queue) < WORTH and 0 < len(self.flights) < MOST_FLIGHTS:
-            if self.held_until is None:
-                self.held_until = self.home.now + HOLD_MS
-            if self.home.now < self.held_until:
-                return True
-        self.held_until = None
-        return False
+    def _acknowledge_batches(self) -> None:
+        for sequence, flight in list(self._answered.items()):
+            is_late = self._outbox.sequence - sequence >= LATE_BATCHES
+            if is_late or flight.is_abandoned:
+                del self._answered[sequence]
+                self._outbox = _decisions.without_batch(self._outbox, sequence)
 
-    def _batch_queued_commands(self, session: int) -> None:
+    def _batch_unless_held(self) -> None:
+        queue, flights, now = self.queue, self.flights, self.home.now
+        self.held_until = _decisions.hold_until(self.held_until, len(queue), len(flights), now)
+        if self.held_until is None:
+            while queue and _decisions.may_batch(self._outbox, len(flights)):
+                self._batch_queued_commands()
+
+    def _batch_queued_commands(self) -> None:
         commands: list[Raw] = []
         tasks: list[Waiter] = []
         queue, room = self.queue, BATCH_BYTES
@@ -242,17 +273,19 @@ class Replica:
                 tasks.append(task)
                 room -= len(data)
         if tasks:
-            self.sequence += 1
-            oldest = next(iter(self.flights), self.sequence)
-            operation = sessions.Perform(session, self.sequence, oldest, _encode(commands))
+            self._outbox, operation = _decisions.with_batch(self._outbox, _encode(commands))
             note = Forward(_encode(Proposal(self.origin, operation)))
-            self.flights[self.sequence] = InFlightRequest(note, tasks)
+            self.flights[operation.sequence] = InFlightRequest(
+                note, tasks, session=operation.session
+            )
 
     def drop_abandoned_requests(self) -> None:
         """Drop the requests that no task waits for any more."""
-        for flights in (self.flights, self.questions):
-            for name in [n for n, x in flights.items() if n and all(t.over for t in x.tasks)]:
-                del flights[name]
+        for sequence in [n for n, x in self.flights.items() if n and x.is_abandoned]:
+            del self.flights[sequence]
+            self._outbox = _decisions.without_batch(self._outbox, sequence)
+        self.questions = {n: x for n, x in self.questions.items() if not x.is_abandoned}
+        self._probes = {n: x for n, x in self._probes.items() if not x.is_abandoned}
         self.behind = [x for x in self.behind if not all(t.over for t in x[1])]
         while self.queue and self.queue[0][1].over:
             self.queue.popleft()
@@ -280,9 +313,8 @@ class Replica:
                 self._send_delayed_commit_notice(sender)
                 self.read_name += 1
                 self.askers[self.read_name] = sender, name
-                if not home.lease_guard.allows_lease(home.now):
-                    self.core = replace(self.core, reads=replace(self.core.reads, lease=None))
-                self.step_core(Read(self.read_name, self.home.now))
+                may_use_lease = home.lease_guard.allows_lease(home.now)
+                self.step_core(Read(self.read_name, home.now, may_use_lease))
             case TellIndex(name, index):
                 if name in self.questions:
                     self.behind.append((index, self.questions.pop(name).tasks))
@@ -322,17 +354,15 @@ class Replica:
         """Do not count the time in which this server was stalled as silence of the others.
 
         All servers may stall together, as for a large entry, which must not cause an election.
-        The longer the stall, the more its length differs between them. Waiting longer is always
-        safe, also for a leader's lease.
+        Waiting longer is always safe, also for a leader's lease.
         """
         self.led_at = min(self.led_at + stalled_ms, self.home.now)
         timeout = self.home.tuning.election_ms
         if stalled_ms >= timeout:
             self.stalled_ms += stalled_ms
-        latest = self.home.now + min(max(timeout, stalled_ms // 2), 3 * timeout)
         for timer in (Timer.ELECTION, Timer.QUORUM):
-            if (at := self.timers.get(timer, latest)) < latest:
-                self.timers[timer] = min(at + stalled_ms, latest)
+            if (at := self.timers.get(timer)) is not None:
+                self.timers[timer] = _decisions.after_stall(at, self.home.now, stalled_ms, timeout)
 
     def fire_timers(self) -> None:
         now = self.home.now
@@ -340,12 +370,14 @@ class Replica:
             if at <= now:
                 self._queue_message_to_peer(to, notice)
         for timer, at in list(self.timers.items()):
-            if at <= now and self.timers[timer] == at:
-                if timer is Timer.ELECTION and now < self.home.lease_guard.loyal_until:
-                    self.timers[timer] = self.home.lease_guard.loyal_until
-                    continue
+            if self.timers[timer] != at:  # an earlier timer's step has set it again
+                continue
+            earliest = self.home.lease_guard.loyal_until if timer is Timer.ELECTION else at
+            if _decisions.may_fire(at, now, earliest):
                 del self.timers[timer]
                 self.step_core(TimerExpired(timer, now))
+            elif at <= now:
+                self.timers[timer] = earliest
 
     def step_core(self, given: Input) -> None:
         before = self.core
@@ -560,6 +592,7 @@ class Replica:
     def _feed_entry_to_state_machine(
         self, index: int, entry: Entry, tracer: Tracer | None
     ) -> EntryOutcome | None:
+        assert index == self.machine.index + 1, "an entry is applied out of order"
         self.machine.index, data = index, entry.payload
         if not isinstance(data, bytes):
             return None
@@ -575,19 +608,33 @@ class Replica:
             return
         proposal, outcome, results = done
         operation = proposal.operation
-        if isinstance(outcome, sessions.Opened) and self.session is None:
-            self.session = outcome.session
+        if isinstance(outcome, sessions.Opened):
+            self._outbox = _decisions.with_session(self._outbox, outcome.session)
             self.flights.pop(0, None)
-        elif isinstance(operation, sessions.Perform) and operation.sequence in self.flights:
-            if isinstance(outcome, sessions.Closed):
-                self.session = None
-            # Without results, the batch may have been executed in entries that this server skipped
-            # by installing a snapshot.
-            results = results or self.machine.get_cached_session_results(outcome)
-            tasks = self.flights.pop(operation.sequence).tasks
-            results = results or [EtcdError.TIMEOUT() for _ in tasks]
-            for task, result in zip(tasks, results, strict=True):
-                task.resume(result)
+        elif isinstance(operation, sessions.Perform):
+            if operation.command != NO_COMMANDS:
+                self._answer_batch(operation.sequence, outcome, results)
+            elif probe := self._probes.pop((operation.session, operation.sequence), None):
+                for task in probe.tasks:
+                    task.resume(outcome)
+
+    def _answer_batch(
+        self, sequence: int, outcome: sessions.Outcome, results: list[Result]
+    ) -> None:
+        """``results`` is the session's response before it was encoded. It is empty if the batch has
+        run before, as in entries that this server skipped by installing a snapshot."""
+        if (flight := self.flights.pop(sequence, None)) is None:
+            return
+        self._answered[sequence] = flight
+        if overtaken := self.flights.get(sequence - LATE_BATCHES):
+            overtaken.again = self.home.now
+        if isinstance(outcome, sessions.Closed):
+            self._outbox = _decisions.without_session(self._outbox, flight.session)
+        results = results or self.machine.get_cached_session_results(outcome)
+        results = results or [EtcdError.TIMEOUT() for _ in flight.tasks]
+        for task, result in zip(flight.tasks, results, strict=True):
+            task.resume(result)
+        self._acknowledge_batches()
 
     @property
     def is_log_worth_compacting(self) -> bool:
@@ -614,10 +661,5 @@ class Replica:
 
     def compact(self, *, keeps_entries: bool = True) -> None:
         self.refresh_committed_log_summary()
-        self.log_bytes, config = 0, self.core.config
-        if not keeps_entries:
-            progress = tuple((n, replace(p, allowance=0)) for n, p in self.core.progress)
-            bare = replace(config, keep_entries=0)
-            self.core = replace(self.core, config=bare, progress=progress)
-        self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot()))
-        self.core = replace(self.core, config=config)
+        self.log_bytes = 0
+        self.step_core(Compact(self.machine.snapshot_index, self.machine.snapshot(), keeps_entries))

@@ -9,14 +9,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
-from typing import ClassVar, TypeVar
+from typing import Any, ClassVar, TypeVar
 
-from msgspec import Raw, Struct, ValidationError, field, msgpack
+from msgspec import UNSET, Raw, Struct, UnsetType, ValidationError, field, msgpack
 from msgspec.structs import replace
 
+from .._register_sessions import OPEN, PERFORM, RegisterSessions
 from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
+from ._responses import Result, decode_results, encode_if_small, encode_results
 from .access import AccessControl, Manage
 from .commands import (
     Adopt,
@@ -54,7 +56,6 @@ __all__ = [
 ]
 
 C = TypeVar("C", bound=Command)
-Result = Answer | RequestError | StaleRequestRetry
 EntryOutcome = tuple[Proposal, sessions.Outcome, list[Result]]
 Run = Callable[["StateMachine", Command], Answer]
 MachineFactory = Callable[[int, int, bytes | None], "StateMachine"]
@@ -102,6 +103,8 @@ class GroupMetadata(Struct):
     directory: Directory = field(default_factory=Directory)
     numbers: dict[int, int] = {}
     backup: str = ""
+    clients: RegisterSessions | UnsetType = UNSET
+    """The sessions that those clients have opened."""
 
 
 class PlainPutLogCommand(Struct, tag="Put", tag_field="@", forbid_unknown_fields=True, gc=False):
@@ -114,7 +117,7 @@ class PlainPutLogCommand(Struct, tag="Put", tag_field="@", forbid_unknown_fields
 _proposal = msgpack.Decoder(Proposal).decode
 _commands = msgpack.Decoder(list[tuple[int | None, Command]]).decode
 _puts = msgpack.Decoder(list[tuple[int, PlainPutLogCommand]]).decode
-_earlier = msgpack.Decoder(tuple[int, int, str, str, str]).decode
+_earlier = msgpack.Decoder(tuple[int, int, str, str, Any]).decode
 _snapshot = msgpack.Decoder(tuple[GroupMetadata, Raw]).decode
 
 BULK = (b"range_end", *(x.__name__.encode() for x in (Compaction, Revoke, Expire, Release, Drop)))
@@ -208,7 +211,7 @@ class StateMachine:
 
     def get_cached_session_results(self, outcome: sessions.Outcome) -> list[Result]:
         """Return the results of a batch that was applied earlier, if the session has kept them."""
-        return []
+        return decode_results(outcome.response) if isinstance(outcome, sessions.Answered) else []
 
     def snapshot(self) -> bytes:
         return msgpack.encode((self.state, self.keys.to_snapshot()))
@@ -251,10 +254,7 @@ class StateMachine:
         :meth:`execute_command`, or a wrapper that observes it."""
         state = self.state
         if data[0] == EARLIER:
-            client, number, _, key, value = _earlier(data)
-            if client >= 0 and number > state.numbers.get(client, 0):
-                state.numbers[client] = number
-                self.execute_request(Put(key.encode() or b"\0", value.encode()))
+            self._apply_register_command(*_earlier(data))
             return None
         proposal = _proposal(data)
         results: list[Result] = []
@@ -267,15 +267,34 @@ class StateMachine:
         )
         return proposal, outcome, results
 
+    def _apply_register_command(
+        self, client: int, number: int, name: str, key: str, argument: Any
+    ) -> None:
+        def put(value: str) -> bytes:
+            self.execute_request(Put(key.encode() or b"\0", value.encode()))
+            return b""
+
+        state = self.state
+        if name in (OPEN, PERFORM):
+            clients = state.clients = (
+                RegisterSessions() if state.clients is UNSET else state.clients
+            )
+            if name == OPEN:
+                clients.open(self.index, client)
+            else:
+                clients.perform(self.index, client, argument[0], number, partial(put, argument[1]))
+        elif client >= 0 and number > state.numbers.get(client, 0):
+            state.numbers[client] = number
+            put(argument)
+
     def _apply_batch(
         self, run: Run, results: list[Result], data: bytes
     ) -> tuple[list[Result], bytes]:
         """Apply a batch of commands, each of which may name the access revision that authorised it.
-
-        Sessions cache no responses, because the proposer computes them from its own replica.
+        Return the results, and their encoding for the session.
         """
         if run is StateMachine.execute_command and (answers := self._try_apply_plain_puts(data)):
-            return answers, b""
+            return answers, encode_if_small(answers)
         for permitted, command in _commands(data):
             try:
                 if permitted is not None and permitted != self.state.access.revision:
@@ -283,7 +302,10 @@ class StateMachine:
                 results.append(run(self, command))
             except (RequestError, StaleRequestRetry) as error:
                 results.append(error.with_traceback(None))
-        return results, b""
+        return results, self._encode_results(results)
+
+    def _encode_results(self, results: list[Result]) -> bytes:
+        return encode_results(results)
 
     def _try_apply_plain_puts(self, data: bytes) -> list[Result] | None:
         """A fast path for a batch in which all commands are plain puts, and none can fail."""

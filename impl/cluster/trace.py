@@ -285,7 +285,7 @@ class Tracer:
             x, at = done[0].operation, (machine.group, machine.index)
             if isinstance(x, sessions.Perform):
                 commands = len(msgpack.decode(x.command, type=list[Raw]))
-                times = -(-max(self.number, len(done[2])) // commands)
+                times = -(-max(self.number, len(done[2])) // max(commands, 1))
                 self.steps.append(Ran(*at, x.session, x.sequence, x.answered, times))
             else:
                 ended = tuple(y.name for y in before.open if not machine.state.table.find(y.name))

@@ -44,6 +44,9 @@ class Unavailable(ReplicationError, TimeoutError):
 class OutcomeUnknown(ReplicationError, TimeoutError):
     """The command was sent but not confirmed. It takes effect once or not at all."""
 
+    ticket: str | None = None
+    """Pass this to ``resolve`` of any replica to learn which. None if that cannot be known."""
+
 
 class Stopped(ReplicationError):
     """The replica is not running. The call had no effect."""

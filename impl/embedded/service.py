@@ -16,6 +16,7 @@ from typing import Any
 from msgspec import Struct
 
 from ..address import format_server_name
+from ..cluster._responses import NOT_KEPT
 from ..cluster.commands import Command
 from ..cluster.directory import AddMember, RemoveMember
 from ..cluster.durable_state import LogPosition
@@ -24,7 +25,9 @@ from ..cluster.health import ProblemKind
 from ..cluster.maintenance import Maintenance
 from ..cluster.node import Node
 from ..core import NodeId
+from ..raft import sessions
 from ..raft.configuration import majority
+from ._tickets import Ticket, decode_ticket, encode_ticket
 from .confirmation import OutcomeConfirmation
 from .consistency_audit import AuditReport, StartAudit, StateAudit
 from .errors import (
@@ -111,20 +114,20 @@ def validate_and_encode_call(
 class PendingCall:
     """A call that waits in the node. It is ``sent`` once the command may reach a log."""
 
-    __slots__ = ("deadline", "done", "over", "request", "sent", "service")
+    __slots__ = ("deadline", "done", "is_answered", "over", "request", "sent", "service")
 
     def __init__(
         self, service: ObjectService, request: ValidatedCall, done: Callback, deadline: int
     ) -> None:
         self.service, self.request, self.done, self.deadline = service, request, done, deadline
-        self.over = self.sent = False
+        self.over = self.sent = self.is_answered = False
         service.node.tasks[self] = None
 
     def resume(self, value: Any = None) -> None:
         """Take a command's answer, or None when a query may run."""
         if self.over:
             return
-        service = self.service
+        self.is_answered, service = True, self.service
         if value is None:
             value = service.run_query(self.request)
         if type(value) is not dict:
@@ -142,11 +145,66 @@ class PendingCall:
         self.over, service = True, self.service
         del service.node.tasks[self]
         if isinstance(result, RequestError):
-            self.done(
-                None, service.make_timeout_or_stop_error(self.request.method.title, sent=self.sent)
-            )
+            error = service.make_timeout_or_stop_error(self.request.method.title, sent=self.sent)
+            if isinstance(error, OutcomeUnknown):
+                error.ticket = self._make_ticket()
+            self.done(None, error)
         else:
             service.pass_result_to_callback(self.request, result, self.done)
+
+    def _make_ticket(self) -> str | None:
+        place = self.service.replica.keep_response_of(self)
+        if place is None and self.is_answered:
+            return None
+        return encode_ticket(Ticket(self.request.method.name, self.service.list_disks(), place))
+
+
+class _PendingTicket(PendingCall):
+    """Waits for the outcome of an earlier command, which may be another replica's."""
+
+    __slots__ = ("ticket",)
+
+    def __init__(self, service: ObjectService, text: str, done: Callback, deadline: int) -> None:
+        self.ticket, definition = decode_ticket(text), service.definition
+        if (method := definition.methods.get(self.ticket.method)) is None:
+            raise InvalidSettings(
+                f"the ticket is for {self.ticket.method}, which {definition.name} lacks; resolve "
+                "it on a replica whose class has that command"
+            )
+        super().__init__(service, ValidatedCall(method, None, (), {}), done, deadline)
+        self.sent = True
+
+    def start(self) -> None:
+        if set(self.ticket.disks).isdisjoint(self.service.list_disks()):
+            error = InvalidSettings("the ticket is from another cluster; resolve it there")
+            self.end_with_result({"error": error})
+        elif self.ticket.place is None:
+            self._end_without_effect()
+        else:
+            self.service.replica.probe_batch(*self.ticket.place[:2], self)
+
+    def resume(self, value: Any = None) -> None:
+        """Take the outcome of the session."""
+        assert self.ticket.place is not None
+        title, position = self.request.method.title, self.ticket.place[2]
+        results = self.service.machine.get_cached_session_results(value)
+        if results and isinstance(results[position], dict):
+            super().resume(results[position])
+        elif results or not isinstance(value, sessions.Answered):
+            text = f"{title} may or may not have taken effect: its outcome is no longer kept"
+            self.end_with_result({"error": OutcomeUnknown(text)})
+        elif value.response == NOT_KEPT:
+            text = f"{title} took effect, but its result is lost: it was too large to keep"
+            super().resume({"error": EncodingError(text)})
+        else:
+            self._end_without_effect()
+
+    def _end_without_effect(self) -> None:
+        text = f"{self.request.method.title} had no effect, and never will; call it again"
+        self.end_with_result({"error": Unavailable(text)})
+
+    def _make_ticket(self) -> str:
+        return encode_ticket(self.ticket)
 
 
 class ObjectService:
@@ -160,7 +218,7 @@ class ObjectService:
 
     def __init__(self, node: Node, describe_peer: Callable[[NodeId], str] = lambda _: "") -> None:
         self.node, self.replica, self.describe_peer = node, node.first, describe_peer
-        self.name = format_server_name(node.me)
+        self.name, self.definition = format_server_name(node.me), self.machine.definition
         self.failure: ReplicationError | None = None
         """Why the replica has stopped."""
         self.closing = False
@@ -243,6 +301,14 @@ class ObjectService:
             self._unsent.append(call)
             self._propose_commands_awaiting_leader()
 
+    def resolve(self, ticket: str, done: Callback, deadline: int) -> None:
+        """Find the outcome of the command that has this ticket. **Errors** InvalidSettings."""
+        self._unsent.append(_PendingTicket(self, ticket, done, deadline))
+        self._propose_commands_awaiting_leader()
+
+    def list_disks(self) -> tuple[int, ...]:
+        return tuple(x.disk for x in self.node.directory.members.values() if x.disk)
+
     def _propose_commands_awaiting_leader(self) -> None:
         replica, unsent = self.replica, self._unsent
         gate = self._gate
@@ -252,6 +318,9 @@ class ObjectService:
             call = unsent.popleft()
             command, logged = call.request.command, call.request.logged
             if call.over:
+                continue
+            if isinstance(call, _PendingTicket):
+                call.start()
                 continue
             if command is None or logged is None:
                 replica.readers.append(call)

@@ -18,6 +18,7 @@ from typing import Any
 
 from msgspec import DecodeError, Struct, msgpack
 
+from ..cluster._responses import encode_if_small
 from ..cluster.commands import Command, Invoke
 from ..cluster.errors import EtcdError
 from ..cluster.request_types_and_json import Answer
@@ -55,8 +56,6 @@ SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
 LARGE_BYTES = 256 << 10
 """A larger state takes too long to encode between two heartbeats, and no query does so."""
-RECALL_BYTES = 64 << 10
-"""A session remembers a batch's results up to this size."""
 HISTORY_ENTRIES = 4096
 """The commands of this many entries can be named after a divergence."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that fits"
@@ -394,19 +393,16 @@ class ObjectStateMachine(StateMachine):
                 "error": EncodingError(f"{method.title} {ran}, but its result is lost: {error}")
             }
 
-    def _apply_batch(
-        self, run: Run, results: list[Result], data: bytes
-    ) -> tuple[list[Result], bytes]:
-        """Also keep the results in the session, for a caller whose replica skips this entry by
-        installing a snapshot."""
-        results, _ = super()._apply_batch(run, results, data)
-        response = _encode(
+    def _encode_results(self, results: list[Result]) -> bytes:
+        """A text in place of an answer stands for an unknown outcome."""
+        if self.recovery is not None:
+            return encode_if_small(["recovery"] * len(results))
+        return encode_if_small(
             [
                 x if type(x) is dict and "value" in x else _replace_exception_with_text(x)
                 for x in results
             ]
         )
-        return results, response if len(response) <= RECALL_BYTES else b""
 
     def get_cached_session_results(self, outcome: sessions.Outcome) -> list[Result]:
         if not isinstance(outcome, sessions.Answered) or not outcome.response:

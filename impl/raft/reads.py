@@ -27,7 +27,7 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
         return s, rejected(s, asked, Reason.NO_LEADER)
     reads = s.reads
     index = max(s.commit, reads.first)
-    if has_valid_lease(s, asked.now):
+    if asked.may_use_lease and has_valid_lease(s, asked.now):
         return add_pending_read(s, Pending(asked.name, index, reads.confirmed)), ()
     s = add_pending_read(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:

@@ -55,6 +55,8 @@ class Read(Struct, frozen=True, tag=True):
 
     name: ReadName
     now: int = 0
+    may_use_lease: bool = True
+    """If false, a quorum confirms this read even under a lease."""
 
 
 class AddVoter(Struct, frozen=True, tag=True):
@@ -111,6 +113,8 @@ class Compact(Struct, frozen=True, tag=True):
 
     index: Index
     data: Data
+    keeps_entries: bool = True
+    """If false, no entry up to ``index`` is kept for lagging followers."""
 
 
 class Unreachable(Struct, frozen=True, tag=True):

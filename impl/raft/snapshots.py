@@ -32,7 +32,8 @@ def compact(s: Server, given: Compact) -> tuple[Server, Effects]:
         return s, ()
     snapshot = Snapshot(index, s.log.term_at(index), configuration_at(s, index), given.data)
     needed = min((_resumes_after(p) for _, p in s.progress if _is_awaited(s, p)), default=index)
-    return apply_snapshot_to_log(s, snapshot, min(needed, index - s.config.keep_entries)), ()
+    base = min(needed, index - s.config.keep_entries) if given.keeps_entries else index
+    return apply_snapshot_to_log(s, snapshot, base), ()
 
 
 def _resumes_after(p: Progress) -> Index:

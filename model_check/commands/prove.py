@@ -21,6 +21,7 @@ from ..induction.lemma_graph import RENDERERS, LemmaGraph, render_by_file_suffix
 from ..induction.solving.prover import ProofStatus, ProverSettings
 from ..runs.options import Options
 from ..runs.proving.certify import Certifier, prepend_inherited_proofs
+from ..runs.proving.composition import describe_composition
 from ..runs.proving.lemma_inference import (
     StartingProofFinder,
     validate_inference_options,
@@ -140,6 +141,7 @@ def run_prove(options: Options) -> int:
     elif len(attempts) > 1:
         *table, summary = proofs_table(attempts, paint)
         has_figures = options.details or options.seeds or options.solver == "both"
+        _print_compositions(attempts, options)
         echo_lines(["", *(table if has_figures else ()), summary])
     if not options.json:
         print_count_of_skipped_slow(slow, "proof")
@@ -261,6 +263,16 @@ def print_proof_answer(answer: ProofAnswer, options: Options, paint: Colouriser)
 
 
 # ----------------------------------------------------------------------------------------- text
+
+
+def _print_compositions(attempts: Sequence[ProofAttempt[ProofResult]], options: Options) -> None:
+    by_file: dict[str, list[ProofResult]] = {}
+    for a in attempts:
+        if a.made is not None and not options.quiet:
+            by_file.setdefault(a.found.identity.rpartition("/")[0], []).append(a.made)
+    for results in by_file.values():
+        if lines := describe_composition(results, details=options.details):
+            echo_wrapped(["", *lines])
 
 
 def proofs_table(attempts: Sequence[ProofAttempt[ProofResult]], paint: Colouriser) -> list[str]:

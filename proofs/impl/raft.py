@@ -49,6 +49,7 @@ from msgspec.structs import astuple
 
 from ...spec.lang import Model, Proof
 from ...spec.lang.quorum import explicit
+from ._hosts.decisions import DECISIONS
 from .raft_core.cluster import RaftCore
 from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints
@@ -109,4 +110,5 @@ PROOFS = [
     ),
     TURN_PROOF,
     SERVICE,
+    DECISIONS,
 ]

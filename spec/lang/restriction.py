@@ -36,6 +36,7 @@ CONDITIONS_UNTIL_PROVED: WeakKeyDictionary[type, list[str]] = WeakKeyDictionary(
 
 _DECLARED: WeakKeyDictionary[type, tuple[dict[str, int], list[str]]] = WeakKeyDictionary()
 _TRUSTED: WeakKeyDictionary[type, dict[str, str]] = WeakKeyDictionary()
+_ASSUMED: WeakKeyDictionary[type, dict[str, type]] = WeakKeyDictionary()
 _DROPPED: WeakKeyDictionary[type, tuple[str, ...]] = WeakKeyDictionary()
 
 
@@ -75,6 +76,18 @@ def contracts_of(*protocols: type) -> dict[str, str]:
     """Return the statement of each contract that these classes and their bases trust, by name."""
     classes = (c for p in protocols for c in reversed(p.__mro__))
     return {name: text for c in classes for name, text in _TRUSTED.get(c, {}).items()}
+
+
+def assume_properties(protocol: type, name: str, interface: type) -> None:
+    """Declare that a protocol's actions keep the properties of a base class by assumption. That
+    is a contract with this name, unless another proof of the same run establishes them."""
+    _ASSUMED.setdefault(protocol, {})[name] = interface
+    trust(protocol, **{name: f"another proof establishes the properties of {interface.__name__}"})
+
+
+def assumed_properties(protocol: type) -> dict[str, type]:
+    """The classes that :func:`assume_properties` has recorded for a protocol and its bases."""
+    return {name: x for c in protocol.__mro__ for name, x in _ASSUMED.get(c, {}).items()}
 
 
 def withdraw_conditions(protocol: type, ending: str) -> None:

@@ -346,6 +346,18 @@ class AsyncReplica(Generic[T]):
         host.service.submit(request, done, self._compute_deadline())
         host.wake()
 
+    async def resolve(self, ticket: str) -> Any:
+        """Return the result of the command whose OutcomeUnknown, on any replica, had this ticket.
+
+        **Errors** Unavailable if it had no effect and never will; CommandFailed if it raised;
+        EncodingError if its result was too large to keep. After OutcomeUnknown, Stopped or
+        InvalidSettings its outcome is still unknown.
+        """
+        host, future = self._require_running(), self._create_future()
+        host.service.resolve(ticket, partial(_resolve_future, future), self._compute_deadline())
+        host.wake()
+        return await future
+
     async def read_stale(
         self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
     ) -> R:

@@ -141,6 +141,11 @@ class Replica(Generic[T]):
             except ReplicationError as error:
                 call.set_result_and_wake_caller(None, error)
 
+    def resolve(self, ticket: str) -> Any:
+        """Return the result of the command whose OutcomeUnknown, on any replica, had this ticket.
+        Raise Unavailable if it had no effect and never will."""
+        return self._run_on_event_loop(lambda: self._replica.resolve(ticket))
+
     def read_stale(
         self, method: Callable[Concatenate[T, P], R], /, *args: P.args, **kwargs: P.kwargs
     ) -> R:

@@ -7,7 +7,11 @@ import asyncio
 import secrets
 import ssl
 from asyncio import StreamReader, StreamWriter
-from collections.abc import Sequence
+from collections.abc import AsyncGenerator, Sequence
+from contextlib import asynccontextmanager
+from typing import Literal
+
+from msgspec.structs import replace
 
 from ...address import Address, format_server_name
 from ...core import NodeId
@@ -24,6 +28,8 @@ __all__ = ["Client", "InvalidKeyOrValue", "NoAnswer"]
 ATTEMPT_S = 2.0
 """How long one server may take before the client tries another."""
 PAUSE_S = 0.05
+_CALLS_BETWEEN_OPENS = 64
+"""While some server may be of 0.3.0, a client gets no session, and asks again this often."""
 
 
 class NoAnswer(Exception):
@@ -37,7 +43,7 @@ class InvalidKeyOrValue(ValueError):
 
 class Client:
     """Makes one call at a time. A write is applied once however often it is retried, because calls
-    are numbered and the state machine remembers the last number.
+    are numbered, and its session remembers the last number.
 
     **Errors** NoAnswer; InvalidKeyOrValue for a key or value that is too long or is not valid text.
     """
@@ -58,36 +64,62 @@ class Client:
         self.connection: tuple[StreamReader, StreamWriter] | None = None
         self.last = "nobody was asked"
         self.refusals = 0
+        self._session: int | None = None
+        self._opens_at = 0
+        self._unanswered = 0
+        """How many copies of calls were sent and not answered."""
 
     async def write(self, key: str, value: str) -> None:
         validate_key_or_value("name", key, NAME_LENGTH)
         validate_key_or_value("value", value, VALUE_LENGTH)
-        self.number += 1
-        await self.call_with_retries(
-            Call(self.name, self.number, "write", key, value, self.belonging.name)
-        )
+        async with self._within_deadline():
+            while True:
+                if self._session is None and self.number >= self._opens_at:
+                    await self._open_session()
+                unanswered = self._unanswered
+                answer = await self._retry(self._number_call("write", key, value, self._session))
+                if answer.session != 0:
+                    return
+                self._session, self._opens_at = None, 0
+                if self._unanswered > unanswered:  # in a new session it could run a second time
+                    raise NoAnswer("the write may have taken effect, but its session has expired")
 
     async def read(self, key: str) -> str | None:
         validate_key_or_value("name", key, NAME_LENGTH)
+        return (await self.call_with_retries(self._number_call("read", key, None, 0))).value
+
+    async def _open_session(self) -> None:
+        answer = await self._retry(replace(self._number_call("read", "", None, 0), opens=True))
+        self._session = answer.session if isinstance(answer.session, int) else None
+        self._opens_at = self.number + _CALLS_BETWEEN_OPENS
+
+    def _number_call(
+        self, name: Literal["read", "write"], key: str, value: str | None, session: int | None
+    ) -> Call:
         self.number += 1
-        cluster = self.belonging.name
-        return (
-            await self.call_with_retries(Call(self.name, self.number, "read", key, None, cluster))
-        ).value
+        return Call(self.name, self.number, name, key, value, self.belonging.name, session)
 
     async def call_with_retries(self, call: Call) -> Answer:
+        async with self._within_deadline():
+            return await self._retry(call)
+
+    @asynccontextmanager
+    async def _within_deadline(self) -> AsyncGenerator[None]:
         try:
             async with asyncio.timeout(self.deadline_s):
-                self.refusals = 0
-                while self.refusals < len(self.ways):
-                    answer = await self.try_one_server(call)
-                    if answer is not None:
-                        return answer
-                    await asyncio.sleep(PAUSE_S)
-                raise NoAnswer(f"every server refuses this client; last: {self.last}")
+                yield
         except TimeoutError:
             await self.close()
             raise NoAnswer(f"no answer in {self.deadline_s:g} s; last: {self.last}") from None
+
+    async def _retry(self, call: Call) -> Answer:
+        self.refusals = 0
+        while self.refusals < len(self.ways):
+            answer = await self.try_one_server(call)
+            if answer is not None:
+                return answer
+            await asyncio.sleep(PAUSE_S)
+        raise NoAnswer(f"every server refuses this client; last: {self.last}")
 
     async def try_one_server(self, call: Call) -> Answer | None:
         """Send a call to one server. Return None if it must be retried, there or elsewhere."""
@@ -148,6 +180,8 @@ class Client:
         return answer
 
     async def connect(self) -> tuple[StreamReader, StreamWriter]:
+        if self.connection is not None and self.connection[0].at_eof():
+            await self.close()  # a call that is sent there would count as unanswered
         if self.connection is None:
             sock = await self.ways[self.target].connect()
             self.connection = await open_streams(
@@ -160,12 +194,14 @@ class Client:
         self.belonging.require_same_cluster(
             format_server_name(self.target), None, get_peer_dns_names(writer)
         )
+        self._unanswered += 1
         writer.write(encode_frame(call))
         await writer.drain()
         while True:
             match await read_frame(reader):
                 case Answer() as answer:
                     if answer.number == call.number:
+                        self._unanswered -= 1
                         return answer  # other answers belong to calls that timed out
                 case Refusal(why):
                     raise MalformedFrame(why)

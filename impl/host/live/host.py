@@ -24,9 +24,10 @@ from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Reject
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
-from ..key_value_store import KeyValueStore, decode_command, encode_command
+from ..key_value_store import KeyValueStore, decode_command
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import MalformedFrame
+from ._register_calls import SessionGate, make_answer, redirect
 from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command
 from .core_host import CoreHost, Environment, Reply
 from .stored_state import Disk
@@ -42,7 +43,8 @@ CONFIG = replace(FIGURE_2, most_uncommitted=1_000)
 
 PIPELINED = replace(CONFIG, window=64, pre_vote=True, check_quorum=True)
 """A leader sends an entry without waiting for the reply to the last one, so the entries of many
-clients share one sync. A trace follows Figure 2, and uses CONFIG."""
+clients share one sync. A trace uses CONFIG: its specification, Figure 2, has no step in which a
+leader resigns within its term, and without CheckQuorum a poll protects no leader."""
 
 
 def _is_superseded(m: Message, later: Any) -> bool:
@@ -70,6 +72,7 @@ class Host(CoreHost[Server]):
         self.turn: turn.Turn
         self.naming: Term = 0
         self.app = KeyValueStore()
+        self._gate = SessionGate(servers, self.app)
         self.writes: dict[tuple[int, int], Reply] = {}
         self.reads: dict[int, tuple[Call, Reply]] = {}
         self.read_names = 0
@@ -102,6 +105,7 @@ class Host(CoreHost[Server]):
     def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
         if isinstance(packet, Packet):
             self.answers_polls[sender] = packet.polls
+            self._gate.able[sender] = packet.sessions
         super().receive(sender, packet)
 
     def drop_superseded(self, held: list[Any]) -> list[Any]:
@@ -127,7 +131,7 @@ class Host(CoreHost[Server]):
         return after, effects
 
     def pack(self, message: Message) -> Packet:
-        return Packet(self.journal.clock, message, self.core.config.pre_vote)
+        return Packet(self.journal.clock, message, self.core.config.pre_vote, sessions=True)
 
     def unpack(self, frame: Packet | Envelope) -> Message:
         if isinstance(frame, Envelope):
@@ -137,15 +141,16 @@ class Host(CoreHost[Server]):
     def handle_client_call(self, call: Call, reply: Reply) -> None:
         """Handle a client's call. It is answered at most once; without an answer the client
         retries."""
-        if call.name == "read":
+        if call.name == "read" and not call.opens:
             self.read_names += 1
             self.reads[self.read_names] = (call, reply)
             self.step_core(Read(self.read_names, self.now_ticks))
-        elif call.name != "write":
+        elif call.name not in ("read", "write"):
             reply(Answer(call.number, invalid=REGISTERS))
+        elif isinstance(data := self._gate.encode_call(call), Answer):
+            reply(data if self.core.role is Role.LEADER else redirect(call, self.core.leader))
         else:
             self.writes[call.client, call.number] = reply
-            data = encode_command(call.client, call.number, "write", call.key, call.value)
             self.step_core(Propose(data))
 
     def drop_client_calls(self, reply: Reply) -> None:
@@ -179,6 +184,7 @@ class Host(CoreHost[Server]):
         match value:
             case Applied(index, entry):
                 assert turn.may_apply(self.turn, self.core, index), "an unsynced entry is applied"
+                assert index == self.app.applied + 1, "an entry is applied out of order"
                 payload = entry.payload
                 done = self.app.apply(index, payload if isinstance(payload, bytes) else None)
                 if done is not None:
@@ -190,7 +196,7 @@ class Host(CoreHost[Server]):
                         self.adopt_cluster_name(cluster)
                     reply = self.writes.pop((client, number), None)
                     if reply is not None:
-                        reply(Answer(number, result))
+                        reply(make_answer(number, result))
             case ReadReady(name, index):
                 assert turn.may_answer(index, self.app.applied), "a read would be stale"
                 asked = self.reads.pop(name, None)

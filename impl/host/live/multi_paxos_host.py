@@ -6,11 +6,13 @@ from functools import partial
 
 from msgspec import msgpack
 
+from ...core import NodeId
 from ...paxos.multi import messages as m
 from ...paxos.multi import server as core
 from ...paxos.multi.step import step
-from ..key_value_store import KeyValueStore, decode_command, encode_command
+from ..key_value_store import KeyValueStore, decode_command
 from ..transport.frames import MalformedFrame
+from ._register_calls import SessionGate, check_command, make_answer, redirect
 from .core_host import CoreHost, Environment, Reply
 from .program import HostedProgram
 from .stored_state import format_with_trace_lines
@@ -36,6 +38,7 @@ class MultiPaxosHost(CoreHost[core.Server]):
     def __init__(self, given: Environment, snapshot_entries: int) -> None:
         self.app, self.snapshot_entries = KeyValueStore(), snapshot_entries
         self.waiting: dict[tuple[int, int], Reply] = {}
+        self._gate = SessionGate(given.servers, self.app)
         self.protocol = f"{NAME} on {given.servers} servers"
         super().__init__(given)
 
@@ -46,7 +49,11 @@ class MultiPaxosHost(CoreHost[core.Server]):
         return step(state, given)
 
     def pack(self, message: m.Message) -> Envelope:
-        return Envelope(self.journal.clock, self.protocol, msgpack.encode(message))
+        return Envelope(self.journal.clock, self.protocol, msgpack.encode(message), sessions=True)
+
+    def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
+        self._gate.able[sender] = packet.sessions
+        super().receive(sender, packet)
 
     def unpack(self, frame: Packet | Envelope) -> m.Message:
         try:
@@ -79,17 +86,17 @@ class MultiPaxosHost(CoreHost[core.Server]):
             if isinstance(entry, m.Reconfigure):
                 raise ValueError("an entry changes the group")
             if isinstance(entry, m.Execute):
-                _, _, name, _, value = decode_command(entry.command)
-                if name not in ("read", "write") or not isinstance(value, str | None):
-                    raise ValueError("an entry is neither a read nor a write")
+                check_command(entry.command)
 
     def handle_client_call(self, call: Call, reply: Reply) -> None:
         if call.name not in ("read", "write"):
             reply(Answer(call.number, invalid=REGISTERS))
-            return
-        self.waiting[call.client, call.number] = reply
-        command = encode_command(call.client, call.number, call.name, call.key, call.value)
-        self.step_core(core.Propose(command))
+        elif isinstance(command := self._gate.encode_call(call), Answer):
+            leader = None if self.core.leader == self.me else self.core.leader
+            reply(command if self.core.is_leader else redirect(call, leader))
+        else:
+            self.waiting[call.client, call.number] = reply
+            self.step_core(core.Propose(command))
 
     def drop_client_calls(self, reply: Reply) -> None:
         self.waiting = {k: r for k, r in self.waiting.items() if r != reply}
@@ -97,9 +104,10 @@ class MultiPaxosHost(CoreHost[core.Server]):
     def handle_core_output(self, value: object) -> None:
         match value:
             case core.SlotChosen(slot, entry):
+                assert slot == self.app.applied + 1, "an entry is applied out of order"
                 done = self.app.apply(slot, entry.command if isinstance(entry, m.Execute) else None)
                 if done is not None and (reply := self.waiting.pop(done[:2], None)):
-                    reply(Answer(done[1], done[2]))
+                    reply(make_answer(done[1], done[2]))
             case core.SnapshotInstalled(snapshot):
                 self.app.restore(snapshot.state)
             case core.Rejected(m.Execute(command), leader):

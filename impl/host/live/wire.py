@@ -63,21 +63,24 @@ Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
 class Packet(Struct, frozen=True, tag=True, omit_defaults=True):
     """A Raft message. ``at`` is the sender's Lamport clock: the receiver logs its reaction with a
     later timestamp (L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System",
-    CACM 1978). ``polls`` says that the sender takes part in PreVote."""
+    CACM 1978). ``polls`` says that the sender takes part in PreVote, and ``sessions`` that it can
+    apply the commands of sessions."""
 
     at: Natural
     message: Message
     polls: bool = False
+    sessions: bool = False
 
 
 class Envelope(Struct, frozen=True, tag=True, omit_defaults=True):
-    """A message of any other core, in the encoding of its host. ``at`` is as in a Packet.
-    ``layout`` is a node class's digest of all that gives the message its meaning."""
+    """A message of any other core, in the encoding of its host. ``at`` and ``sessions`` are as in a
+    Packet. ``layout`` is a node class's digest of all that gives the message its meaning."""
 
     at: Natural
     protocol: Key
     message: bytes
     layout: Key = ""
+    sessions: bool = False
 
 
 class Call(Struct, frozen=True, tag=True, omit_defaults=True):
@@ -91,6 +94,10 @@ class Call(Struct, frozen=True, tag=True, omit_defaults=True):
     key: Key
     value: Value | None = None
     cluster: str | None = None
+    session: Natural | None = None
+    """The session of a write. Any number in a read says that the client knows of sessions."""
+    opens: bool = False
+    """Asks for a session. The call is a read, which is all that a server of 0.3.0 sees."""
 
 
 class Answer(Struct, frozen=True, tag=True):
@@ -102,6 +109,8 @@ class Answer(Struct, frozen=True, tag=True):
     refused: str | None = None
     leader: Natural | None = None
     invalid: str | UnsetType = UNSET
+    session: Natural | UnsetType = UNSET
+    """The session that was opened; or 0 if that of a write is closed, and this copy did not run."""
 
 
 Frame = ControlFrame | Packet | Envelope | Call | Answer

@@ -245,6 +245,12 @@ class Simulation(Generic[T]):
         """Make a call on a replica, and run until it has finished."""
         return self._wait_for_call_result(self.submit(name, method, *args, **kwargs))
 
+    def resolve(self, name: str, ticket: str) -> Any:
+        """Resolve the ticket of an OutcomeUnknown on a replica, and run until that has finished."""
+        return self._wait_for_call_result(
+            self._start_call(name, lambda s, done, until: s.resolve(ticket, done, until))
+        )
+
     def add_member(self) -> str:
         """Add a replica, start it, and return its name."""
         address = f"s{len(self._cluster.disks) + 1}.invalid:2380"

@@ -6,7 +6,8 @@ each handler. No other server moves until the step is finished. The property `st
 about ``step`` itself: it calls these stages as the actions do, and returns all their effects in
 order (``stages.py``).
 
-Each server has its own ``Config``, which may change when it restarts, and its own clock, which may
+The host gives each server a ``Config`` when it starts, and asserts that the core keeps it. So an
+assumption that reads a server's settings reads the host's. Each server has its own clock, which may
 run at any rate. A timer may fire at any time. The field `timely` notes whether the clocks and
 timers have kept the bound on drift; once they have not, reads under leases count for nothing.
 
@@ -28,6 +29,7 @@ from ....spec.lang import Const, Map, Set, action, fill, invariant, require, ste
 from ....spec.lang.restriction import trust
 from ..service.replicated_log import History, ReplicatedLog
 from ..service.sorts import Call
+from ._outputs import check_replies, has_no_reply
 from .instance import (
     Choices,
     ChunkTable,
@@ -81,6 +83,8 @@ class RaftCore(ReplicatedLog):
     """Each server that has ever led, with its term."""
     accepted: Set[Call]
     """The commands that were proposed, and not rejected."""
+    receipts: Set[tuple[int, Entry]]
+    """The index of each ``Accepted`` for a command, and the entry with its term and the command."""
     applied: Set[tuple[int, int, Entry]]
     """Each entry that a server has ever applied, after the server's term and the entry's index."""
     highest: int
@@ -106,12 +110,14 @@ class RaftCore(ReplicatedLog):
         self.founders = founders
         self.disks = fill(Id, core.Durable())
         self.servers = Map({a: self.recover(a, core.Durable(), False, x)[0] for a in Id})
+        assert all(self.servers[a].config == config_of(x) for a in Id), "the settings are changed"
         self.running = None
         self.before = self.servers[anyone]
         self.has_led = False
         self.sent = Map({(a, b): frozenset() for a in Id for b in Id})
         self.leaders = Set()
         self.accepted = Set()
+        self.receipts = Set()
         self.applied = Set()
         self.highest = 0
         self.taken = Set()
@@ -139,14 +145,22 @@ class RaftCore(ReplicatedLog):
         require(self.running is None)
         self.running = node
         self.before = self.servers[node]
-        self.proceed(node, core.handle_input(self.servers[node], given), call)
+        server, effects = core.handle_input(self.servers[node], given)
+        check_replies(self.servers[node], given, server, effects)
+        self.proceed(node, (server, effects), call)
         self.has_led = self.leads(node)
+
+    def _continue_step(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
+        assert has_no_reply(result[1]), "a reply has no request"
+        self.proceed(node, result)
 
     def set_election_timer(self, node: Id, effects: core.Effects) -> None:
         full = self.servers[node].config.election_ticks
         waits = {
             e.least for e in effects if isinstance(e, core.SetTimer) and e.timer is Timer.ELECTION
         }
+        timers = {e for e in effects if isinstance(e, core.SetTimer)}
+        assert full < 0 or all(e.least <= e.most for e in timers), "a timer's range is empty"
         if any(x < full for x in waits):
             self.await_clocks(node, 0)
         elif any(x >= full for x in waits):
@@ -160,17 +174,15 @@ class RaftCore(ReplicatedLog):
         self, node: Id, result: tuple[core.Server, core.Effects], call: Call | None = None
     ) -> None:
         server, effects = result
+        assert server.config == self.servers[node].config, "the settings are changed"
         self.servers[node] = server
         self.set_election_timer(node, effects)
         assert not any(isinstance(e, core.Persist) for e in effects), "a handler makes a record"
         outputs = {e.value for e in effects if isinstance(e, core.Deliver)}
-        assert all(isinstance(x, core.Accepted | core.Rejected) for x in outputs)
-        last = core.Accepted(server.log.last_index, server.term)
-        assert all(x == last for x in outputs if isinstance(x, core.Accepted))
         rejected = {x.request for x in outputs if isinstance(x, core.Rejected)}
-        assert all(x.command.call == call for x in rejected if isinstance(x, core.Propose))
-        if call is not None and not rejected:
+        if call is not None and not rejected:  # by `check_replies`, the reply names the last entry
             self.accepted.add(call)
+            self.receipts.add((server.log.last_index, Entry(self.before.term, Command(call))))
         for to in Id:
             self.sent[node, to] |= {
                 e.message for e in effects if isinstance(e, core.Send) and e.to == to
@@ -226,6 +238,7 @@ class RaftCore(ReplicatedLog):
         self.origins[node] = s.choices.origin
         self.await_clocks(node, 0)
         recovered, effects = self.recover(node, self.disks[node], joins, x)
+        assert recovered.config == config_of(x), "the settings are changed"
         assert restores_state_machine(recovered, effects), "the snapshot is not delivered"
         self.store(node, recovered, ())
         self.set_election_timer(node, effects)
@@ -253,18 +266,18 @@ class RaftCore(ReplicatedLog):
         s = self.servers[node]
         require(self.running == node and self.leads(node))
         require(may_follow_up(self.before.role, self.before.commit, s.commit))
-        self.proceed(node, core.follow_up(s))
+        self._continue_step(node, core.follow_up(s))
 
     @action
     def hand_over(self, node: Id) -> None:
         s = self.servers[node]
         require(self.running == node and self.has_led)
-        self.proceed(node, core.continue_transfer(self.before, s))
+        self._continue_step(node, core.continue_transfer(self.before, s))
 
     @action
     def confirm(self, node: Id) -> None:
         require(self.running == node and self.leads(node))
-        self.proceed(node, core.confirm(self.servers[node]))
+        self._continue_step(node, core.confirm(self.servers[node]))
 
     @action
     def finish_step(self, node: Id) -> None:
@@ -272,6 +285,7 @@ class RaftCore(ReplicatedLog):
         require(self.running == node)
         self.running = None
         server, record, more, entries, reads = core.finish_step(self.before, self.servers[node])
+        assert server.config == self.servers[node].config, "the settings are changed"
         assert delivers_in_order(self.before.commit, server, entries), "a gap in the deliveries"
         self.store(node, server, record)
         self.set_timers(node, more)
@@ -347,7 +361,8 @@ class RaftCore(ReplicatedLog):
 
     @action
     def read(self, node: Id) -> None:
-        self.handle(node, core.Read(ReadName(self.highest), self.now(node)))
+        may_use_lease = self.servers[node].choices.hint >= 0
+        self.handle(node, core.Read(ReadName(self.highest), self.now(node), may_use_lease))
 
     @action
     def change_membership(self, node: Id, voters: Group | None, how: core.Transition) -> None:
@@ -372,7 +387,7 @@ class RaftCore(ReplicatedLog):
         choices = self.servers[node].choices
         data = Data(choices.image, 0, max(0, choices.size))
         self.taken.add((index, data))
-        self.handle(node, core.Compact(index, data))
+        self.handle(node, core.Compact(index, data, choices.hint >= 0))
 
     # ------------------------------------------------------------------------------- Figure 3
     def log(self, node: Id) -> Log:
@@ -430,6 +445,17 @@ class RaftCore(ReplicatedLog):
         ) and all(
             x.term == term for _, i, x in self.applied for j, term, _d in self.restored if i == j
         )
+
+    @invariant
+    def accepted_identifies(self) -> bool:
+        """An entry that is applied with the index and term of a receipt has its command. A
+        command is applied nowhere else, so one that was lost there may be proposed again."""
+        return all(
+            x == y
+            for _, i, x in self.applied
+            for j, y in self.receipts
+            if i == j and x.term == y.term
+        ) and all(call_in(x) is None or (i, x) in self.receipts for _, i, x in self.applied)
 
     @invariant
     def median_correct(self) -> bool:

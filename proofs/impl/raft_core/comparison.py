@@ -312,8 +312,8 @@ class Comparison:
             if isinstance(e, Send) and isinstance(e.message, InstallSnapshot):
                 self.note_chunk(after, e.to, e.message)
         model.servers[node], model.disks[node] = abstract(before), abstract(old_disk)
-        for history in (model.accepted, model.applied, model.answered):  # they would only cost time
-            history.__init__()
+        for history in (model.accepted, model.receipts, model.applied, model.answered):
+            history.__init__()  # it would only cost time
         noted = vars(model)
         noted.update(record=(), effects=(), outputs=())
         try:
@@ -346,6 +346,10 @@ class Comparison:
 
 def find_hint(after: Server, given: Input, effects: Effects) -> int:
     """Return the index to which a follower or a leader has backtracked."""
+    if isinstance(given, requests.Read):
+        return 0 if given.may_use_lease else -1
+    if isinstance(given, requests.Compact):
+        return 0 if given.keeps_entries else -1
     if not isinstance(given, Receive):
         return 0
     if isinstance(given.message, AppendReply):

@@ -34,10 +34,12 @@ from ....impl.raft.progress import Sending
 from ....impl.raft.records import Durable, Snapshot
 from ....impl.raft.restart import recovered
 from ....impl.raft.server import Incoming, Input, Pending, Reads, Server, Timer
+from .._arguments import draw
 from . import instance
 from .cluster import ConfigFields, RaftCore
 from .comparison import same_steps
 from .instance import Choices, Shape
+from .storms import draw_config
 
 __all__ = ["CONTRACT_TESTS"]
 
@@ -97,6 +99,18 @@ def start(c: Configuration, config: Config, me: int = 0) -> Server:
     return recovered(me, c, Durable(), config)[0]
 
 
+def _draw_server(chance: Random, c: Configuration, **settings: int) -> Server:
+    """Draw all of a server but its latest configuration and these settings. A contract must hold
+    whatever the rest is."""
+    rules: dict[Any, Callable[[], Any]] = {
+        Config: lambda: replace(draw_config(chance), **settings),
+        Configuration: lambda: draw_configuration(chance, joint=chance.random() < 0.3),
+        Log: lambda: Log().with_entries(0, (Entry(1, b""),) * chance.choice((0, 3, SIZE + 1))),
+    }
+    s: Server = draw(chance, Server, rules)
+    return replace(s, configurations=(*s.configurations, Placed(draw(chance, int, {}), c)))
+
+
 def chunked_log(chance: Random) -> None:
     log, large = Log(), LARGE if chance.random() < 0.05 else 0
     for _ in range(6):
@@ -104,8 +118,8 @@ def chunked_log(chance: Random) -> None:
         m, term = chance.randint(n, log.last_index), chance.randint(0, 3)
         limits = chance.choice((1, 2, 5, 2 * SIZE + large)), chance.choice((1, 4, 200 + 9 * large))
         spans = tuple((i, i + len(x)) for i, x in log.batches(n, 3, *limits))
-        config = Config(most_entries=limits[0], most_bytes=limits[1])
-        s, model = replace(start(Configuration((0,)), config), log=log), abstract(log)
+        s = _draw_server(chance, Configuration((0,)), most_entries=limits[0], most_bytes=limits[1])
+        s, model = replace(s, log=log), abstract(log)
         t = SimpleNamespace(log=model, choices=Choices(cuts=(spans,) * (n + 1)))
         assert (model.last_index, model.term_at(n)) == (log.last_index, log.term_at(n))
         assert model.between(n, m) == abstract(tuple(log.between(n, m)))
@@ -151,6 +165,10 @@ def configurations(chance: Random) -> None:
     changes = tuple(chance.choice(kinds)(chance.randrange(9)) for _ in range(3))
     new = membership.with_changes(old, changes)
     assert new is None or (not new.joint and len(set(new.voters)) == len(new.voters))
+    roles = {**dict.fromkeys(old.voters, kinds[0]), **dict.fromkeys(old.learners, kinds[1])}
+    roles |= {x.node: type(x) for x in changes}
+    for kind, found in zip(kinds, ((new or old).voters, (new or old).learners), strict=False):
+        assert set(found) == {n for n in roles if roles[n] is kind}, "a change is not carried out"
 
 
 def configuration_table(chance: Random) -> None:
@@ -181,7 +199,7 @@ def median(chance: Random) -> None:
     for joint in (False, True):
         c = draw_configuration(chance, joint=joint)
         by = {n: chance.randint(0, 9) for n in c.electorate}
-        reached = server.reached_by_quorum(start(c, Config()), by)
+        reached = server.reached_by_quorum(_draw_server(chance, c), by)
         assert c.quorum([n for n in by if by[n] >= reached])
         assert c.reached(by.__getitem__) == reached
 
@@ -192,7 +210,7 @@ def chunks(chance: Random) -> None:
         most = chance.choice((most, Config().chunk_bytes))
         size, window = most * (LARGE // 4 if most < SIZE else 20) + size, (16, 80, LARGE)
     data, c = chance.randbytes(size), Configuration((0,))
-    s = start(c, Config(chunk_bytes=most, window=chance.choice(window)))
+    s = _draw_server(chance, c, chunk_bytes=most, window=chance.choice(window))
     assert snapshots.size_of(data) == len(data)
     x = Incoming(1, 1)
     for _ in range(4):
@@ -213,6 +231,8 @@ def selections(chance: Random) -> None:
     assert set(reads.still_pending(s)) <= set(pending)
     other = replace(start(Configuration((1,)), Config()), commit=-1, counts=chance.random() < 0.5)
     assert elections.may_stand(other) in (False, True)
+    s = _draw_server(chance, draw_configuration(chance, joint=chance.random() < 0.5))
+    assert set(reads.still_pending(s)) <= set(s.reads.pending)
 
 
 def settings(chance: Random) -> None:

@@ -108,6 +108,7 @@ INSTEAD = {
     ),
     "any state/commands_agree": "state_machine_safety",
     "any state/only_accepted": "applied_committed created_accepted",
+    "any state/accepted_identifies": "applied_committed created_accepted one_entry",
     "any state/images_taken": "snapshots_intact",
     "history_grows": "",
     "leader_append_only": "indices_ordered indices_ordered'",

@@ -99,7 +99,7 @@ class Choices(Struct, frozen=True):
     origin: int = 0
     """What its clock shows at time 0, if it is set now."""
     hint: int = 0
-    """The index to which it backtracks."""
+    """The index to which it backtracks. Below 0, the host turns off the option of a request."""
 
 
 # ------------------------------------------------------------------------------ configurations

@@ -711,8 +711,11 @@ class ServerLemmas(HistoryLemmas):
 
     @invariant
     def created_accepted(self) -> bool:
-        """A leader creates an entry only for a command that it accepts.
+        """A leader creates an entry for each command that it accepts, and for no other.
 
         Holds because the handler either rejects the command or appends it.
         """
-        return all(call_in(x) is None or call_in(x) in self.accepted for _, x in self.created)
+        return all(x in self.created for x in self.receipts) and all(
+            call_in(x) is None or (call_in(x) in self.accepted and (i, x) in self.receipts)
+            for i, x in self.created
+        )

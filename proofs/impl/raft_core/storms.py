@@ -116,7 +116,7 @@ class Storm(UntimedWorld):
 
     def read(self, a: int) -> None:
         for _ in range(self.chance.choice((1, 3))):
-            self.give(a, requests.Read(self.steps, self.now))
+            self.give(a, requests.Read(self.steps, self.now, self.steps % 5 > 0))
 
     def change(self, a: int) -> None:
         chance = self.chance
@@ -130,7 +130,7 @@ class Storm(UntimedWorld):
         s = self.servers[a]
         index = self.chance.choice((s.commit, s.commit, self.chance.randint(0, s.log.last_index)))
         size = self.chance.choice((0, 1, 4, 12, 12, 13, MOST_AHEAD + 6))
-        self.give(a, requests.Compact(index, self.chance.randbytes(size)))
+        self.give(a, requests.Compact(index, self.chance.randbytes(size), self.steps % 5 > 0))
 
     def cut(self, _: int) -> None:
         self.wire.isolated = set() if self.wire.isolated else {self.chance.choice(self.nodes)}

@@ -3,6 +3,9 @@
 ``sessions.apply`` is a pure function, so hosts that apply the same entries compute the same table,
 state and outcomes. The model therefore computes them once, and a host is the number of entries that
 it has applied. `same_entries` and `same_images` show that this loses no behaviour.
+
+A host applies only its next entry. The shipped hosts assert that, so the theorem does not rest on
+the order of deliveries; the proofs of the cores show that the assertion never fails.
 """
 
 # The sessions' instance exists only at run time, so type checkers cannot read its classes as types.
@@ -12,7 +15,7 @@ it has applied. `same_entries` and `same_images` show that this loses no behavio
 from __future__ import annotations
 
 from ....spec.lang import Const, Map, action, assumption, fill, invariant, require
-from ....spec.lang.restriction import trust
+from ....spec.lang.restriction import assume_properties, trust
 from .instance import sessions
 from .replicated_log import History, ReplicatedLog
 from .sorts import Call, Command, Host, Query, Response, State
@@ -165,6 +168,7 @@ class Hosts(Clients, ReplicatedLog):
         return all(self.is_image(k, i) for i, k in self.log.restored)
 
 
+assume_properties(Hosts, "replicated_log", ReplicatedLog)
 trust(
     Hosts,
     encodings="operations, tables and states are decoded as they were encoded",

@@ -1,0 +1,163 @@
+"""Random runs of the hosts and the client of ``ballotproof run``, with both cores.
+
+The network loses calls, answers and messages, and servers crash. The table has fewer sessions than
+there are clients, and in some runs two servers at first announce none, as 0.3.0 does.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from functools import partial
+from random import Random
+from types import SimpleNamespace
+from typing import Any
+
+from msgspec.structs import replace
+
+from ....impl.address import Address
+from ....impl.core import NodeId
+from ....impl.host.key_value_store import KeyValueStore
+from ....impl.host.live.client import Client, NoAnswer
+from ....impl.host.live.core_host import Environment
+from ....impl.host.live.host import Host
+from ....impl.host.live.multi_paxos_host import MultiPaxosHost, multi_paxos_program
+from ....impl.host.live.stored_state import FORM
+from ....impl.host.live.trace_file_writer import TraceFileWriter
+from ....impl.host.live.wire import Answer, Envelope, Packet, decode_frame
+from ....impl.host.storage.in_memory_files import InMemoryFiles
+from ....impl.host.storage.kept import Kept
+from ....impl.host.transport.cluster_identity import ClusterIdentity
+from ....impl.host.transport.frames import encode_frame
+from ....impl.host.transport.security import TlsContexts
+from ....impl.raft.sessions import Sessions
+from .virtual_time import run_in_virtual_time
+
+SERVERS, CLIENTS, CALLS = 3, 4, 12
+TICK_S = 0.02
+LENGTH_BYTES = 4
+
+
+def run_register_storms(chance: Random) -> None:
+    for is_raft in (True, False):
+        run_in_virtual_time(RegisterStorm(chance, is_raft).run)
+
+
+class WatchedStore(KeyValueStore):
+    def __init__(self, storm: RegisterStorm) -> None:
+        super().__init__()
+        self.storm, self._opened.table = storm, Sessions(CLIENTS - 1)
+
+    def execute(self, name: str, key: str, argument: Any) -> Any:
+        assert not (self.storm.is_mixed and self._has_sessions), "an old server meets a session"
+        if name == "write":
+            first = self.storm.written.setdefault(argument, self.applied)
+            assert first == self.applied, "a write runs twice"
+        return super().execute(name, key, argument)
+
+
+class WiredClient(Client):
+    """The real client, whose connections lead straight to the hosts."""
+
+    def __init__(self, storm: RegisterStorm, name: int) -> None:
+        super().__init__([Address("unused.invalid", 1)] * SERVERS, TlsContexts(None, None), 12)
+        self.storm, self.name = storm, name
+
+    async def connect(self) -> Any:
+        reader, storm, host = asyncio.StreamReader(), self.storm, self.storm.hosts[self.target]
+
+        def reply(answer: Answer) -> None:
+            storm.transmit(reader.feed_data, encode_frame(answer))
+
+        def write(data: bytes) -> None:
+            call = decode_frame(data[LENGTH_BYTES:])
+            storm.transmit(host.attempt, host.handle_client_call, call, reply)
+
+        drain = partial(asyncio.sleep, 0)
+        return reader, SimpleNamespace(write=write, drain=drain, get_extra_info=lambda _: None)
+
+
+class RegisterStorm:
+    def __init__(self, chance: Random, is_raft: bool) -> None:
+        self.chance, self.is_raft, self.is_mixed = chance, is_raft, chance.random() < 0.4
+        self.form: Any = FORM if is_raft else multi_paxos_program(SERVERS).form
+        self.hosts: dict[NodeId, Any] = {}
+        self.isolated: NodeId | None = None
+        self.written: dict[str | None, int] = {None: 0}
+        """The index at which each value was written."""
+        self.seen = 0
+        """The highest index of a write that a client knows of."""
+        self.errors: list[BaseException] = []
+
+    def start(self, n: NodeId) -> None:
+        storm, old = self, self.hosts.get(n)
+        base: Any = Host if self.is_raft else MultiPaxosHost
+
+        class Watched(base):  # type: ignore[misc]  # either host
+            def recover(self, durable: Any) -> Any:
+                self.chance = storm.chance
+                self.app = self._gate.app = WatchedStore(storm)
+                return super().recover(durable)
+
+        if old is None:
+            disk = Kept.create(self.form, InMemoryFiles(), b"storm")
+        else:
+            files = old.disk.store.files.durable_names
+            image = tuple((name, x.durable) for name, x in files.items())
+            old.stop()
+            disk = Kept.open(self.form, InMemoryFiles(image), b"storm")
+        journal, cluster = TraceFileWriter(None, None, disk.state.stamp), ClusterIdentity("storm")
+        send, fail = partial(self.send, n), self.errors.append
+        given = Environment(n, SERVERS, disk, journal, send, fail, TICK_S, cluster, old is None)
+        self.hosts[n] = Watched.within(given) if self.is_raft else Watched(given, 7)
+
+    def transmit(self, arrive: Any, *arguments: object) -> None:
+        if self.chance.random() > 0.08:
+            delay = self.chance.choices((0.002, 0.02, 2.5), (20, 10, 1))[0]
+            asyncio.get_running_loop().call_later(delay, arrive, *arguments)
+
+    def send(self, n: NodeId, to: NodeId, frame: Packet | Envelope) -> None:
+        host = self.hosts[n]
+        core, stored = host.core, host.disk.state.durable
+        assert host.disk.store.is_synced, "a message leaves before the sync"
+        if self.is_raft:
+            kept = (stored.term, stored.voted_for, stored.log.last_index)
+            assert kept == (core.term, core.voted_for, core.log.last_index), "a record is lost"
+        else:
+            assert stored == core.durable, "a record is lost"
+        if self.is_mixed and n != 1:
+            frame = replace(frame, sessions=False)
+        if self.isolated not in (n, to):
+            self.transmit(self.hosts[to].receive, n, frame)
+
+    async def make_calls(self, name: int) -> None:
+        client = WiredClient(self, name)
+        for number in range(CALLS):
+            seen, value = self.seen, f"{name} {number}"
+            client.target = self.chance.choice((client.target, self.isolated or 0))
+            with suppress(NoAnswer):
+                if self.chance.random() < 0.6:
+                    await client.write("k", value)
+                    assert value in self.written, "an acknowledged write is lost"
+                    index = self.written[value]
+                else:
+                    index = self.written[await client.read("k")]
+                assert index >= seen, "a call misses an earlier write"
+                self.seen = max(self.seen, index)
+
+    async def run(self) -> None:
+        loop, chance = asyncio.get_running_loop(), self.chance
+        loop.set_exception_handler(lambda _, context: self.errors.append(context["exception"]))
+        for n in range(SERVERS):
+            self.start(n)
+        clients = [loop.create_task(self.make_calls(n)) for n in range(CLIENTS)]
+        while not self.errors and (await asyncio.wait(clients, timeout=chance.uniform(1, 7)))[1]:
+            self.isolated = chance.choice((None, chance.randrange(SERVERS)))
+            self.is_mixed = self.is_mixed and chance.random() < 0.8
+            if chance.random() < 0.4:
+                self.start(chance.randrange(SERVERS))
+        for host in self.hosts.values():
+            host.stop()
+        if self.errors:
+            raise self.errors[0]
+        await asyncio.gather(*clients)
