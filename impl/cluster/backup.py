@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Iterable
+from copy import copy
 
 from msgspec import UNSET, Struct, msgpack
+from msgspec.structs import replace
 
 from ..core import NodeId
 from ..raft.configuration import Configuration
 from ..raft.records import Record, Snapshot
 from ..raft.sessions import Sessions
+from ._responses import NOT_KEPT
 from .directory import Found
 from .state_machine import StateMachine
 
@@ -36,9 +39,19 @@ def encode_backup(cluster: str, machines: Iterable[StateMachine]) -> bytes:
     return make_backup_encoder(cluster, machines)()
 
 
+def _without_responses(machine: StateMachine) -> StateMachine:
+    """A restore needs none, and they may hold values that have been deleted."""
+    bare, table = copy(machine), machine.state.table
+    emptied = (
+        replace(x, responses=tuple((n, NOT_KEPT) for n, _ in x.responses)) for x in table.open
+    )
+    bare.state = replace(machine.state, table=replace(table, open=tuple(emptied)))
+    return bare
+
+
 def make_backup_encoder(cluster: str, machines: Iterable[StateMachine]) -> Callable[[], bytes]:
     """Return a function that encodes the machines as they are now, and may run on any thread."""
-    parts = [(m.group, m.index, m.make_snapshot_encoder()) for m in machines]
+    parts = [(m.group, m.index, _without_responses(m).make_snapshot_encoder()) for m in machines]
 
     def encode() -> bytes:
         groups = {group: (index, snapshot()) for group, index, snapshot in parts}

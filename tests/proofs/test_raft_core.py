@@ -104,6 +104,37 @@ def test_each_mutant_leaves_an_obligation_of_its_handler_open(monkeypatch, tmp_p
     assert sum(x.status.holds for x in results) == 2
 
 
+FALSE_REPLIES = {
+    "propose": (
+        "replication", "rejected(s, asked, Reason.TRANSFER)",
+        "(Deliver(Accepted(s.log.last_index, s.term)),)",
+    ),
+    "restart": ("restart", "        config,\n", "        Config() if disk.term == 0 else config,\n"),
+    "change_membership": (
+        "membership", "transition is not Transition.EXPLICIT", "transition is Transition.JOINT"
+    ),
+    "transfer": (
+        "transfer", "s, rejected(s, asked, Reason.TRANSFER)",
+        "replace(s, transfer=asked.to), rejected(s, asked, Reason.TRANSFER)",
+    ),
+    "read": ("reads", "asked.may_use_lease and ", ""),
+    "forget_leader": (
+        "timeout", "leader=None,", "leader=None, config=replace(s.config, election_ticks=20),"
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.slow
+def test_a_false_reply_or_a_changed_setting_is_not_proved(monkeypatch, tmp_path):
+    mutants = [raft(name, *change) for name, change in FALSE_REPLIES.items()]
+    prover = prover_for(mutants, monkeypatch, tmp_path)
+    cells = prover.conditions.select_obligations(
+        [f"{x}/defined" for x in (*FALSE_REPLIES, "compact")]
+    )
+    results = list(map(prover.prove_obligation, cells))
+    assert [x.name for x in results if x.status is not ProofStatus.UNKNOWN] == ["compact/defined"]
+
+
 @pytest.mark.slow
 def test_a_safe_optimisation_is_proved_and_a_longer_lease_is_not(monkeypatch, tmp_path):
     changes = [

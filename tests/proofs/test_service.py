@@ -1,17 +1,23 @@
 """The hosts of a replicated log refine the service, and do not with a bug in the sessions."""
 
 import inspect
+from dataclasses import replace
 from random import Random
+from types import SimpleNamespace
+from typing import get_args
 
 import pytest
 
-from ballotproof.impl.raft import sessions
+from ballotproof import invariant
+from ballotproof.impl.paxos.multi import server as paxos_server
+from ballotproof.impl.raft import requests, sessions
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.commands.proof_runs import make_target_to_proofs_resolver
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.obligations.refinement import add_refinement_obligations
 from ballotproof.model_check.induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ballotproof.model_check.runs.options import Options
+from ballotproof.model_check.runs.proving.composition import describe_composition, list_statement
 from ballotproof.model_check.runs.proving.prove import prove
 from ballotproof.proofs.impl import raft
 from ballotproof.proofs.impl.paxos import multi
@@ -21,7 +27,7 @@ from ballotproof.proofs.impl.service.replicated_log import ReplicatedLog
 from ballotproof.proofs.impl.service.sorts import Call, Command, Host, Query, Response, State
 from ballotproof.spec.lang.instantiation import instantiate
 from ballotproof.spec.lang.proof import properties_except
-from ballotproof.spec.lang.protocol import Disabled
+from ballotproof.spec.lang.protocol import Disabled, methods_of
 
 from .changed_files import edit
 
@@ -51,6 +57,65 @@ def test_each_core_proves_the_very_properties_that_the_hosts_assume(module):
 def test_a_cell_selects_the_proof_that_has_it(cell, proof):
     lookup = make_target_to_proofs_resolver(Options(targets=("impl.raft",), cells=(cell,)))
     assert [x.proof.name for x in lookup("impl.raft")] == [proof]
+
+
+def result_of(proof, code=ExitCode.HOLDS, without=""):
+    conditions = SimpleNamespace(proof=proof, goals=properties_except(proof.of, without))
+    return SimpleNamespace(code=code, conditions=conditions)
+
+
+@pytest.mark.parametrize("module", [raft, multi])
+def test_only_a_proof_of_the_same_properties_discharges_the_assumption(module):
+    def is_assumed(result):
+        others = result_of(lemmas.SERVICE), result_of(raft.TURN_PROOF)
+        return "replicated_log" in describe_composition([result, *others])[-1]
+
+    core = module.PROOFS[0]
+
+    class Weaker(core.protocol):
+        @invariant
+        def commands_agree(self) -> bool:
+            return True
+
+    assert not is_assumed(result_of(core))
+    assert is_assumed(result_of(core, ExitCode.INCONCLUSIVE))
+    assert is_assumed(result_of(core, without="history_grows"))
+    assert is_assumed(result_of(replace(core, protocol=Weaker)))
+    assert is_assumed(result_of(lemmas.SERVICE))
+
+
+def test_the_hosts_require_only_properties_of_the_log():
+    actions = methods_of(hosts.Hosts, "action").values()
+    named = {name for x in actions for name in inspect.unwrap(x).__code__.co_names}
+    required = named.intersection(properties_except(hosts.Hosts))
+    assert required == set(properties_except(ReplicatedLog, "history_grows"))
+
+
+def test_a_referee_is_sent_to_the_refinement_mapping():
+    assert [x.removeprefix("service/") for x in list_statement(lemmas.SERVICE)] == [
+        "hosts.py", "instance.py", "lemmas.py::HostsProof.service", "replicated_log.py", "sorts.py",
+        "specification.py",
+    ]  # fmt: skip
+
+
+MEANINGS = {
+    (raft, requests.Output): {
+        "Accepted": "accepted_identifies", "Rejected": "only_accepted",
+        "Applied": "state_machine_safety", "Restored": "snapshots_intact",
+        "ReadReady": "reads_fresh",
+    },
+    (multi, paxos_server.Output): {
+        "SlotChosen": "agreement", "SnapshotInstalled": "snapshots_match", "Rejected": "validity",
+    },
+}  # fmt: skip
+
+
+@pytest.mark.parametrize(("module", "outputs"), MEANINGS, ids=["raft", "multi"])
+def test_each_kind_of_output_has_a_property(module, outputs):
+    meanings, model = MEANINGS[module, outputs], module.PROOFS[0].of
+    assert set(meanings) == {x.__name__ for x in get_args(outputs)}
+    assert set(meanings.values()) <= set(properties_except(model))
+    assert all(f"core.{x}" in inspect.getsource(inspect.getmodule(model)) for x in meanings)
 
 
 def test_a_retry_and_a_read_are_answered():

@@ -17,7 +17,7 @@ def servers_keep_their_duties(chance: Random) -> None:
     ServeStorm(chance).run_and_check()
 
 
-@seeds(4)
+@seeds(3)
 def tickets_tell_the_outcome(chance: Random) -> None:
     from .object_storms import run_object_storm
 

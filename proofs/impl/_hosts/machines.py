@@ -17,6 +17,7 @@ from msgspec import msgpack
 
 from ....impl._register_sessions import GET, OPEN, PERFORM, RegisterSessions
 from ....impl.cluster import request_types_and_json as requests
+from ....impl.cluster.access import Permission
 from ....impl.cluster.commands import Command, Grant, Proposal, Revoke
 from ....impl.cluster.errors import RequestError, StaleRequestRetry
 from ....impl.cluster.state_machine import GroupMetadata, StateMachine
@@ -27,7 +28,6 @@ from ....impl.embedded.state_machine import ObjectStateMachine, encode_as_invoke
 from ....impl.host.key_value_store import KeyValueStore, encode_command
 from ....impl.raft import sessions
 from .._arguments import Rules, draw
-from ....impl.cluster.access import Permission
 from .object_storms import Ledger
 
 FIRST = 3000
@@ -65,7 +65,10 @@ def draw_place(chance: Random, table: sessions.Sessions) -> tuple[int, int]:
 
 
 def check_whole_snapshots(chance: Random) -> None:
-    rules: Rules = {Permission: lambda: Permission(chance.randrange(3), b"a", b"b"), sessions.Sessions: lambda: draw_table(chance, (b"", b"\xc0", b"x" * 9000))}
+    rules: Rules = {
+        Permission: lambda: Permission(b"a", b"b", chance.randrange(3)),
+        sessions.Sessions: lambda: draw_table(chance, (b"", b"\xc0", b"x" * 9000)),
+    }
     machine = StateMachine(chance.randrange(2))
     machine.state = state = draw(chance, GroupMetadata, rules)
     before = msgpack.encode(state)

@@ -4,9 +4,20 @@ from __future__ import annotations
 
 from random import Random
 
-from ....impl.embedded.errors import OutcomeUnknown, Stopped, Unavailable
+from msgspec.structs import replace
+
+from ....impl.embedded._tickets import decode_ticket, encode_ticket
+from ....impl.embedded.errors import (
+    EncodingError,
+    InvalidSettings,
+    OutcomeUnknown,
+    ReplicationError,
+    Stopped,
+    Unavailable,
+)
 from ....impl.embedded.replicated_class import command, query
 from ....impl.host.simulator.replicated_objects import SimulatedCall, Simulation
+from ....impl.raft.sessions import Sessions
 
 
 class Ledger:
@@ -60,6 +71,41 @@ def run_object_storm(chance: Random) -> None:
     items = world.call(world.leader(), Ledger.read)
     assert len(set(items)) == len(items), "a command runs twice"
     assert told == {x: i for i, x in enumerate(items)}, "a caller is told another outcome"
+    for how in ("kept", "too large", "foreign", "acknowledged", "evicted"):
+        check_unconfirmed_command(world, how)
+
+
+def check_unconfirmed_command(world: Simulation[Ledger], how: str) -> None:
+    """A command runs, but its answer is held back until it times out. Whatever happens to its
+    response, nobody is told that it had no effect."""
+    world.run(0.5)
+    services, world.timeout = world._cluster.services, 4 if how == "acknowledged" else 1
+    withheld = vars(services[0].confirmation)
+    withheld.update(may_answer=lambda: False, hold=lambda *_: None)
+    call = world.submit("s1", Ledger.add, -1, 70_000 * (how == "too large"))
+    for _ in range(30 if how == "acknowledged" else 3):
+        world.run(0.06)
+        world.submit("s1", Ledger.add, -2)
+    world.settle()
+    del withheld["may_answer"], withheld["hold"]
+    if how == "evicted":
+        for service in services.values():
+            service.machine.state.table = Sessions()
+    assert isinstance(call.error, OutcomeUnknown), "a command that ran is said to have failed"
+    told: object = None
+    if how == "foreign" and call.error.ticket:
+        call.error.ticket = encode_ticket(replace(decode_ticket(call.error.ticket), disks=(99,)))
+    try:
+        told = call.error.ticket and type(world.resolve("s2", call.error.ticket))
+    except ReplicationError as error:
+        told = type(error)
+    expected = {
+        "kept": tuple,
+        "too large": EncodingError,
+        "foreign": InvalidSettings,
+        "evicted": OutcomeUnknown,
+    }
+    assert told == expected.get(how), f"a response that is {how} gives {told}"
 
 
 def check_without_quorum(world: Simulation[Ledger], ticket: str) -> None:

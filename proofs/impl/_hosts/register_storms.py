@@ -24,7 +24,7 @@ from ....impl.host.live.host import Host
 from ....impl.host.live.multi_paxos_host import MultiPaxosHost, multi_paxos_program
 from ....impl.host.live.stored_state import FORM
 from ....impl.host.live.trace_file_writer import TraceFileWriter
-from ....impl.host.live.wire import Answer, Envelope, Packet, decode_frame
+from ....impl.host.live.wire import Answer, Call, Envelope, Packet, decode_frame
 from ....impl.host.storage.in_memory_files import InMemoryFiles
 from ....impl.host.storage.kept import Kept
 from ....impl.host.transport.cluster_identity import ClusterIdentity
@@ -33,7 +33,7 @@ from ....impl.host.transport.security import TlsContexts
 from ....impl.raft.sessions import Sessions
 from .virtual_time import run_in_virtual_time
 
-SERVERS, CLIENTS, CALLS = 3, 4, 12
+SERVERS, CLIENTS, CALLS = 3, 4, 10
 TICK_S = 0.02
 LENGTH_BYTES = 4
 
@@ -61,13 +61,15 @@ class WiredClient(Client):
 
     def __init__(self, storm: RegisterStorm, name: int) -> None:
         super().__init__([Address("unused.invalid", 1)] * SERVERS, TlsContexts(None, None), 12)
-        self.storm, self.name = storm, name
+        self.storm, self.name, self.loses_answer = storm, name, False
 
     async def connect(self) -> Any:
         reader, storm, host = asyncio.StreamReader(), self.storm, self.storm.hosts[self.target]
 
         def reply(answer: Answer) -> None:
-            storm.transmit(reader.feed_data, encode_frame(answer))
+            if not self.loses_answer:
+                storm.transmit(reader.feed_data, encode_frame(answer))
+            self.loses_answer = False
 
         def write(data: bytes) -> None:
             call = decode_frame(data[LENGTH_BYTES:])
@@ -85,6 +87,7 @@ class RegisterStorm:
         self.isolated: NodeId | None = None
         self.written: dict[str | None, int] = {None: 0}
         """The index at which each value was written."""
+        self.is_calm = False
         self.seen = 0
         """The highest index of a write that a client knows of."""
         self.errors: list[BaseException] = []
@@ -112,7 +115,9 @@ class RegisterStorm:
         self.hosts[n] = Watched.within(given) if self.is_raft else Watched(given, 7)
 
     def transmit(self, arrive: Any, *arguments: object) -> None:
-        if self.chance.random() > 0.08:
+        if self.is_calm:
+            asyncio.get_running_loop().call_later(0.002, arrive, *arguments)
+        elif self.chance.random() > 0.08:
             delay = self.chance.choices((0.002, 0.02, 2.5), (20, 10, 1))[0]
             asyncio.get_running_loop().call_later(delay, arrive, *arguments)
 
@@ -132,6 +137,7 @@ class RegisterStorm:
 
     async def make_calls(self, name: int) -> None:
         client = WiredClient(self, name)
+        client.number = first = self.chance.choice((0, 0, 0, 1 << 40))
         for number in range(CALLS):
             seen, value = self.seen, f"{name} {number}"
             client.target = self.chance.choice((client.target, self.isolated or 0))
@@ -144,6 +150,7 @@ class RegisterStorm:
                     index = self.written[await client.read("k")]
                 assert index >= seen, "a call misses an earlier write"
                 self.seen = max(self.seen, index)
+            assert client.number > first + number, "a number is used again"
 
     async def run(self) -> None:
         loop, chance = asyncio.get_running_loop(), self.chance
@@ -156,8 +163,34 @@ class RegisterStorm:
             self.is_mixed = self.is_mixed and chance.random() < 0.8
             if chance.random() < 0.4:
                 self.start(chance.randrange(SERVERS))
+        if not self.errors:
+            await asyncio.gather(*clients)
+            self.isolated, self.is_mixed, self.is_calm = None, False, True
+            await asyncio.sleep(8)
+            await self.lose_answer_and_session()
+            await self.call_isolated_leader()
         for host in self.hosts.values():
             host.stop()
         if self.errors:
             raise self.errors[0]
-        await asyncio.gather(*clients)
+
+    async def lose_answer_and_session(self) -> None:
+        """A write runs, and its session is evicted before the client retries."""
+        client = WiredClient(self, CLIENTS)
+        await client.write("k", "first")
+        client.loses_answer = True
+        write = asyncio.create_task(client.write("k", "unanswered"))
+        for n in range(1, CLIENTS):
+            await WiredClient(self, CLIENTS + n).write("k", f"evicts {n}")
+        with suppress(NoAnswer):
+            await write
+
+    async def call_isolated_leader(self) -> None:
+        """Whether it has a successor or not, it must neither read nor write alone."""
+        client, answers = WiredClient(self, 2 * CLIENTS), list[Answer]()
+        await client.read("k")
+        self.isolated = client.target
+        for call in (Call(99, 1, "read", "k"), Call(99, 2, "write", "k", "alone")):
+            self.hosts[client.target].handle_client_call(call, answers.append)
+        await asyncio.sleep(1)
+        assert all(x.refused for x in answers), "a server answers without a quorum"

@@ -1,7 +1,7 @@
 """Random runs of the servers of ``serve``, under a monitor of what the proofs assume of a host.
 
-The runs have leases, unequal timeouts, two groups, bursts of writes, stalls, crashes, and snapshots
-that are loaded in the background.
+The runs have leases, unequal timeouts, two groups, bursts of writes, stalls, crashes, evicted
+sessions, and snapshots that are loaded in the background.
 """
 
 from __future__ import annotations
@@ -47,6 +47,12 @@ def check_letters(disk: DurableState, frames: Mapping[NodeId, list[Letter]]) -> 
     for to, letters in frames.items():
         for group, note in letters:
             check_is_stored(disk.groups.get(group) or Durable(), to, note)
+
+
+def create_machine(most: int, group: int, index: int, snapshot: bytes | None) -> StateMachine:
+    machine = StateMachine(group, index, snapshot)
+    machine.state.table = sessions.Sessions(most, machine.state.table.open)
+    return machine
 
 
 class DutyMonitor(Tracer):
@@ -118,7 +124,10 @@ class ServeStorm(SimulatedCluster):
         self.writes: dict[bytes, SimulatedClientResponse] = {}
         self.acknowledged: list[bytes] = []
         self.reads: list[SimulatedClientResponse] = []
-        super().__init__(seed=chance.getrandbits(32), limits=Limits(request_ms=900))
+        create = partial(create_machine, chance.choice((2, 1024)))
+        super().__init__(
+            3, chance.getrandbits(32), None, Limits(request_ms=900), create_machine=create
+        )
         self.delay, self.sync, self.keeps_hints = (1, 6), (1, 6), chance.random() < 0.5
 
     def start(self, n: NodeId, rate: float = 1.0) -> None:
@@ -209,4 +218,4 @@ class ServeStorm(SimulatedCluster):
                     told = int(response.parts[0]["header"]["revision"])
                     assert told == found.mod_revision, "a write gets another's response"
                 else:
-                    assert response.status in (0, 503) or found is None, "a refused write runs"
+                    assert response.status in (0, 503), "a write that may have run is refused"

@@ -14,15 +14,15 @@ from ....impl.cluster.messages import Letter
 from ....impl.cluster.node import Node
 from ....impl.cluster.settings import Limits, Tuning
 from ....impl.core import NodeId
+from ....impl.embedded.replicated_class import ReplicatedClass
 from ....impl.host.cluster.data_directory import FORM, read_promise, write_promise
 from ....impl.host.cluster.node_host import NodeHost, now_ms
+from ....impl.host.embedded.settings import build_config
 from ....impl.host.storage.in_memory_files import InMemoryFiles
 from ....impl.host.storage.kept import Kept
 from ....impl.host.transport.security import TlsContexts
 from ....impl.raft.log import Entry
 from ....impl.raft.messages import AppendEntries, AppendReply, RequestVote
-from ....impl.embedded.replicated_class import ReplicatedClass
-from ....impl.host.embedded.settings import build_config
 from .object_storms import Ledger
 from .serve_storms import check_letters
 from .virtual_time import run_in_virtual_time
@@ -72,6 +72,8 @@ async def follow_a_leader(chance: Random, folder: Path) -> None:
     term, last_term, count = 1, 0, 40
     try:
         assert read_promise(disk) == max(promised, tuning.election_ms), "a promise is forgotten"
+        waits = max(node.lease_guard.loyal_until - node.now, tuning.election_ms)
+        assert waits >= promised, "a promise from before the start is broken"
         for index in range(count):
             if chance.random() < 0.2:
                 term += 1

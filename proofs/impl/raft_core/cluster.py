@@ -29,7 +29,6 @@ from ....spec.lang import Const, Map, Set, action, fill, invariant, require, ste
 from ....spec.lang.restriction import trust
 from ..service.replicated_log import History, ReplicatedLog
 from ..service.sorts import Call
-from ._outputs import check_replies, has_no_reply
 from .instance import (
     Choices,
     ChunkTable,
@@ -146,12 +145,12 @@ class RaftCore(ReplicatedLog):
         self.running = node
         self.before = self.servers[node]
         server, effects = core.handle_input(self.servers[node], given)
-        check_replies(self.servers[node], given, server, effects)
+        _check_replies(self.servers[node], given, server, effects)
         self.proceed(node, (server, effects), call)
         self.has_led = self.leads(node)
 
     def _continue_step(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
-        assert has_no_reply(result[1]), "a reply has no request"
+        assert not any(isinstance(e, core.Deliver) for e in result[1]), "a reply has no request"
         self.proceed(node, result)
 
     def set_election_timer(self, node: Id, effects: core.Effects) -> None:
@@ -180,7 +179,7 @@ class RaftCore(ReplicatedLog):
         assert not any(isinstance(e, core.Persist) for e in effects), "a handler makes a record"
         outputs = {e.value for e in effects if isinstance(e, core.Deliver)}
         rejected = {x.request for x in outputs if isinstance(x, core.Rejected)}
-        if call is not None and not rejected:  # by `check_replies`, the reply names the last entry
+        if call is not None and not rejected:  # by `_check_replies`, the reply names the last entry
             self.accepted.add(call)
             self.receipts.add((server.log.last_index, Entry(self.before.term, Command(call))))
         for to in Id:
@@ -511,6 +510,65 @@ def config_of(x: ConfigFields) -> core.Config:
 def call_in(entry: Entry) -> Call | None:
     payload = entry.payload
     return payload.call if isinstance(payload, Command) else None
+
+
+def _check_replies(
+    s: core.Server, given: core.Input, after: core.Server, effects: core.Effects
+) -> None:
+    """A request is rejected without any effect, or carried out. Other inputs get no reply."""
+    outputs = {e.value for e in effects if isinstance(e, core.Deliver)}
+    if not isinstance(given, core.Propose | core.ChangeMembership | core.Read | core.Transfer):
+        assert not outputs, "a reply has no request"
+    elif any(isinstance(x, core.Rejected) for x in outputs):
+        rejected = {x.request for x in outputs if isinstance(x, core.Rejected)}
+        assert all(x == given for x in rejected), "another request is rejected"
+        assert all(isinstance(x, core.Rejected) for x in outputs), "a request gets two replies"
+        assert all(isinstance(e, core.Deliver) for e in effects), "a rejected request has an effect"
+        assert after == s, "a rejected request changes the server"
+    elif isinstance(given, core.Read):
+        assert not outputs, "a read is accepted as an entry"
+        assert _awaits(s, given, after), "a read is dropped"
+    elif isinstance(given, core.Transfer):
+        assert not outputs, "a transfer is accepted as an entry"
+        assert after.transfer == given.to, "a transfer is dropped"
+    else:
+        index = s.log.last_index + 1
+        assert outputs, "a request gets no reply"
+        assert all(x == core.Accepted(index, s.term) for x in outputs), "another entry is named"
+        assert after.log.last_index == index, "an accepted request is dropped"
+        assert _is_entry_of(s, given, after.log.at(index)), "the entry is not the request's"
+
+
+def _awaits(s: core.Server, asked: core.Read, after: core.Server) -> bool:
+    """Whether the read is pending: for a new round, unless the host lets it use a lease."""
+    count, pending = len(s.reads.pending), after.reads.pending
+    return (
+        len(pending) == count + 1
+        and pending[count].name == asked.name
+        and (asked.may_use_lease or pending[count].round > s.reads.round)
+    )
+
+
+def _is_entry_of(s: core.Server, given: core.Input, entry: Entry) -> bool:
+    if isinstance(given, core.Propose):
+        return entry == Entry(s.term, given.command)
+    new = entry.payload
+    return (
+        isinstance(given, core.ChangeMembership)
+        and isinstance(new, Configuration)
+        and entry.term == s.term
+        and _is_requested(s.configuration, given, new)
+    )
+
+
+def _is_requested(old: Configuration, asked: core.ChangeMembership, new: Configuration) -> bool:
+    if not asked.changes:
+        return new == old.left()
+    return (
+        new.new == asked.changes[0]
+        and (new.joint or asked.transition is core.Transition.AUTOMATIC)
+        and (new.shape is Shape.EXPLICIT) == (asked.transition is core.Transition.EXPLICIT)
+    )
 
 
 def delivers_in_order(applied: int, s: core.Server, effects: core.Effects) -> bool:

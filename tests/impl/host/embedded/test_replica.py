@@ -21,6 +21,7 @@ from typing import Any
 import pytest
 from msgspec import Struct
 
+from ballotproof.impl.embedded.confirmation import OutcomeConfirmation
 from ballotproof.impl.embedded.consistency_audit import StartAudit
 from ballotproof.impl.embedded.state_machine import encode_as_invoke_command
 from ballotproof.impl.host.cluster import data_directory
@@ -88,6 +89,23 @@ def test_threads_call_all_replicas_and_the_state_survives_a_restart(tmp_path: Pa
         assert len(items) == 90
         with pytest.raises(InvalidClass, match="read_stale takes a query"):
             replicas[0].read_stale(Ledger.append, Item(0))
+
+
+def test_an_unknown_outcome_is_resolved_on_another_replica_after_a_restart(tmp_path: Path) -> None:
+    cluster, held = Cluster(tmp_path, 2), []
+    with pytest.MonkeyPatch.context() as patch, ThreadPoolExecutor(1) as pool:
+        patch.setattr(OutcomeConfirmation, "may_answer", lambda _: False)
+        patch.setattr(OutcomeConfirmation, "hold", lambda *given: held.append(given))
+        with cluster.running() as (s1, _):
+            call = pool.submit(s1.call, Ledger.append, Item(7))
+            wait_until(lambda: held)
+    ticket = call.exception().ticket
+    with cluster.running() as (_, s2):
+        assert s2.resolve(ticket) == s2.resolve(ticket) == 1
+        assert s2.call(Ledger.read) == [Item(7)]
+        for wrong in (None, "", "é", ticket[:-4], ticket.swapcase()):
+            with pytest.raises(InvalidSettings, match="is not a ticket"):
+                s2.resolve(wrong)
 
 
 def test_a_replica_with_commands_that_the_others_lost_stops_and_keeps_them(tmp_path: Path) -> None:
