@@ -55,10 +55,18 @@ def test_the_decisions_are_proved_with_the_core():
 BUGS = {
     "a stall shortens a timer": ("min(at + stalled,", "min(now + stalled,", "wait/times_cover"),
     "an awaited batch is acknowledged": ("oldest = min(", "oldest = max(", "propose/awaited_kept"),
-    "a session with a ticket is reopened": ("name <= o.", "name < o.", "open_session/session_fresh"),
-    "a new session restarts the numbers": ("is_open=True)", "is_open=True, sequence=0)", "open_session/numbers_past"),
-    "a late timer breaks a promise": ("and loyal_until <= now", "and loyal_until <= now + now - at", "wait/never_early"),
-    "a suspension is short": ("else now + timeout", "else now + announced", "hear_reply/times_cover"),
+    "a session with a ticket is reopened": (
+        "name <= o.", "name < o.", "open_session/session_fresh"
+    ),
+    "a new session restarts the numbers": (
+        "is_open=True)", "is_open=True, sequence=0)", "open_session/numbers_past"
+    ),
+    "a late timer breaks a promise": (
+        "and loyal_until <= now", "and loyal_until <= now + now - at", "wait/never_early"
+    ),
+    "a suspension is short": (
+        "else now + timeout", "else now + announced", "hear_reply/times_cover"
+    ),
 }  # fmt: skip
 
 
@@ -147,7 +155,9 @@ EDITS = {
     "a later group's reads skip the barrier": (
         kv.authorise_and_route_read, "in parts if g}", "in parts if g > 1}", SERVE
     ),
-    "a later group's replies leave early": (Node.queue_message, "if early", "if early or group", SERVE),
+    "a later group's replies leave early": (
+        Node.queue_message, "if early", "if early or group", SERVE
+    ),
     "results are given out in reverse": (
         Replica._answer_batch, "tasks, results,", "tasks, results[::-1],", SERVE
     ),
@@ -171,7 +181,9 @@ EDITS = {
     "cached results lose their leases": (
         _responses._restore_values, "KeyValue(*x)", "KeyValue(*x[:5])", MACHINES
     ),
-    "a client's numbers wrap": (Client._number_call, "+= 1", "= self.number % 65535 + 1", REGISTERS),
+    "a client's numbers wrap": (
+        Client._number_call, "+= 1", "= self.number % 65535 + 1", REGISTERS
+    ),
     "a write to Multi-Paxos is answered by another client's": (
         MultiPaxosHost.handle_core_output, ".pop(done[:2], None)",
         ".pop(next((k for k in self.waiting if k[1] == done[1]), None), None)", REGISTERS,

@@ -109,7 +109,9 @@ FALSE_REPLIES = {
         "replication", "rejected(s, asked, Reason.TRANSFER)",
         "(Deliver(Accepted(s.log.last_index, s.term)),)",
     ),
-    "restart": ("restart", "        config,\n", "        Config() if disk.term == 0 else config,\n"),
+    "restart": (
+        "restart", "        config,\n", "        Config() if disk.term == 0 else config,\n"
+    ),
     "change_membership": (
         "membership", "transition is not Transition.EXPLICIT", "transition is Transition.JOINT"
     ),
