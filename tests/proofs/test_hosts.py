@@ -176,7 +176,7 @@ EDITS = {
     ),
     "a restore keeps the old table": (
         KeyValueStore.restore, "saved.opened", "self._opened if self.values else saved.opened",
-        REGISTERS,
+        MACHINES,
     ),
     "cached results lose their leases": (
         _responses._restore_values, "KeyValue(*x)", "KeyValue(*x[:5])", MACHINES

@@ -95,7 +95,7 @@ def check_registers(chance: Random) -> None:
     table, store, upgraded = draw_table(chance, (b"\xc0",)), KeyValueStore(), StateMachine(0)
     store._opened = RegisterSessions(table, {x.name: x.name for x in table.open})
     upgraded.state.clients = deepcopy(store._opened)
-    value, numbers = None, dict[int, int]()
+    value, numbers, lagging = None, dict[int, int](), KeyValueStore()
     for index in range(FIRST, FIRST + STEPS):
         (name, n), new, dice = draw_place(chance, table), str(index), chance.random()
         expected: object
@@ -120,7 +120,7 @@ def check_registers(chance: Random) -> None:
         upgraded.index = index
         upgraded.apply(data, StateMachine.execute_command)
         if chance.random() < 0.2:
-            saved, store = store.snapshot(), KeyValueStore()
+            saved, store, lagging = store.snapshot(), lagging, store
             store.restore(saved)
         assert store._opened.table == table, "the table is not that of the service"
         assert len(store._opened.owners) == len(table.open)

@@ -194,3 +194,9 @@ class RegisterStorm:
             self.hosts[client.target].handle_client_call(call, answers.append)
         await asyncio.sleep(1)
         assert all(x.refused for x in answers), "a server answers without a quorum"
+        with suppress(NoAnswer):  # another client's calls, with the same numbers, take their slots
+            await WiredClient(self, 2 * CLIENTS + 1).write("k", "instead")
+        self.isolated = None
+        await asyncio.sleep(1)
+        is_acknowledged = any(x.number == 2 and not x.refused for x in answers)
+        assert "alone" in self.written or not is_acknowledged, "an acknowledged write is lost"
