@@ -7,6 +7,7 @@ first-order form or TLA+, and ``broken`` has the shipped safety bugs, of which n
 ``python -m benchmarks inference --repeats 1 --write`` runs these and records their summaries.
 ``fresh``, ``second`` and ``nodes`` have protocols in the styles of new users. Inference was tuned
 on the first, and of the last on corfu, presumed_abort, lock_lease, timed_election and cache_leases.
+``logs`` has node code for the theorem of replicated logs; its package says what was tuned on.
 """
 
 from __future__ import annotations
@@ -73,6 +74,7 @@ GROUPS = {
     "fresh": Group("protocols written as a new user would", "14", 120),
     "second": Group("further protocols written as a new user would", "15", 120),
     "nodes": Group("node classes written as a new user would", "", 120),
+    "logs": Group("replicated logs and variants written as a new user would", "12", 600),
     "broken": Group("safety bugs of `broken`", "", 5),
 }
 
@@ -128,6 +130,8 @@ def targets(folder: Path) -> Iterator[tuple[str, str, str]]:
         yield "second", f"second.{file.stem}", str(file)
     for file in sorted((HERE / "inference_fresh" / "node_classes").glob("[a-z]*.py")):
         yield "nodes", f"nodes.{file.stem}", str(file)
+    for file in sorted((HERE / "inference_fresh" / "logs").glob("[a-z]*.py")):
+        yield "logs", f"logs.{file.stem}", str(file)
     for module, goal in OWN.items():
         file = write_without_lemmas(module, goal, folder)
         last = [x for x in ast.parse(file.read_text()).body if isinstance(x, ast.ClassDef)][-1]

@@ -155,6 +155,8 @@ def _keep_draft(options: Options, answer: ProofAnswer) -> None:
     proved = len(answer.result.results) - len(unproved)
     text = f"{answer.found.identity}: {proved} proof obligations proved, {len(unproved)} open"
     text += "".join(f"\n    {name}" for name in unproved[:10])
+    if (made := answer.inference) and made.log and made.log.failure:
+        text = "\n    ".join([f"{answer.found.identity}: {made.reason}", *made.log.failure])
     tell_supervisor(draft=(answer.code, "proofs", entry, text))
 
 
@@ -163,6 +165,8 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
     if not (options.json or options.quiet):
         is_exhausted = answer.inference is not None and answer.inference.is_exhausted
         state = "a lemma is probably missing" if is_exhausted else "the search goes on"
+        if answer.inference and answer.inference.log:
+            state = f"{answer.inference.reason}; general inference goes on"
         lines = format_open_obligations(answer, colouriser_for(sys.stderr), details=False)
         print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
 

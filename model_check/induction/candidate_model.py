@@ -22,8 +22,9 @@ from ..backends.fol.solver import BY_RELEVANCE
 from ..backends.fol.values import RecordValue, SeqValue, Value
 from .obligations.proof_obligations import ProofObligation
 from .solving.prover import Problem, Prover
+from .solving.queries import Query, QueryEncoder
 
-__all__ = ["CandidateModel", "find_candidate_model"]
+__all__ = ["CandidateModel", "find_candidate_model", "find_model_of_query"]
 
 RESOURCES = 1_000_000
 """The limit for one query, in Z3's resource units."""
@@ -49,18 +50,26 @@ def find_candidate_model(prover: Prover, cell: ProofObligation) -> CandidateMode
         strategies = [x for x in prover.strategies(cell) if x.style.laws]
         for strategy in sorted(strategies, key=lambda x: -len(x.lemmas))[:3]:
             encoder = prover.encoder_for_options(strategy.style)
-            cases = [] if cell.action is None else encoder.action_cases(cell.action)
             for query in encoder.queries(cell, strategy.lemmas):
-                problem = encoder.query_to_named_assertions(query)
-                # A query about definedness has constants of its own.
-                given = cases[query.case].parameters if cases and cell.goal is not None else {}
-                equations = (x for name in given for x in _name_parts(name, given[name]))
-                problem += [(f"parameter.{i}", x) for i, x in enumerate(equations)]
-                if values := _solve(encoder.signature.to_smtlib(problem), problem):
-                    return CandidateModel(cell.name, values)
+                if found := find_model_of_query(encoder, cell, query):
+                    return found
     except Unsupported:
         pass
     return None
+
+
+def find_model_of_query(
+    encoder: QueryEncoder, cell: ProofObligation, query: Query
+) -> CandidateModel | None:
+    """Return the candidate model of one query of an obligation, if the solver ends with one."""
+    cases = [] if cell.action is None else encoder.action_cases(cell.action)
+    problem = encoder.query_to_named_assertions(query)
+    # A query about definedness has constants of its own.
+    given = cases[query.case].parameters if cases and cell.goal is not None else {}
+    equations = (x for name in given for x in _name_parts(name, given[name]))
+    problem += [(f"parameter.{i}", x) for i, x in enumerate(equations)]
+    values = _solve(encoder.signature.to_smtlib(problem), problem)
+    return CandidateModel(cell.name, values) if values else None
 
 
 def _name_parts(name: str, value: Value) -> Iterator[t.Term]:

@@ -57,6 +57,8 @@ class Proof:
     ``triggers`` controls to which values the solver applies a lemma that holds for all values.
     ``triggers="reads"`` suits code that computes with indices: the solver instantiates a lemma only
     where its sequences and maps are read. It then relies on the hints, and ignores ``order``.
+    ``"positions"``, which inferred proofs of replicated logs have, also keeps terms apart from
+    indices.
 
     ``candidates`` names invariants of ``protocol`` that are neither assumed nor proved.
     ``prove --bounded`` says which of them would exclude the first state of a counterexample to
@@ -107,7 +109,7 @@ class Proof:
     refinements: Sequence[str] = field(default=(), kw_only=True)
     abstract_steps: Mapping[Method, Sequence[Method]] = field(default_factory=dict)
     witnesses: Mapping[Method, Method] = field(default_factory=dict)
-    triggers: Literal["tags", "reads"] = "tags"
+    triggers: Literal["tags", "reads", "positions"] = "tags"
     scenario: Sequence[str] = ()
     contract_tests: Sequence[Callable[[Any], None]] = field(default=(), kw_only=True)
     inherits: Proof | None = field(default=None, repr=False)
@@ -167,8 +169,8 @@ class Proof:
         yield "inherits", lambda x: x is None or isinstance(x, Proof), "a proof", example
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
-        wanted = '"tags" or "reads"'
-        yield "triggers", lambda x: x in ("tags", "reads"), wanted, 'triggers="tags"'
+        wanted = '"tags", "reads" or "positions"'
+        yield "triggers", lambda x: x in ("tags", "reads", "positions"), wanted, 'triggers="tags"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
         yield "lemmas", _is_lemma_mapping, "a dict of tuples of names", example
         example = "fairness=[weakly_fair(...)]"

@@ -34,6 +34,7 @@ from .values import (
     PartlyOrderedValue,
     SetValue,
     TupleValue,
+    UnionValue,
     Value,
     combine_nested_element_families,
     dropping_empty_sequences,
@@ -193,14 +194,19 @@ class _SymbolicExecutor:
             known = [t.substitute(p, values) for ps in family.patterns for p in ps]
             tags = tuple(p for p in known if p.name.startswith("tag."))
             shown = [p.name for p in known if p.op == "app" and p not in tags]
-            yield replace(
-                run,
-                env=run.env.with_binding(s.name, substitute_in_value(family.value, values)),
-                guard=(*run.guard, fixed),
-                facts=(*run.facts, *tags),
-                labels=(*run.labels, *shown[:1]),
-                constants=(*run.constants, *values.values()),
-            )
+            drawn = substitute_in_value(family.value, values)
+            cases = [(fixed, drawn, shown[:1])]
+            if self.ev.signature.style.by_positions and isinstance(drawn, UnionValue):
+                cases = [(t.conjunction((fixed, c)), x, [x.sort.name]) for c, x in drawn.cases]
+            for guard, value, label in cases:
+                yield replace(
+                    run,
+                    env=run.env.with_binding(s.name, value),
+                    guard=(*run.guard, guard),
+                    facts=(*run.facts, *tags),
+                    labels=(*run.labels, *label),
+                    constants=(*run.constants, *values.values()),
+                )
 
     # --------------------------------------------------------------------------- statements
     def execute_statement(self, s: n.Stmt, run: _ExecutionState, path: Term) -> _ExecutionState:

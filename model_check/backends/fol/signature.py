@@ -110,7 +110,8 @@ class EncodingOptions:
     breaks the loop from a node to its ballot, to a quorum of that ballot, and to another node.
     ``seeded`` replaces the triggers by those of :mod:`.seeded_triggers`, and adds MBQI.
     ``by_goals`` also makes a query for each case of the goal, and lets every quorum be a seed.
-    ``by_reads`` replaces tags by the triggers of :mod:`.read_triggers`.
+    ``by_reads`` replaces tags by the triggers of :mod:`.read_triggers`. ``by_positions`` then
+    takes those of :mod:`.position_triggers`, and makes a case for each class of a drawn record.
     """
 
     order: str = "axioms"
@@ -125,6 +126,7 @@ class EncodingOptions:
     seeded: bool = False
     by_goals: bool = False
     by_reads: bool = False
+    by_positions: bool = False
 
     @property
     def instantiates_indices_only(self) -> bool:

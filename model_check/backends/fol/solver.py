@@ -62,11 +62,14 @@ def solve_with_z3(
     """Run a query on Z3. Without ``models`` it uses only E-matching, and never answers sat."""
     text = signature.to_smtlib(problem)
     by_activity = models or signature.style.shallow
-    key = hashlib.sha256(text.encode()).digest(), seed, models, by_activity
+    tuning = {} if by_activity else BY_RELEVANCE
+    if signature.style.by_positions and seed % 3 != 2:
+        tuning = tuning | BY_SIMPLEX
+    key = hashlib.sha256(text.encode()).digest(), seed, models, tuple(tuning)
     most, reply = _answered.get(key, (0, None))
     if reply is not None and (resources == most or _is_reusable_result(reply, most, resources)):
         return reply
-    reply = _run_z3(text, problem, resources, seed, models, by_activity)
+    reply = _run_z3(text, problem, resources, seed, models, tuning)
     if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # not interrupted
         if len(_answered) >= MAX_CACHED_ANSWERS:
             _answered.clear()
@@ -77,10 +80,13 @@ def solve_with_z3(
 BY_RELEVANCE = {"auto_config": False, "case_split": 5}
 """Cases are split by the structure of the relevant formulas, not by activity."""
 
+BY_SIMPLEX = {"arith.solver": 2}
+"""The older arithmetic solver, which is faster on indices. Every third seed gets the default."""
+
 MAX_CACHED_ANSWERS = 10_000
 NO_INSTANCE = "no contradiction found, and no further instance to try: a lemma may be missing"
 
-_answered: dict[tuple[bytes, int, bool, bool], tuple[int, SolverResult]] = {}
+_answered: dict[tuple[bytes, int, bool, tuple[str, ...]], tuple[int, SolverResult]] = {}
 """The last answer to each query text, with its limit. Different options often give the same
 text."""
 
@@ -110,7 +116,7 @@ sooner, but loses the signal if the query still finds its answer."""
 
 
 def _run_z3(
-    text: str, problem: Problem, resources: int, seed: int, models: bool, by_activity: bool
+    text: str, problem: Problem, resources: int, seed: int, models: bool, tuning: dict[str, int]
 ) -> SolverResult:
     disable_malloc_trimming()
     context = z3.Context()
@@ -119,7 +125,7 @@ def _run_z3(
         mbqi=models,
         random_seed=seed,
         rlimit=fit_resource_limit(resources),
-        **({} if by_activity else BY_RELEVANCE),
+        **tuning,
     )
     if resources <= SHORT_QUERY:
         solver.set(ctrl_c=False)

@@ -13,16 +13,20 @@ GOAL = "negated goal"
 
 
 def join_refutations(
-    terms: TermTable, negated_goal: int, parts: Mapping[int, Sequence[Step]]
+    terms: TermTable,
+    negated_goal: int,
+    parts: Mapping[int, Sequence[Step]],
+    others: Mapping[str, int] = {},
 ) -> list[Step] | None:
     """Return a refutation of the negated goal. ``parts`` has formulas that imply the goal, each
-    with a refutation in which it is the goal."""
+    with a refutation in which it is the goal. The ``others`` among the premises may supply its
+    unchanged conjuncts."""
     steps: list[Step] = []
     proved = {}
     for part, own in parts.items():
         _append(steps, own, {GOAL: None}, [part])
         proved[str(part)] = len(steps) - 1
-    last = refute(terms, {GOAL: negated_goal, **{str(x): x for x in parts}})
+    last = refute(terms, {**others, GOAL: negated_goal, **{str(x): x for x in parts}})
     if last is None:
         return None
     _append(steps, last, proved, [])

@@ -17,6 +17,7 @@ from ...backends.fol.signature import EncodingOptions
 from ...support.worker_pool import run_in_parallel
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..proof_scope import ProofScope, needs_stuttering_invariance
+from ..solving.portfolio import list_variations, solve_in_parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
@@ -179,7 +180,10 @@ class _RefutationProducer:
                 (q for q in translate.obligation_queries(cell, lemmas) if q.case == case), None
             )
 
-        if cell.part is ObligationKind.DEFINED and self.style.by_reads:
+        if self.style.by_positions:
+            if (whole := query(self.statement.translate)) is not None:
+                return self.refute_each_conjunct(whole, premises, cell.property_name)
+        elif cell.part is ObligationKind.DEFINED and self.style.by_reads:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_in_parts(whole, premises, result)
         return self.refute_query(query, premises, result)
@@ -199,6 +203,33 @@ class _RefutationProducer:
                 return None
             found[goal] = steps
         return join_refutations(self.terms, premises[GOAL], found)
+
+    def refute_each_conjunct(self, whole: Query, premises: Premises, own: str) -> list[Step] | None:
+        """Follow :func:`~..solving.portfolio.solve_in_parts`, with its unsat cores."""
+
+        def encoder_for(style: EncodingOptions) -> QueryEncoder:
+            return self.quantifier_instantiator_for(style, by_tags=False).translate.lowering
+
+        def refute_part(part: Query, given: Premises) -> list[Step] | None:
+            used = solve_in_parts(encoder_for, [part], own, self.resources, 0).used
+            lean = replace(part, hypotheses={x: part.hypotheses[x] for x in used})
+            for style, limit, seed in list_variations(self.resources):
+                instantiator = self.quantifier_instantiator_for(style, by_tags=False)
+                for query in (lean, part) if len(used) < len(part.hypotheses) else (part,):
+                    instances = instantiator.find_refuting_instantiations(
+                        query, style, resources=2 * limit, seed=seed, models=False
+                    )
+                    if instances is not None and (steps := refute(self.terms, given, instances)):
+                        return steps
+            return None
+
+        found = {}
+        for part in whole.split_goal(1):
+            goal = self.statement.translate(part.goal)
+            if (steps := refute_part(part, {**premises, GOAL: -goal})) is None:
+                return None
+            found[goal] = steps
+        return join_refutations(self.terms, premises[GOAL], found, premises)
 
     def refute_query(
         self,

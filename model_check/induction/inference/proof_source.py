@@ -163,7 +163,7 @@ class ProofSource:
         yield from (f"        protocol={self.class_name},", f"        of={proof.of.__name__},")
         defaults = Proof(name="", protocol=proof.protocol, of=proof.of)
         options = ("network", "restarts", "goals", "order", "candidates")
-        for name in (*options, "last", "quorums_intersect"):
+        for name in (*options, "last", "quorums_intersect", "triggers"):
             if (value := getattr(proof, name)) != getattr(defaults, name):
                 yield from _format_wrapped_argument(f"{name}=", value, 8)
         if proof.lemmas:

@@ -207,7 +207,7 @@ def _without_repeated_domain_guards(body: Block) -> Block:
             case n.Choose():
                 drawn[s.name] = s.domain
             case n.Require(condition=n.In(of=n.Var(name=name), collection=domain)):
-                if drawn.get(name) == domain:
+                if name in drawn and _is_same_domain(drawn[name], domain):
                     continue
             case _:
                 written = walk.fields_written((s,))
@@ -219,6 +219,11 @@ def _without_repeated_domain_guards(body: Block) -> Block:
                 }
         made.append(s)
     return tuple(made)
+
+
+def _is_same_domain(a: n.Expr, b: n.Expr) -> bool:
+    """Each expansion of a helper, such as ``inbox``, gives its variables new names."""
+    return a == b or _alpha_normalise((n.Return(a),)) == _alpha_normalise((n.Return(b),))
 
 
 def _without_unused_locals(body: Block, stays: Stays) -> Block:

@@ -41,6 +41,7 @@ __all__ = [
 
 T = TypeVar("T")
 
+MOST_FAILURES = 5_000
 PROOFS_PER_OBLIGATION = 4
 """Several proofs are kept for each obligation, so that undoing an edit needs no new proof."""
 
@@ -92,9 +93,17 @@ class ProofCache:
             [proof.protocol.__module__, proof.protocol.__qualname__, proof.name]
         )
         self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
+        self._failed = JsonCache("attempts", dict[str, str], enabled=enabled)
 
     def read(self) -> CachedProofs:
         return self._kept.get(self._name) or {}
+
+    def read_failures(self) -> dict[str, str]:
+        """Return the strategies that have failed, so that a run continues where the last ended."""
+        return self._failed.get(self._name) or {}
+
+    def write_failures(self, failures: Mapping[str, str]) -> None:
+        self._failed.put(self._name, dict([*failures.items()][-MOST_FAILURES:]))
 
     def add_proofs(self, found: Mapping[str, CachedProof]) -> None:
         """Add newly proved obligations to the entry."""

@@ -41,8 +41,10 @@ from ..obligations.proof_obligations import (
     VerificationConditions,
 )
 from .cache import CachedProof, CachedProofs, hash_obligation_inputs
+from .portfolio import solve_in_parts
 from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
+    BY_POSITIONS,
     BY_READS,
     FIRST_TRY_RESOURCES,
     LemmaHint,
@@ -77,6 +79,10 @@ RESOURCES = 10_000_000
 TIME_LIMIT = "the time limit was reached"
 
 SINGLE_PROCESS_S = 1.0
+
+FIRST_SHARE = 2_000_000
+"""The work after which an obligation lets the others take their turn. Each turn doubles it."""
+PAUSED = "its share of the solver's work is spent"
 
 SAME_FORMULA = "same formula"
 """The strategy in the cache entry of an obligation that needs no solver."""
@@ -128,6 +134,8 @@ class ObligationResult:
     """The size of each sort in a model that refutes the obligation, if the solver has found one."""
     unchanged: CachedProof | None = None
     """The cache entry of an invariant that was found to be the same formula after the action."""
+    failures: tuple[tuple[str, str], ...] = ()
+    """The digest of each strategy that has newly failed, with the solver's reason."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -163,14 +171,18 @@ class Prover:
     _implied: dict[str, tuple[str, ...]] = field(default_factory=dict)
     _positions: dict[str, int] = field(default_factory=dict)
     _in_haste: bool = False
+    failures: dict[str, str] = field(default_factory=dict)
+    """The strategies that have failed, also in earlier runs. They are not tried again."""
+    _share: float = math.inf
 
     def encoder_for_options(self, style: EncodingOptions) -> QueryEncoder:
         """Return the cached encoder for a style. ``closed`` and ``seeded`` are applied to its
         formulas later."""
         style = replace(style, closed="", seeded=False, by_goals=False)
         if style not in self._lowerings:
-            if style.by_reads and style != BY_READS:
-                self._lowerings[style] = self.encoder_for_options(BY_READS).with_other_hints(style)
+            main = BY_POSITIONS if style.by_positions else BY_READS
+            if style.by_reads and style != main:
+                self._lowerings[style] = self.encoder_for_options(main).with_other_hints(style)
             else:
                 self._lowerings[style] = QueryEncoder(self.conditions, style)
         return self._lowerings[style]
@@ -207,7 +219,7 @@ class Prover:
                         new.append(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=lemmas))
                 elif before is None or not self.is_lemma_use_non_circular(cell, before.lemmas):
                     waiting.append(cell)
-            for result in chain(new, self._prove_all(waiting)):
+            for result in chain(new, self._prove_in_turns(waiting)):
                 if result.status.holds or not self._in_haste:
                     found[result.name] = result
                     if report is not None:
@@ -223,6 +235,20 @@ class Prover:
         implications."""
         primed = set(lemmas) - self.conditions.invariants_by_name.keys()
         return not primed or primed.issubset(self.post_state_hypotheses(cell))
+
+    def _prove_in_turns(self, cells: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
+        """Give every obligation a share of the solver's work before any gets a larger one."""
+        self._share = FIRST_SHARE
+        while cells:
+            paused = set[str]()
+            for result in self._prove_all(cells):
+                self.failures.update(result.failures)
+                if result.reason == PAUSED:
+                    paused.add(result.name)
+                else:
+                    yield result
+            cells, self._share = [x for x in cells if x.name in paused], 2 * self._share
+        self._share = math.inf
 
     def _prove_all(self, cells: Sequence[ProofObligation]) -> Iterator[ObligationResult]:
         """Yield the result of each obligation, in any order.
@@ -268,6 +294,8 @@ class Prover:
             ]
             if p.name not in self.conditions.goals:
                 reasons = self.conditions.lemmas_cited_in_docstring(p.name)
+                if self.conditions.proof.triggers == "positions":
+                    reasons = (*self.conditions.proof.lemmas.get(f"any state/{p.name}", ()),)
                 among = [x for x in among if x in reasons]
             if not among:
                 continue
@@ -358,6 +386,7 @@ class Prover:
         start_s = time.process_time()
         best = "no strategy"
         sizes: tuple[tuple[str, int], ...] = ()
+        failed, work = dict[str, str](), 0
         try:
             if cell.part is ObligationKind.CONSECUTION and self.is_syntactically_preserved(cell):
                 return self.build_unchanged_result(cell)
@@ -365,7 +394,16 @@ class Prover:
                 if time.monotonic() >= (self.settings.deadline_s or math.inf):
                     best = TIME_LIMIT
                     break
+                if self.failures and (key := self._digest_of(cell, strategy)) in self.failures:
+                    best = self.failures[key] or best
+                    continue
+                if work >= self._share:
+                    best = PAUSED
+                    break
                 reply = self.try_strategy(cell, strategy)
+                if reply.answer is SolverAnswer.UNKNOWN:
+                    key, work = self._digest_of(cell, strategy), work + reply.work
+                    self.failures[key] = failed[key] = reply.reason
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
                     result = self.build_proved_result(cell, strategy, reply)
                     return replace(result, seconds=time.process_time() - start_s)
@@ -380,12 +418,22 @@ class Prover:
             return ObligationResult(cell.name, ProofStatus.UNSUPPORTED, reason=str(error))
         except NotInductive as error:
             best = str(error)
-        if cell.part is ObligationKind.DEFINED and not self._in_haste:
+        if cell.part is ObligationKind.DEFINED and not self._in_haste and best != PAUSED:
             best += self.locate_undefined_expression(cell)
         seconds = time.process_time() - start_s
         return ObligationResult(
-            cell.name, ProofStatus.UNKNOWN, seconds=seconds, reason=best, model_sizes=sizes
+            cell.name,
+            ProofStatus.UNKNOWN,
+            seconds=seconds,
+            reason=best,
+            model_sizes=sizes,
+            failures=(*failed.items(),),
         )
+
+    def _digest_of(self, cell: ProofObligation, strategy: ProofStrategy) -> str:
+        how = (strategy.style, strategy.split)
+        inputs = hash_obligation_inputs(self.conditions, cell, strategy.lemmas, how)
+        return f"{inputs} {strategy.resources} {strategy.models}"
 
     def _describe_model(
         self, cell: ProofObligation, strategy: ProofStrategy, reply: SolverResult
@@ -508,6 +556,11 @@ class Prover:
         the author names."""
         main, most = default_encoding(self.conditions), self.settings.resources
         if cell.part is ObligationKind.IMPLIED and cell.name not in self.conditions.proof.lemmas:
+            return
+        if main.by_positions:
+            limit = min(most, 8 * FIRST_TRY_RESOURCES) if self._in_haste else most
+            for hint in named[:1] if self._in_haste else dict.fromkeys((named[0], named[-1])):
+                yield ProofStrategy(hint.name, hint.lemmas, main, limit)
             return
         if named[0].name == "goal only":
             yield from escalating_strategies(
@@ -712,6 +765,9 @@ class Prover:
         used: dict[str, None] = {}
         work = 0
         lowering = self.encoder_for_options(strategy.style)
+        if strategy.style.by_positions:
+            queries, own = lowering.queries(cell, strategy.lemmas), cell.property_name
+            return solve_in_parts(self.encoder_for_options, queries, own, strategy.resources, seed)
         problems, special = self.build_smt_problems(lowering, cell, strategy)
         if problems and not special:
             return SolverResult(SolverAnswer.UNKNOWN)
@@ -778,7 +834,7 @@ class Prover:
         """
         lemmas = strategy.lemmas
         used = tuple(x for x in lemmas if x in reply.used)
-        if used != lemmas:
+        if used != lemmas and not strategy.style.by_positions:
             again = self.try_strategy(cell, replace(strategy, lemmas=used))
             if again.answer is SolverAnswer.UNSATISFIABLE:
                 lemmas, reply = used, again

@@ -18,6 +18,7 @@ from ...backends.fol import terms as t
 from ...backends.fol.evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
 from ...backends.fol.execute import SymbolicActionResult, execute_symbolically
 from ...backends.fol.named_formulas import NamedFormulas
+from ...backends.fol.position_triggers import PositionTriggers
 from ...backends.fol.read_triggers import ReadTriggers
 from ...backends.fol.signature import EncodingOptions, Signature, strip_name_prefixes
 from ...backends.fol.terms import Term
@@ -118,8 +119,7 @@ class QueryEncoder:
             )
             self.evaluator.definitions = self.definitions
             self.evaluator.before = self.before
-        extrema = self.evaluator.extremum_encoder.meanings
-        self._add_read_triggers = ReadTriggers(self.signature, extrema)
+        self._add_read_triggers = self._make_read_triggers()
         self.partial_expressions: dict[Term, n.Expr] = {}
         """The expression that each definedness condition is about."""
         self._hypotheses: dict[str, Term] = {}
@@ -133,9 +133,13 @@ class QueryEncoder:
         other = copy(self)
         other.style, other.signature = style, replace(self.signature, style=style)
         other.assumptions = self.assumptions
-        extrema = self.evaluator.extremum_encoder.meanings
-        other._add_read_triggers = ReadTriggers(other.signature, extrema)
+        if style.integers != self.style.integers:
+            other._add_read_triggers = other._make_read_triggers()
         return other
+
+    def _make_read_triggers(self) -> ReadTriggers:
+        kind = PositionTriggers if self.style.by_positions else ReadTriggers
+        return kind(self.signature, self.evaluator.extremum_encoder.meanings)
 
     def _memoised(self, key: tuple[object, ...], make: Callable[..., R], *given: object) -> R:
         """Return ``make(*given)``, cached by ``key``: many strategies use the same formulas."""

@@ -38,6 +38,9 @@ __all__ = [
 BY_READS = EncodingOptions(tags=False, by_reads=True)
 """The main style of ``Proof(triggers="reads")``."""
 
+BY_POSITIONS = replace(BY_READS, by_positions=True)
+"""That of ``Proof(triggers="positions")``."""
+
 FIRST_TRY_RESOURCES = 200_000
 """The limit for a first attempt, in Z3's resource units: one or two tenths of a second."""
 
@@ -68,15 +71,15 @@ class ProofStrategy:
 
 def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
-    if conditions.proof.triggers == "reads":
-        return BY_READS
+    if conditions.proof.triggers != "tags":
+        return BY_READS if conditions.proof.triggers == "reads" else BY_POSITIONS
     return EncodingOptions(order=conditions.proof.order, integers="looked up", named=True)
 
 
 def first_attempt_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
-    if conditions.proof.triggers == "reads":
-        return BY_READS
+    if conditions.proof.triggers != "tags":
+        return default_encoding(conditions)
     return replace(
         default_encoding(conditions), sealed=bool(conditions.opaque_record_rewriter.records)
     )

@@ -51,7 +51,7 @@ from ...induction.inference.search import (
 from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
-from ...induction.solving.prover import ProofStatus, ProverSettings
+from ...induction.solving.prover import RESOURCES, ProofStatus, ProverSettings
 from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
 from ...induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
 from ...induction.vacuity_witnesses import (
@@ -133,6 +133,8 @@ def infer_lemmas_and_prove(
         made = run.failure or run.build_incomplete_result("the time limit was reached")
     except KeyboardInterrupt:
         made = replace(run.build_incomplete_result("interrupted"), interrupted=True)
+    if made.code is ExitCode.INCONCLUSIVE and run.log_failure is not None:
+        made = run.log_failure
     spent_s, cpu_s = time.monotonic() - run.start_s, cpu_time_s() - run.start_cpu_s
     return replace(made, result=replace(made.result, seconds=spent_s, cpu_s=cpu_s))
 
@@ -161,6 +163,7 @@ class _InferenceRun:
         self.false_lemmas: list[str] = []
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
+        self.log_failure: InferenceResult | None = None
         self.begin_with(start)
         self.refuter = Refuter(
             start.models,
@@ -257,6 +260,32 @@ class _InferenceRun:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.build_incomplete_result(f"no lemmas were inferred: {error}")
 
+    def try_log_theorem(self) -> InferenceResult | None:
+        """Apply the theorem of replicated logs. If that fails, general inference gets its turn,
+        and ``log_failure`` is the answer unless it succeeds."""
+        from ._log_proofs import attempt_log_proof, describe_guess, guess_history  # noqa: PLC0415  # slow to load
+
+        start, report = self.start, self.report_phase_and_time_left
+        is_users_proof = start.inherited is None and start.proof.protocol is not start.proof.of
+        if is_users_proof or (history := guess_history(start)) is None:
+            return None
+        if violation := self.refuter.continue_swarm_search(FIRST_TURNS):
+            return self.build_refuted_result(violation)
+        unproved = self.build_incomplete_result("the time limit was reached")
+        self.log_failure = replace(unproved, log=describe_guess(history))
+        source, reason, log = attempt_log_proof(start, history, report, cache=self.cache)
+        if source is not None:
+            resources = max(self.settings.resources, RESOURCES)
+            result, reason = self.prove(source, replace(self.settings, resources=resources)), ""
+            unproved = replace(self.build_inference_result(source, result), log=log)
+            if result.code is not ExitCode.INCONCLUSIVE:
+                return unproved
+        self.log_failure = replace(unproved, reason=reason, log=log, is_exhausted=True)
+        if violation := self.refuter.continue_swarm_search(LAST_TURNS):
+            return self.build_refuted_result(violation)
+        self.show_once(self.log_failure)
+        return None
+
     def check_uncovered_networks(self, made: InferenceResult) -> InferenceResult:
         """Model-check the user's models on the networks that a successful proof does not cover."""
         scope, others = made.result.scope, self.start.models_on_other_networks
@@ -346,6 +375,8 @@ class _InferenceRun:
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
             is_nearly_proved = len(result.unproved) <= max(FEW_OPEN, len(result.results) // 20)
         is_node_code = is_cluster(self.start.proof.of)
+        if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
+            return settled
         if self.start.inherited and is_node_code and is_nearly_proved:
             # A handler is a large step, whose hardest obligations need more than the quick pass.
             if not self.prove(source, self.settings).unproved:
@@ -473,7 +504,7 @@ class _InferenceRun:
             )
 
     def show_once(self, made: InferenceResult) -> None:
-        if (show := self.show) and made.obstacle:
+        if (show := self.show) and (made.obstacle or made.log):
             show(made)
         self.show = None
 

@@ -10,7 +10,7 @@ from ...answers.phrases import pluralise
 from ...answers.terminal import width
 from ...answers.verdict import ExitCode
 from ...induction.inference.overrides import copy_of
-from .inference_result import InferenceResult
+from .inference_result import InferenceResult, LogReport
 
 __all__ = ["format_inference"]
 
@@ -23,6 +23,14 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         shown = names if details else names[:3]
         return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
 
+    if made.log is not None:
+        yield from _format_meaning(made.log)
+        if made.log.lemmas:
+            advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
+            yield f"  {pluralise(made.log.lemmas, 'lemma')} inferred{'' if details else advice}"
+            yield from ("", *source.method_lines(), "") if details else ()
+        if made.log.lemmas or start.inherited is None:
+            return
     if start.note:
         yield f"  {start.note}"
     if start.inherited is not None:
@@ -52,6 +60,12 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         yield f"{inferred}{unproved}{advice}"
     elif not made.reason:
         yield f"  no {'further ' * bool(start.inherited)}lemma is needed"
+
+
+def _format_meaning(log: LogReport) -> Iterator[str]:
+    yield "  read as a replicated log; a method of the cluster with such a name corrects a guess:"
+    for head, text in log.meaning.items():
+        yield f"    {head}: {text}"
 
 
 def _format_broken_lemma(made: InferenceResult) -> Iterator[str]:

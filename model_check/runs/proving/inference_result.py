@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import field
+from typing import NamedTuple
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.model import Model
@@ -12,7 +13,7 @@ from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from .prove import ProofResult
 
-__all__ = ["InferenceResult", "UnresolvedCti"]
+__all__ = ["InferenceResult", "LogReport", "UnresolvedCti"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +26,16 @@ class UnresolvedCti:
     model: Model
     behaviour: Behaviour
     chain: tuple[str, ...] = ()
+
+
+class LogReport(NamedTuple):
+    """How the theorem of replicated logs was applied: what the fields were taken to mean, and the
+    number of lemmas or else the lines that explain the ``failure``."""
+
+    meaning: Mapping[str, str]
+    lemmas: int = 0
+    failure: tuple[str, ...] = ()
+    is_outside: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -52,6 +63,7 @@ class InferenceResult:
     """The given lemmas that the prover left open before the search, each with such an action."""
     is_exhausted: bool = False
     """Whether the search has tried the lemmas that are likely, so that more time will not help."""
+    log: LogReport | None = None
 
     @property
     def code(self) -> ExitCode:

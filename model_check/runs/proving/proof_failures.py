@@ -44,6 +44,9 @@ def format_open_obligations(
 ) -> Iterator[str]:
     """Explain why proof obligations are open, with a counterexample to induction for one."""
     p, cti = answer.result, answer.cti
+    if (log := answer.inference and answer.inference.log) and log.failure:
+        yield from _fit(log.failure, None if details else BEHAVIOUR_LINES, "  ")
+        return
     run = p.run or p.rule_run
     refused: dict[str, list[str]] = {}
     for r in p.unproved:
@@ -251,6 +254,9 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         if answer.inference and answer.cti:
             yield "  If its first state is unreachable, a lemma that says why shortens the search."
         yield "  next: run this again with a larger --time"
+    elif answer.inference and (log := answer.inference.log):
+        other = "prove it by other lemmas" if log.is_outside else "state the lemma as an invariant"
+        yield f"  next: correct a wrong guess, or {other}, and run this again"
     elif answer.inference is not None and (asked or answer.cti or answer.timed_out):
         if answer.cti is None:
             yield "  State the missing fact as an invariant or a ghost field, and run this again."

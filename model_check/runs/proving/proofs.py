@@ -186,7 +186,10 @@ class ProofRun:
     ) -> InferenceResult:
         def show(made: InferenceResult) -> None:
             self.progress.clear()
-            self.show_obstacle(ProofAnswer(found, made.result, made.code, (), made, made.obstacle))
+            answer = ProofAnswer(found, made.result, made.code, (), made, made.obstacle)
+            self.show_obstacle(answer)
+            if made.log is not None:
+                self.keep_draft(answer)
 
         return infer_lemmas_and_prove(
             replace(start, may_drop_lemmas=True),

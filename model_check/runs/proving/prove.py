@@ -247,7 +247,7 @@ def prove(
     if related is not None:
         for name, known in ProofCache(related, enabled=cache).read().items():
             memory[name] = [*memory.get(name, ()), *known]
-    prover = Prover(conditions, settings, memory, cores)
+    prover = Prover(conditions, settings, memory, cores, failures=store.read_failures())
     results: dict[str, ObligationResult] = {}
     if not (found.broken or found.false):
         wanted = {c.name for c in cells}
@@ -275,6 +275,8 @@ def prove(
             results = inherited | prover.prove(cells, record_result, is_refuted)
         finally:
             store.add_proofs(unwritten)
+            if not (results and all(r.status.holds for r in results.values())):
+                store.write_failures(prover.failures)
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = remove_redundant_lemmas(

@@ -1,0 +1,223 @@
+"""Enumerate local lemmas, and discard those that a sampled state refutes.
+
+A local lemma applies one predicate to the places of a *scope*: a node, a message or an output,
+perhaps in some mode, and perhaps with an element of one of its collections.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import groupby
+from random import Random
+from typing import Any, NamedTuple, get_args, get_origin
+
+from ....spec.lang.stored_types import alternatives
+from .history import History
+from .places import Clause, Place, modes_of, parts_of, present
+
+__all__ = ["Candidate", "Samples", "Scope", "Sieve", "Stage", "shifted"]
+
+MOST_STATES, STATES_PER_ROW = 2500, 3
+
+
+@dataclass(frozen=True)
+class Candidate:
+    """A lemma of a ``family``, as the source of a method. It may be about a class of messages."""
+
+    name: str
+    family: str
+    text: str
+    message: type | None = None
+    is_local: bool = False
+
+
+class Stage(NamedTuple):
+    """How the lemmas of a family are proved: from each set of families in turn, where a prime
+    denotes the next state. One that ``is_derived`` follows from earlier ones in any state. Without
+    one that ``is_fact``, the theorem does not apply."""
+
+    uses: Sequence[str] = ()
+    is_derived: bool = False
+    is_fact: bool = False
+    needs_laws: bool = False
+
+
+@dataclass(frozen=True)
+class Scope:
+    """The clauses of a comprehension. ``origin`` is node, message, link or output."""
+
+    origin: str
+    clauses: tuple[Clause, ...]
+    message: type | None = None
+
+    def narrowed(self, *clauses: Clause | None) -> Scope:
+        return replace(self, clauses=(*self.clauses, *filter(None, clauses)))
+
+    def where(self, test: Place | None) -> Scope:
+        return self.narrowed(test and Clause(f"if {test.text}", test.word))
+
+    @property
+    def has_loop(self) -> bool:
+        return any(x.text.startswith("for ") for x in self.clauses[1:])
+
+    @property
+    def places(self) -> list[Place]:
+        return [*{x.text: x for clause in self.clauses for x in clause.places}.values()]
+
+
+def shifted(place: Place, offset: int) -> str:
+    return f"{place.text} {'+' if offset > 0 else '-'} {abs(offset)}" if offset else place.text
+
+
+class Samples:
+    """States of the sampled runs with their history, and the candidates that they satisfy."""
+
+    def __init__(self, history: History) -> None:
+        self.history, self.subject = history, history.subject
+        self.candidates: list[Candidate] = []
+        self._added: dict[tuple[Scope, str], str] = {}
+        self._doubted, self.has_doubts = set[str](), False
+        self.states: list[tuple[Any, list[Any]]] = []
+        self._scopes_of: dict[str, list[set[str]]] = {}
+        runs, rng = self.subject.runs, Random(0)
+        share = MOST_STATES / max(1, sum(len(x.steps) for x in runs))
+        for _, group in groupby(runs, lambda x: id(x.universe)):
+            same = [*group]
+            with same[0].universe:
+                states = (state for run in same for _, state in history.replay(run))
+                kept = [history.copy_of(x) for x in states if rng.random() < share]
+            self.states.append((same[0].universe, sorted(kept, key=lambda _: rng.random())))
+
+    def satisfy(self, fact: str) -> bool:
+        """Return whether some hundred states of each size satisfy an invariant of the history."""
+        for universe, states in self.states:
+            with universe:
+                if not all(getattr(x, fact)() for x in states[:400]):
+                    return False
+        return True
+
+    def message_scopes(self, whole: Any = None) -> Iterator[Scope]:
+        ids = self.subject.types.id
+        ends = Place("a", ids, "sender"), Place("b", ids, "recipient")
+        every = Clause("for a, b, m in self.sent", "", ends)
+        for kind in self.subject.messages:
+            yield Scope("message", (every, _instance_of("m", kind, whole)), kind)
+
+    def output_scopes(self, whole: Any = None) -> Iterator[Scope]:
+        types = self.subject.types
+        every = Clause("for s, o in self.outputs", "output", (Place("s", types.id, "node"),))
+        for kind in alternatives(types.output) if types.output else ():
+            yield Scope("output", (every, _instance_of("o", kind, whole)))
+
+    def is_known(self, scope: Scope, claim: str) -> bool:
+        """Return whether a claim is a candidate in this scope, or in a wider one."""
+        clauses = {x.text for x in scope.clauses}
+        return any(x <= clauses for x in self._scopes_of.get(claim, ()))
+
+    def note(self, scope: Scope, claim: str) -> None:
+        self._scopes_of.setdefault(claim, []).append({x.text for x in scope.clauses})
+
+    def doubt(self, names: Iterable[str]) -> None:
+        """Prepare another enumeration, in which these candidates hide no weaker ones."""
+        self._doubted.update(names)
+        self.has_doubts = bool(self._doubted)
+        self._scopes_of.clear()
+
+    def add(self, scope: Scope, family: str, word: str, claim: str) -> bool:
+        """Make a claim a candidate, and return whether it hides weaker ones."""
+        if (scope, claim) not in self._added:
+            self.candidates.append(made := self._make_candidate(scope, family, word, claim))
+            self._added[scope, claim] = made.name
+        if self._added[scope, claim] in self._doubted:
+            return False
+        self.note(scope, claim)
+        return True
+
+    def _make_candidate(self, scope: Scope, family: str, word: str, claim: str) -> Candidate:
+        words = "_".join(dict.fromkeys([*(x.word for x in scope.clauses), word]))
+        stem = re.sub(r"[\W_]+", "_", re.sub("(?<=[a-z])(?=[A-Z])", "_", words)).lower().strip("_")
+        name, taken = stem, {*(x.name for x in self.candidates), *self.history.members}
+        while name in taken:
+            name = f"{stem}_{int(name[len(stem) + 1 :] or 1) + 1}"
+        lines = ["@invariant", f"def {name}(self) -> bool:", "    return all("]
+        lines += [*(f"        {x}" for x in (claim, *(y.text for y in scope.clauses))), "    )"]
+        text = "\n".join(f"    {x}" for x in lines)
+        return Candidate(name, family, text, scope.message, is_local=True)
+
+
+def _instance_of(variable: str, kind: Any, whole: Any) -> Clause:
+    places = (*parts_of(Place(variable, kind, ""), whole),)
+    if not isinstance(kind, type):
+        return Clause("if True", "", places)
+    return Clause(f"if isinstance({variable}, {kind.__name__})", kind.__name__, places)
+
+
+class Sieve:
+    """Tests claims on the sampled values of the variables of one scope. A few states are kept for
+    each value of the ``key`` expressions."""
+
+    def __init__(self, samples: Samples, scope: Scope, key: Iterable[str]) -> None:
+        self._samples, self.scope = samples, scope
+        clauses = " ".join(x.text for x in scope.clauses)
+        self._variables = ", ".join(["self", *re.findall(r"\bfor ([\w, ]+?) in\b", clauses)])
+        rows = f"[(({', '.join(['0', *key])},), ({self._variables},)) {clauses}]"
+        rows_of = samples.subject.compile("self", rows)
+        self._rows: list[tuple[Any, list[Any]]] = []
+        for universe, states in samples.states:
+            counts: dict[Any, int] = {}
+            kept = []
+            with universe:
+                for values, row in (x for state in states for x in rows_of(state)):
+                    counts[values] = count = counts.get(values, 0) + 1
+                    if count <= STATES_PER_ROW or count % 16 == 0:
+                        kept.append(row)
+            if kept:
+                self._rows.append((universe, kept))
+
+    @property
+    def is_empty(self) -> bool:
+        return not self._rows
+
+    def always(self, claim: str) -> bool:
+        holds = self._samples.subject.compile(self._variables, claim)
+        for universe, rows in self._rows:
+            with universe:
+                if not all(holds(*x) for x in rows):
+                    return False
+        return True
+
+    def keep_first(self, family: str, word: str, *claims: str) -> bool:
+        """Keep the first true one of some ever weaker claims, and return whether there is one."""
+        for claim in claims:
+            if self._samples.is_known(self.scope, claim):
+                return True
+            if self.always(claim) and self._samples.add(self.scope, family, word, claim):
+                return True
+        return False
+
+    def keep_modes(self) -> None:
+        """Keep what the scope implies about flags, optional values, and dicts with every server."""
+        scope, subject = self.scope, self._samples.subject
+        for clause in scope.clauses:
+            self._samples.note(scope, clause.text.removeprefix("if "))
+        for x in modes_of(scope.places):
+            self.keep_first("mode", x.word, x.text)
+        for x in scope.places if scope.origin == "node" else ():
+            if present(x):
+                self.keep_first("mode", x.word, f"{x.text} is None", f"{x.text} is not None")
+            is_by_server = get_origin(x.type) is dict and get_args(x.type)[0] is subject.types.id
+            if is_by_server and not scope.has_loop:
+                self.keep_first(
+                    "mode", f"{x.word}_total", f"all(r in {x.text} for r in {subject.id})"
+                )
+
+    def distinct(self, family: str, places: Iterable[Place]) -> list[Place]:
+        """Keep the equations between some places, and return one of each that are equal."""
+        found: list[Place] = []
+        for x in places:
+            claims = ((f"{x.word}_is_{y.word}", f"{x.text} == {y.text}") for y in found)
+            if not any(self.keep_first(family, *claim) for claim in claims):
+                found.append(x)
+        return found

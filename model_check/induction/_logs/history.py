@@ -1,0 +1,195 @@
+"""Copy the templates of :mod:`ballotproof.proofs._logs` for a cluster, and record its runs."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, cached_property
+from importlib import import_module
+from random import Random
+from typing import Any
+
+from ....spec.lang.nodes.extensions import signature_of
+from ....spec.lang.protocol import methods_of
+from ....spec.lang.source import show_type, written_hints_of
+from .runs import Handler, Run, Step
+from .subject import Subject
+
+__all__ = ["History", "Meaning", "Member", "template_members"]
+
+TEMPLATES = "ballotproof.proofs._logs"
+OLD_MESSAGES = 3
+"""A recorded state has the newest messages and this many others. Lemmas speak of one at a time."""
+
+
+@dataclass(frozen=True)
+class Member:
+    """The source of a field or a method, indented for a class."""
+
+    name: str
+    text: str
+    is_abstract: bool = False
+    doc: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class Meaning:
+    """What the fields of a cluster mean.
+
+    ``templates`` are classes of a ``module``, whose placeholders get the ``names``, and whose
+    abstract methods return the ``expressions``. ``records`` has the call that updates each ghost
+    field after a step of ``node``. ``on_send`` is the update for a ``message`` that is sent.
+    """
+
+    module: str
+    templates: tuple[str, ...]
+    names: Mapping[str, str]
+    expressions: Mapping[str, str]
+    records: Mapping[str, str]
+    term: Any = int
+    entry: Any
+    on_init: Sequence[str] = ()
+    on_send: Sequence[str] = ()
+
+
+@cache
+def template_members(module: str, *templates: str) -> dict[str, Member]:
+    """Return the members that a class with these bases would have."""
+    home, found = import_module(f"{TEMPLATES}.{module}"), dict[str, Member]()
+    for cls in dict.fromkeys(c for x in templates for c in getattr(home, x).__mro__[-2::-1]):
+        source = inspect.getsource(cls)
+        (tree,), lines = ast.parse(source).body, source.splitlines()
+        assert isinstance(tree, ast.ClassDef)
+        for x in tree.body:
+            if isinstance(x, ast.AnnAssign):
+                name = ast.unparse(x.target)
+                found[name] = Member(name, lines[x.lineno - 1])
+            elif isinstance(x, ast.FunctionDef):
+                is_abstract = hasattr(vars(cls)[x.name], "__isabstractmethod__")
+                first = x.lineno if is_abstract else x.lineno - len(x.decorator_list)
+                text = "\n".join(lines[first - 1 : x.end_lineno])
+                found[x.name] = Member(x.name, text, is_abstract, ast.get_docstring(x) or "")
+    return found
+
+
+class History:
+    """The ghost fields, predicates and facts of one cluster."""
+
+    def __init__(self, subject: Subject, meaning: Meaning) -> None:
+        self.subject, self.meaning = subject, meaning
+        self.members: dict[str, Member] = {}
+        self.declared: list[str] = []
+        self._writers: dict[str, set[Handler]] = {x: set() for x in meaning.records}
+        for name, x in template_members(meaning.module, *meaning.templates).items():
+            text = re.sub(r"\w+", lambda m: meaning.names.get(m[0], m[0]), x.text)
+            if x.is_abstract:
+                if (body := meaning.expressions[name]).startswith(f"self.{name}("):
+                    self.declared.append(name)
+                    continue
+                text = f"{text.removesuffix(' ...')}\n        return {body}"
+            self.members[name] = Member(name, text, x.is_abstract, x.doc)
+
+    @cached_property
+    def _recorder(self) -> type[Any]:
+        """A plain class with the methods of the cluster and of the history."""
+        meaning, scope = self.meaning, {**self.subject.scope, "Set": set, "invariant": lambda x: x}
+        lines = ["from __future__ import annotations", "class Recorder:"]
+        lines += [x.text for x in self.members.values()]
+        lines += [_method("on_init(self)", ["self.begin_history()", *meaning.on_init])]
+        lines += [_method("on_send(self, message)", meaning.on_send or ["pass"])]
+        exec("\n".join(lines), scope)  # generated source only
+        cluster = self.subject.view({})
+        scope["Recorder"].__getattr__ = lambda self, name: (
+            x.__func__.__get__(self) if inspect.ismethod(x := getattr(cluster, name)) else x
+        )
+        recorder: type[Any] = scope["Recorder"]
+        return recorder
+
+    @cached_property
+    def _updates(self) -> dict[str, Any]:
+        records = self.meaning.records.items()
+        return {
+            name: self.subject.compile("self, node, sender, old_commit", x) for name, x in records
+        }
+
+    def replay(self, run: Run) -> Iterator[tuple[Step, Any]]:
+        """Yield each step with the state after it, which the next step changes in place. The
+        caller must have entered the run's universe."""
+        state, sent, rng = self._recorder(), list[Any](), Random(len(run.steps))
+        state.nodes = dict(run.initial)
+        state.on_init()
+        for step in run.steps:
+            before, state.nodes[step.node] = state.nodes[step.node], step.state
+            old = [sent[~int(rng.random() ** 3 * len(sent))] for _ in sent[:OLD_MESSAGES]]
+            state.sent, state.outputs = [*step.sends, *old], step.outputs
+            sent += step.sends
+            for _, _, message in step.sends:
+                state.on_send(message)
+            if before != step.state:
+                self._record(state, step)
+            yield step, state
+
+    def _record(self, state: Any, step: Step) -> None:
+        """Update the ghost fields, and note which handlers need to."""
+        for name, update in self._updates.items():
+            s, old = step.node, vars(state)[name].copy()
+            if name != "decided" or not state.is_committed(state.term_of(s), state.commit_of(s)):
+                update(state, s, step.sender, 0)
+            if vars(state)[name] != old:
+                self._writers[name].add(step.handler)
+                if name == "voted" and state.voted[s, state.term_of(s)] == s:
+                    self._writers["led"].add(step.handler)  # one vote may be a quorum
+
+    def copy_of(self, state: Any) -> Any:
+        made = self._recorder()
+        vars(made).update({k: type(x)(x) for k, x in vars(state).items()})
+        return made
+
+    # ------------------------------------------------------------------------ overridden actions
+    def overrides(self) -> Iterator[Member]:
+        """Yield the actions that keep the history. Only the handlers that have changed a ghost
+        field in some replay update it, which keeps the other obligations small."""
+        meaning = self.meaning
+        yield self._override("init", ["self.begin_history()", *meaning.on_init])
+        for name in ("send", "broadcast") if meaning.on_send else ():
+            yield self._override(name, meaning.on_send)
+        for action in methods_of(self.subject.cluster, "action"):
+            body = []
+            for ghost, call in meaning.records.items():
+                handlers = [x for x in self._handlers_for(ghost) if x.action == action]
+                if classes := sorted(x.message.__name__ for x in handlers if x.message):
+                    body += [f"if isinstance(message, {' | '.join(classes)}):", f"    {call}"]
+                elif handlers:
+                    body.append(call.replace("sender", "node"))
+            if body:
+                yield Member(action, f"    @action\n{self._override(action, body).text}")
+
+    def _handlers_for(self, ghost: str) -> set[Handler]:
+        """A leader holds what it appends, and commits it at once if it is a quorum by itself."""
+        return self._writers[ghost].union(() if ghost == "voted" else self._writers["led"])
+
+    def hints_of(self, name: str) -> dict[str, Any]:
+        """Return the types of the parameters of a method of the cluster."""
+        cluster = self.subject.cluster
+        hints = written_hints_of(signature_of(cluster, getattr(cluster, name)))
+        return {k: x for k, x in hints.items() if k != "return"}
+
+    def _override(self, name: str, body: Sequence[str]) -> Member:
+        hints = self.hints_of(name)
+        parameters = ", ".join(["self", *(f"{k}: {show_type(x)}" for k, x in hints.items())])
+        call = f"super().{name}({', '.join(hints)})"
+        if name in ("send", "broadcast"):  # the prover compares the text, parameters included
+            loop = f"for to in {self.subject.id}:\n    " if name == "broadcast" else ""
+            call = f"{loop}self.sent.add((node, to, message))"
+        first = ["old_commit = self.commit_of(node)"] if "old_commit" in "".join(body) else []
+        if name == "receive":  # else the message might share a dict or a list with the node
+            first.insert(0, "require(message in self.inbox(node, sender))")
+        return Member(name, _method(f"{name}({parameters}) -> None", [*first, call, *body]))
+
+
+def _method(head: str, body: Sequence[str]) -> str:
+    return f"    def {head}:\n" + textwrap.indent("\n".join(body), " " * 8)

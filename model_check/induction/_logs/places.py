@@ -1,0 +1,107 @@
+"""List the parts of a node, a message or an output, as Python expressions with their types."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import fields, is_dataclass
+from enum import Enum
+from itertools import combinations
+from types import NoneType
+from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
+
+from ....spec.lang.source import valid_hints_and_errors
+from ....spec.lang.stored_types import alternatives, is_named_tuple, union_of
+from ....spec.lang.values import Map, Set
+
+__all__ = ["Clause", "Place", "element_of", "loops_over", "modes_of", "parts_of", "present"]
+
+
+class Place(NamedTuple):
+    """An expression, its type, and a word for it in the names of lemmas."""
+
+    text: str
+    type: Any
+    word: str
+
+
+class Clause(NamedTuple):
+    """A ``for`` or an ``if`` of a comprehension, and the places that it makes available."""
+
+    text: str
+    word: str
+    places: tuple[Place, ...] = ()
+
+
+def _bare(kind: Any) -> Any:
+    return get_args(kind)[0] if get_origin(kind) is Annotated else kind
+
+
+def element_of(kind: Any) -> Any:
+    """Return the type of the elements of a sequence, and None for any other type."""
+    origin, arguments = get_origin(kind), get_args(kind)
+    return arguments[0] if origin is list or (origin is tuple and ... in arguments) else None
+
+
+def parts_of(place: Place, whole: Any = None) -> Iterator[Place]:
+    """Yield a place and all that it always has. Values of the type ``whole`` are not split."""
+    text, kind, word = place
+    yield place._replace(text=f"tuple({text})") if get_origin(kind) is list else place
+    if kind == whole:
+        return
+    if is_dataclass(kind) or is_named_tuple(kind):
+        hints, _ = valid_hints_and_errors(kind)
+        for name in [x.name for x in fields(kind)] if is_dataclass(kind) else hints:
+            if name in hints and name not in ("me", "now"):
+                yield from parts_of(Place(f"{text}.{name}", _bare(hints[name]), name), whole)
+    elif get_origin(kind) is tuple and element_of(kind) is None:
+        for i, part in enumerate(get_args(kind)):
+            yield from parts_of(Place(f"{text}[{i}]", part, f"{word}_{i}"), whole)
+
+
+def present(place: Place, whole: Any = None) -> Clause | None:
+    """Return the test that an optional place has a value, with the parts of that."""
+    if NoneType not in (kinds := alternatives(place.type)) or len(kinds) == 1:
+        return None
+    value = place._replace(type=union_of(x for x in kinds if x is not NoneType))
+    return Clause(f"if {place.text} is not None", place.word, (*parts_of(value, whole),))
+
+
+def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator[Clause]:
+    """Yield the loop over a collection, and over each collection in its elements."""
+    text, kind, word = place
+    origin, arguments = get_origin(kind), get_args(kind)
+    if not names:
+        return
+    key, value = names[:2]
+    if origin in (dict, Map):
+        head = f"for {key}, {value} in {text}.items()"
+        bound = [Place(key, arguments[0], "key"), Place(value, arguments[1], "value")]
+    elif origin in (set, frozenset, Set):
+        head, bound = f"for {key} in {text}", [Place(key, arguments[0], "member")]
+    elif (element := element_of(kind)) is not None:
+        head = f"for {key} in range(len({text}))"
+        bound = [Place(key, int, "position"), Place(f"{text}[{key}]", element, "entry")]
+    else:
+        return
+    places = tuple(y for x in bound for y in parts_of(x, whole))
+    yield Clause(head, word, places)
+    for x in places:
+        if element_of(x.type) is None or whole is not None:
+            for inner in filter(None, [*loops_over(x, whole, names[2:]), present(x, whole)]):
+                yield Clause(f"{head} {inner.text}", word, (*places, *inner.places))
+
+
+def modes_of(places: Sequence[Place], most: int = 1) -> Iterator[Place]:
+    """Yield the tests of flags and enumerations. Each allows at ``most`` so many members."""
+    for text, kind, word in places:
+        members: dict[str, str] = {}
+        if kind is bool:
+            yield from (Place(text, bool, word), Place(f"not {text}", bool, f"not_{word}"))
+        elif isinstance(kind, type) and issubclass(kind, Enum):
+            members = {f"{kind.__name__}.{x.name}": x.name.lower() for x in kind}
+        elif get_origin(kind) is Literal:
+            members = {repr(x): str(x).lower() for x in get_args(kind)}
+        yield from (Place(f"{text} == {x}", bool, name) for x, name in members.items())
+        for count in range(2, min(most + 1, len(members))):
+            for some in combinations(members, count):
+                yield Place(f"{text} in ({', '.join(some)})", bool, word)

@@ -1,0 +1,114 @@
+"""Sample deep runs of a cluster with the search by rounds, as plain Python objects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from typing import Any, NamedTuple
+
+from ....spec.lang.errors import SpecError
+from ....spec.lang.model import Model
+from ....spec.lang.values import TotalOrder
+from ...nodes.local_graph import NotLocal
+from ...rounds.instances import Growth, is_admissible, why_not_sampled
+from ...rounds.runs import Failure
+from ...rounds.search import GUIDES, RoundSearch
+from ...rounds.simulator import LocalStep, Reading, simulating
+
+__all__ = ["Handler", "Run", "Step", "sample_runs"]
+
+PLAN = ((3, 120_000, 70), (5, 40_000, 20), (4, 10_000, 8), (2, 10_000, 10), (1, 1_000, 4))
+"""The nodes, the work of the search, and the runs taken from it. A proof covers a single server
+too, which is elected and commits in other handlers."""
+MORE_ROUNDS = 20
+
+Envelope = tuple[Any, Any, Any]
+"""A sender, a recipient and a message."""
+
+
+class Handler(NamedTuple):
+    """An action of the cluster, and the class of its message if it has one."""
+
+    action: str
+    message: type | None = None
+
+
+class Step(NamedTuple):
+    """A node takes an input, and then has this ``state`` and all these ``outputs``."""
+
+    handler: Handler
+    node: Any
+    sender: Any
+    input: Any
+    state: Any
+    sends: tuple[Envelope, ...]
+    outputs: tuple[tuple[Any, Any], ...]
+
+
+class Run(NamedTuple):
+    """The values of a run have their meaning only within its ``universe``."""
+
+    universe: Any
+    initial: dict[Any, Any]
+    steps: Sequence[Step]
+
+
+class _Sampler(RoundSearch):
+    def continue_rare_runs(self, count: int) -> Iterator[list[LocalStep]]:
+        for i in range(count):
+            self._runner.resume(self._choose(GUIDES[i % len(GUIDES)]))
+            with suppress(Failure):
+                for _ in range(MORE_ROUNDS):
+                    self._runner.play_round()
+                yield [x for x in self._runner.trail if isinstance(x, LocalStep)]
+
+
+def sample_runs(models: Sequence[Model]) -> list[Run]:
+    """Return runs on one to five nodes, as far as the models' assumptions allow."""
+    growths, runs = [Growth(x) for x in models if not why_not_sampled(x)], list[Run]()
+    for nodes, work, count in PLAN:
+        nearest = sorted(growths, key=lambda x: abs(x.count_nodes(x.written) - nodes))
+        if model := next(filter(None, (_instance(x, nodes) for x in nearest)), None):
+            with suppress(NotLocal, SpecError):
+                runs += _sample(model, *((work, count) if runs else PLAN[0][1:]))
+    return runs
+
+
+def _instance(growth: Growth, nodes: int) -> Model | None:
+    if (model := growth.for_sampling(max(nodes, growth.count_nodes(growth.written)))) is None:
+        return None
+    values = {x: max(n, 2) for x, n in model.sizes.items() if not issubclass(x, TotalOrder)}
+    if growth.tied_to_size and nodes != growth.count_nodes(model):
+        return None
+    model = replace(model, sizes={**model.sizes, **values, growth.roles[0]: nodes})
+    return model if is_admissible(model) else None
+
+
+def _sample(model: Model, work: int, count: int) -> list[Run]:
+    with simulating(model, Reading(is_translated=True)) as simulator:
+        graph, search = simulator.graph, _Sampler(simulator, seed=0)
+        search.run(work)
+
+        @cache
+        def envelope(number: int) -> Envelope:
+            source, to, value = graph.messages[number]
+            return graph.ids[source], graph.ids[to], graph.values.copy(value)
+
+        @cache
+        def convert(step: LocalStep) -> Step:
+            label, node = simulator.label_of(step.event), graph.ids[step.node]
+            handler, sender, given = Handler(label.action), node, None
+            if step.event >= 0:
+                sender, _, given = envelope(step.event)
+                handler = Handler(label.action, type(given))
+            elif label.argument >= 0:
+                given = graph.values.copy(label.argument)
+            state = graph.nodes.copy(graph.states[step.target])
+            outputs = tuple(graph.whole_field("outputs", [step.target]))
+            return Step(handler, node, sender, given, state, (*map(envelope, step.sends),), outputs)
+
+        initial = dict(graph.build_cluster(graph.initial, ()).nodes.items())
+        trails = search.continue_rare_runs(count)
+        return [Run(simulator.system.universe, initial, [*map(convert, x)]) for x in trails]

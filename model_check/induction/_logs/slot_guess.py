@@ -1,0 +1,117 @@
+"""Guess from runs where an acceptor keeps its promise and its votes, and what a proposal is."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import islice, product
+from typing import Any, get_args
+
+from ....spec.lang.node import durable_fields
+from ....spec.lang.source import show_type, written_hints_of
+from ....spec.lang.stored_types import alternatives
+from .history import History, Meaning
+from .places import Clause, Place, loops_over, parts_of, present
+from .subject import Subject
+
+__all__ = ["guess_slots", "parts_of_ballot"]
+
+
+def parts_of_ballot(text: str, kind: Any) -> list[Place]:
+    """Return the round and the owner."""
+    return [*parts_of(Place(text, kind, ""))][1:]
+
+
+def guess_slots(subject: Subject) -> Meaning | None:
+    """Return the meaning under which most runs replace a vote only by a higher one."""
+    kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
+    ballots = [
+        k for k in kinds if [x.type for x in parts_of_ballot("", k)] == [int, subject.types.id]
+    ]
+    scored = [(_score(subject, x), x) for kind in ballots for x in _list_meanings(subject, kind)]
+    score, best = max(scored, key=lambda x: x[0], default=(0, None))
+    return best if score else None
+
+
+def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, Any]]:
+    """Yield each way to read some places as a ballot, a slot and a value, with the value's type."""
+    ballots, slots = ([x for x in places if x.type == kind] for kind in (ballot, int))
+    values = [x for x in places if not any(y.text.startswith(x.text) for y in ballots)]
+    for t, i, v in product(ballots, slots, [x for x in values if x.type not in (int, bool)]):
+        yield f"({t.text}, {i.text}, {v.text})", v.type
+
+
+def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
+    durable = durable_fields(subject.node)
+    places = sorted(subject.places(ballot), key=lambda x: x.word not in durable)
+    promises = subject.declared("has_promised", "s", "t") or [
+        f"{x.text} is not None and t <= {x.text}" if present(x) else f"t <= {x.text}"
+        for x in places
+        if ballot in alternatives(x.type)
+    ]
+    stores = [
+        (x, get_args(get_args(written_hints_of(subject.cluster.votes_of)["return"])[0])[-1])
+        for x in subject.declared("votes_of", "s")
+    ] or [
+        (f"frozenset({triple} {loop.text})", value)
+        for x in places
+        for loop in loops_over(x, ballot)
+        for triple, value in _list_triples(loop.places, ballot)
+    ]
+    flags = {x.word for x in places if x.type is bool or isinstance(x.type, type)} - {*durable}
+    for promise, (votes, value) in product(promises, stores):
+        yield Meaning(
+            module="slots",
+            templates=("Slots",),
+            names={"Id": subject.id, "Term": show_type(ballot), "Entry": show_type(value)},
+            expressions={
+                "has_promised": promise,
+                "votes_of": votes,
+                **subject.guess_quorums(flags),
+            },
+            records={x: f"self.record_{x}(node)" for x in ("led", "held")},
+            term=ballot,
+            entry=value,
+            on_send=[*_record_proposals(subject, votes, ballot, value)],
+        )
+
+
+def _record_proposals(subject: Subject, votes: str, ballot: Any, value: Any) -> Iterator[str]:
+    """A proposal is a message that makes its recipient vote."""
+    voting = set[type | None]()
+    for run, column in zip(subject.runs, subject.column(votes), strict=True):
+        last: dict[Any, frozenset[Any]] = {}
+        for step, now in zip(run.steps, column, strict=True):
+            if now - last.get(step.node, frozenset()):
+                voting.add(step.handler.message)
+            last[step.node] = now
+    for kind in (x for x in subject.messages if x in voting):
+        places = [*parts_of(Place("message", kind, ""), ballot)]
+        loops = (y for x in places for y in loops_over(x, ballot))
+        for loop in (
+            Clause("", ""),
+            *(x for x in loops if ballot not in (y.type for y in x.places)),
+        ):
+            triples = _list_triples([*places, *loop.places], ballot)
+            if triple := next((x for x, its in triples if its == value), None):
+                heads = [
+                    f"if isinstance(message, {kind.__name__})",
+                    *re.split(" (?=for |if )", loop.text),
+                ]
+                lines = [*(f"{x}:" for x in heads if x), f"self.led.add({triple})"]
+                yield from ("    " * depth + x for depth, x in enumerate(lines))
+                break
+
+
+def _score(subject: Subject, meaning: Meaning) -> int:
+    history, count = History(subject, meaning), 0
+    for run in subject.runs[::4]:
+        with run.universe:
+            fits = [
+                x.votes_cover_held() and all(x.has_promised(s, t) for s, t, _ in x.held)
+                for _, x in islice(history.replay(run), None, None, 8)
+                if x.held
+            ]
+        if fits and all(fits):
+            count += 1
+    return count

@@ -1,0 +1,134 @@
+"""The local lemmas of leaders that take over each slot, and the order of their proof."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import combinations, permutations, product
+
+from ....spec.lang.node import durable_fields
+from .candidates import Samples, Scope, Sieve, Stage
+from .places import Clause, Place, loops_over, modes_of, present
+from .slot_guess import parts_of_ballot
+
+__all__ = ["SLOT_STAGES", "add_slot_candidates"]
+
+BASIC = "mode term index"
+LED = f"{BASIC} ballots entries held_recorded"
+COVERS = f"{LED} cover votes_cover_held"
+SLOT_STAGES = {
+    "mode": Stage([BASIC]),
+    "term": Stage([BASIC, LED]),
+    "index": Stage([BASIC, f"{LED} slots"]),
+    "held_recorded": Stage([LED]),
+    "entries": Stage([LED]),
+    "ballots": Stage([LED]),
+    "slots": Stage([f"{LED} slots"]),
+    "one_proposal_per_slot": Stage([f"{LED} slots"], is_fact=True),
+    "votes_cover_held": Stage([LED], is_fact=True),
+    "ack": Stage([f"{LED} ack"]),
+    "cover": Stage([BASIC, COVERS]),
+    "taken": Stage([BASIC, COVERS]),
+    "leaders_take_over": Stage(
+        [LED, f"{LED} slots taken", COVERS, f"{COVERS} one_proposal_per_slot"], is_fact=True
+    ),
+    "chosen_held": Stage([""], is_derived=True),
+    "drops_excused": Stage(["leaders_take_over"], is_derived=True),
+    "no_first_drop": Stage(["chosen_held drops_excused"], is_derived=True, needs_laws=True),
+    "chosen_kept": Stage(["no_first_drop"], is_derived=True),
+    "commit": Stage(["commit", f"{LED} ack", f"{LED} ack commit one_proposal_per_slot"]),
+    "defined": Stage([BASIC, f"{LED} slots ack"]),
+    "goal": Stage(["commit chosen_kept one_proposal_per_slot", LED], is_derived=True),
+}
+
+
+def add_slot_candidates(samples: Samples) -> None:
+    """Add the local lemmas that the samples satisfy."""
+    ballot = samples.history.meaning.term
+    for scope in _list_scopes(samples):
+        sieve = Sieve(samples, scope, [x.text for x in scope.places if x.type in (ballot, int)])
+        if not sieve.is_empty:
+            _sift(samples, sieve)
+
+
+def _list_scopes(samples: Samples) -> Iterator[Scope]:
+    subject, ballot = samples.subject, samples.history.meaning.term
+    own, durable = subject.places(ballot), durable_fields(subject.node)
+    rounds = [x for x in own if x.type is int and x.word in durable]
+    name = ballot.__name__ if isinstance(ballot, type) else ""
+    mine = [Place(f"{name}({x.text}, s)", ballot, x.word) for x in rounds]
+    places = (Place("s", subject.types.id, "node"), *mine, *own)
+    node = Scope("node", (Clause(f"for s in {subject.id}", "node", places),))
+    promise = samples.history.meaning.expressions["has_promised"]
+    for scope in (node, *samples.message_scopes(ballot), *samples.output_scopes(ballot)):
+        # A proposer with a round of its own needs no lemma about its acceptor's promise.
+        usable = [x for x in scope.places if not (mine and f"{x.text} is not None" in promise)]
+        loops = [y for x in usable for y in loops_over(x, ballot)]
+        options = [*filter(None, (present(x, ballot) for x in usable))]
+        modes = [*modes_of(usable)]
+        modes += [Place(x.text[3:].replace(" not ", " "), bool, f"no_{x.word}") for x in options]
+        for a, b in combinations([x for x in usable if x.type == ballot], 2):
+            modes.append(Place(f"{a.text} == {b.text}", bool, "current"))
+        for loop, option, mode in product([None, *loops], [None, *options], [None, *modes]):
+            yield scope.where(mode).narrowed(option, loop)
+
+
+def _sift(samples: Samples, sieve: Sieve) -> None:
+    meaning, scope, keep = samples.history.meaning, sieve.scope, sieve.keep_first
+    kinds = meaning.term, int, meaning.entry, samples.subject.types.id
+    terms, slots, values, nodes = ([x for x in scope.places if x.type == k] for k in kinds)
+    for i, v in product(slots, values):
+        keep("commit", "chosen", f"self.is_chosen({i.text}, {v.text})")
+    if scope.origin == "output":
+        return
+    sieve.keep_modes()
+    terms = sieve.distinct("term", terms)
+    for t, u in permutations(terms, 2):
+        keep("term", f"{t.word}_below", f"{t.text} < {u.text}", f"{t.text} <= {u.text}")
+    for i, j in permutations(sieve.distinct("index", slots), 2):
+        keep("index", f"{i.word}_below", f"{i.text} < {j.text}", f"{i.text} <= {j.text}")
+    for t, i, v in product(terms, slots, values):
+        keep("entries", "proposed", f"({t.text}, {i.text}, {v.text}) in self.led")
+    loops = [y for x in scope.places for y in loops_over(x, meaning.term, "cdef")]
+    for t, r in product(terms, nodes):
+        owner = parts_of_ballot(t.text, t.type)[1].text
+        if t.text.endswith(f", {r.text})") or keep(
+            "term", f"{r.word}_owns", f"{owner} == {r.text}"
+        ):
+            if not samples.has_doubts:  # runs seldom show a proposer that has not promised
+                continue
+        if keep("term", f"{r.word}_promised", f"self.has_promised({r.text}, {t.text})"):
+            for i in slots:
+                keep("ack", "held", f"({r.text}, {t.text}, {i.text}) in self.held")
+            if r.text not in ("s", "a") or not scope.has_loop:
+                for votes in _list_votes(loops, t):
+                    keep("cover", "covers", f"self.covers({r.text}, {t.text}, {votes})")
+    if scope.origin == "node" and not scope.has_loop:
+        _sift_proposer(sieve, parts_of_ballot("w", meaning.term)[1].text, terms, slots, loops)
+
+
+def _list_votes(loops: list[Clause], ballot: Place) -> Iterator[str]:
+    for loop in loops:
+        for t, i in product(*([x for x in loop.places if x.type == k] for k in (ballot.type, int))):
+            yield f"frozenset(({t.text}, {i.text}) {loop.text})"
+
+
+def _sift_proposer(
+    sieve: Sieve, owner: str, terms: list[Place], slots: list[Place], loops: list[Clause]
+) -> None:
+    """A proposer knows which ballots and slots it has used, and that the others are free."""
+    keep = sieve.keep_first
+    if keep("ballots", "silent", f"all({owner} != s for w, _, _ in self.led)"):
+        return
+    for t, _, word in terms:
+        own = f"for w, _, _ in self.led if {owner} == s"
+        if keep("ballots", f"{word}_unused", f"all(w < {t} {own})"):
+            continue
+        keep("ballots", f"{word}_highest", f"all(w <= {t} {own})")
+        if keep("taken", "taken_over", f"self.has_taken_over({t})"):
+            used = f"for w, j, _ in self.led if w == {t}"
+            for i in slots:
+                keep(
+                    "slots", f"{i.word}_free", *(f"all(j {x} {i.text} {used})" for x in ("<", "<="))
+                )
+            for loop, i in ((x, y) for x in loops for y in x.places if y.type is int):
+                keep("slots", f"{loop.word}_listed", f"all(any({i.text} == j {loop.text}) {used})")

@@ -1,0 +1,128 @@
+"""The cluster whose proof is sought: its types, its sampled runs, and what its author declares."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+from types import FunctionType
+from typing import Any
+
+from ....spec.lang import Set, action, invariant
+from ....spec.lang.callees import names_in
+from ....spec.lang.model import Model, constants_of, sorts_of
+from ....spec.lang.node import node_types
+from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.extensions import extensions_of, with_extensions
+from ....spec.lang.source import method_ast
+from ....spec.lang.stored_types import alternatives
+from ....spec.lang.values import SubsetOf
+from ..inference.compile_subclasses import protocol_types_by_name
+from .places import Place, parts_of
+from .runs import Run, sample_runs
+
+__all__ = ["Subject"]
+
+
+class Subject:
+    """A cluster with one class of nodes. Expressions about a node call it ``self.nodes[s]``."""
+
+    def __init__(self, cluster: type[Any], models: Sequence[Model]) -> None:
+        self.cluster, self._models = cluster, models
+        (self.node,) = roles_of(cluster)
+        self.types = node_types(self.node)
+        self.id = self.types.id.__name__
+        self.messages = with_extensions(alternatives(self.types.message), extensions_of(cluster))
+        self.scope: dict[str, Any] = {"Set": Set, "action": action, "invariant": invariant}
+        self.scope |= protocol_types_by_name(cluster)
+
+    @cached_property
+    def runs(self) -> list[Run]:
+        return sample_runs(self._models)
+
+    def places(self, whole: Any = None, variable: str = "s") -> list[Place]:
+        """Return the parts of a node."""
+        return [*parts_of(Place(f"self.nodes[{variable}]", self.node, ""), whole)][1:]
+
+    def compile(self, parameters: str, text: str) -> Any:
+        """Make a function of an expression that was generated from types."""
+        return eval(f"lambda {parameters}: {text}", self.scope)
+
+    def declared(self, name: str, *arguments: str) -> list[str]:
+        """Return the call of a method by which the cluster says what its fields mean, if any."""
+        method = getattr(self.cluster, name, None)
+        if isinstance(method, FunctionType) and method.__code__.co_argcount == len(arguments) + 1:
+            return [f"self.{name}({', '.join(arguments)})"]
+        return []
+
+    def view(self, nodes: Mapping[Any, Any]) -> Any:
+        """Return a cluster that has only these nodes."""
+        made = object.__new__(self.cluster)
+        vars(made)["nodes"] = nodes
+        return made
+
+    def column(self, text: str) -> list[list[Any]]:
+        """Return the value of an expression for the node of each step of each run."""
+        value_of, found = self.compile("self, s", text), list[list[Any]]()
+        for run in self.runs:
+            with run.universe:
+                found.append([value_of(self.view({x.node: x.state}), x.node) for x in run.steps])
+        return found
+
+    def initially(self, text: str) -> list[Any]:
+        """Return the value of an expression for each node of an initial state."""
+        run, value_of = self.runs[0], self.compile("self, s", text)
+        with run.universe:
+            return [value_of(self.view(run.initial), x) for x in run.initial]
+
+    # --------------------------------------------------------------------------------- quorums
+    def guess_quorums(self, election_fields: set[str]) -> dict[str, str]:
+        """Guess both tests of ``servers``. That of elections is the one that only such methods use
+        as go on to set a field that a new leader sets."""
+        methods = dict(inspect.getmembers(self.node, inspect.isfunction))
+        methods = {k: x for k, x in methods.items() if not _is_language(x)}
+        calls = {k: methods.keys() & {*names_in(x.__code__)} for k, x in methods.items()}
+        electing = {k for k, x in methods.items() if _stored_in(x) & election_fields}
+        electing |= {k for k in methods if calls[k] & electing}
+        users: dict[str, set[str]] = {}
+        for name, method in methods.items():
+            is_helper = method.__annotations__.get("return") in (bool, "bool")
+            for test in self._quorum_tests_in(method):
+                callers = {k for k in methods if name in calls[k]}
+                users.setdefault(test, set()).update(callers if is_helper else {name})
+        tests = sorted(filter(users.get, users), key=lambda x: not users[x] <= electing)
+        tests = tests or [self._majority]
+        guessed = {"is_election_quorum": tests[0], "is_commit_quorum": tests[-1]}
+        return {k: (self.declared(k, "servers") or [x])[0] for k, x in guessed.items()}
+
+    @property
+    def _majority(self) -> str:
+        return f"2 * len(servers) > len({self.id})"
+
+    def _quorum_tests_in(self, method: FunctionType) -> Iterator[str]:
+        subsets = [x.__name__ for x in sorts_of(self.cluster) if issubclass(x, SubsetOf)]
+        constants = constants_of(self.cluster)
+        for node in ast.walk(method_ast(method)):
+            match node:
+                case ast.Name(name) if name in subsets:
+                    yield f"any(all(s in servers for s in q) for q in {name})"
+                case ast.Compare(
+                    ast.Call(ast.Name("len" | "sum")),
+                    [ast.Gt() | ast.GtE() as order],
+                    [ast.Attribute(_, name)],
+                ) if name in constants:
+                    yield f"len(servers) {'>' if isinstance(order, ast.Gt) else '>='} self.{name}"
+                case ast.Compare() if f"len({self.id})" in ast.unparse(node):
+                    yield self._majority
+                case _:
+                    pass
+
+
+def _is_language(method: FunctionType) -> bool:
+    return method.__name__.startswith("__") or method.__module__ == node_types.__module__
+
+
+def _stored_in(method: FunctionType) -> set[str]:
+    nodes = ast.walk(method_ast(method))
+    return {x.attr for x in nodes if isinstance(x, ast.Attribute) and isinstance(x.ctx, ast.Store)}

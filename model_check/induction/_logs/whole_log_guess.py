@@ -1,0 +1,194 @@
+"""Guess which fields are the term, the log, its stamp, the leader and the commit index."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import cache
+from itertools import combinations, product
+from types import NoneType
+from typing import Any, NamedTuple
+
+from ....spec.lang.source import show_type, written_hints_of
+from ....spec.lang.stored_types import alternatives
+from ....spec.lang.values import TotalOrder
+from .history import History, Meaning
+from .places import Place, element_of, modes_of, parts_of
+from .subject import Subject
+
+__all__ = ["guess_whole_log"]
+
+Column = list[list[Any]]
+TRIAL_RUNS = 12
+"""A guess that fits none of these first runs is given up."""
+
+
+class _Guess(NamedTuple):
+    """``stamp`` is about an ``entry`` if it ``is_in_entries``. A leader meets all ``tests``."""
+
+    term: str
+    log: Place
+    stamp: str
+    is_in_entries: bool
+    tests: tuple[str, ...]
+
+
+def guess_whole_log(subject: Subject) -> Meaning | None:
+    """Return the meaning under which most runs have one leader a term, and logs that copy it."""
+    column = cache(subject.column)
+    scores = {x: _score(subject, x, column) for x in _list_guesses(subject, column)}
+    best = max(scores, key=scores.__getitem__, default=None)
+    if best is None or not (scores[best][0] or subject.declared("log_of", "s")):
+        return None
+    entry, leads = element_of(best.log.type), " and ".join(best.tests)
+    first = 0 if best.is_in_entries else subject.initially(best.stamp)[0]
+    fields = {*re.findall(r"\]\.(\w+)", leads.replace(best.term, ""))}
+    meaning = Meaning(
+        module="whole_logs",
+        templates=("StampedEntries" if best.is_in_entries else "StampedLogs",),
+        names={"Id": subject.id, "Term": "int", "Entry": show_type(entry), "FIRST": str(first)},
+        expressions={
+            "term_of": best.term,
+            "log_of": best.log.text,
+            "term_of_entry" if best.is_in_entries else "stamp_of": best.stamp,
+            "is_leader": leads,
+            "commit_of": "0",
+            **subject.guess_quorums(fields),
+        },
+        records={
+            "led": "self.record_led(node)",
+            "held": "self.record_held(node)",
+            "decided": "self.record_decided(node, old_commit)",
+        },
+        entry=entry,
+    )
+    meaning = _with(meaning, commit_of=_guess_commit(subject, meaning, column))
+    return max(_list_elections(subject, meaning), key=lambda x: _count_entitled(subject, x))
+
+
+def _with(meaning: Meaning, *templates: str, **expressions: str) -> Meaning:
+    every = {**meaning.expressions, **expressions}
+    return replace(meaning, templates=(*meaning.templates, *templates), expressions=every)
+
+
+def _list_owners(subject: Subject, term: str) -> list[str]:
+    if (own := subject.declared("owner_of", term)) or not issubclass(subject.types.id, TotalOrder):
+        return own
+    return [f"sorted({subject.id})[{x} % len({subject.id})]" for x in (term, f"({term} - 1)")]
+
+
+def _list_node_fields(subject: Subject) -> list[str]:
+    places = subject.places()
+    return [x.text for x in places if {*alternatives(x.type)} - {NoneType} == {subject.types.id}]
+
+
+def _list_guesses(subject: Subject, column: Callable[[str], Column]) -> Iterator[_Guess]:
+    places = subject.places()
+    logs = [
+        Place(x, written_hints_of(subject.cluster.log_of).get("return"), "log")
+        for x in subject.declared("log_of", "s")
+    ]
+    if not (logs := [x for x in logs or places if element_of(x.type) is not None]):
+        return
+    rising = [x.text for x in places if x.type is int and _only_rises(subject, column(x.text))]
+    for log, term in product(logs, subject.declared("term_of", "s") or rising):
+        parts = parts_of(Place("entry", element_of(log.type), ""))
+        stamps = [(x, False) for x in subject.declared("stamp_of", "s")]
+        stamps += [(x, True) for x in subject.declared("term_of_entry", "entry")]
+        stamps = stamps or [
+            *((x, False) for x in rising),
+            *((x.text, True) for x in parts if x.type is int),
+        ]
+        for stamp, is_in_entries in stamps:
+            tests = [x.text for x in modes_of(places, most=3)]
+            if not is_in_entries and stamp != term:
+                tests.append(f"{stamp} == {term}")
+            tests += [f"{x} == s" for x in _list_owners(subject, term) + _list_node_fields(subject)]
+            tests = subject.declared("is_leader", "s") or tests
+            for some in (*combinations(tests, 1), *combinations(tests, 2)):
+                yield _Guess(term, log, stamp, is_in_entries, some)
+
+
+def _only_rises(subject: Subject, values: Column) -> bool:
+    for run, column in zip(subject.runs, values, strict=True):
+        last: dict[Any, int] = {}
+        for step, value in zip(run.steps, column, strict=True):
+            if value < last.get(step.node, value):
+                return False
+            last[step.node] = value
+    return len({x for column in values for x in column}) > 1
+
+
+def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> tuple[int, ...]:
+    """Count the runs with entries that a guess fits. Then prefer high terms, and early leaders."""
+    stamp, fitting, leading = guess.stamp, 0, 0
+    if guess.is_in_entries:
+        stamp = f"max(({stamp} for entry in {guess.log.text}[-1:]), default=0)"
+    columns = map(column, (guess.term, guess.log.text, stamp, *guess.tests))
+    for i, (run, *values) in enumerate(zip(subject.runs, *columns, strict=True)):
+        if steps := _count_leading_steps([[x.node for x in run.steps], *values]):
+            fitting, leading = fitting + 1, leading + steps
+        elif i >= TRIAL_RUNS and not fitting:
+            break
+    return fitting, sum(map(sum, column(guess.term))), leading
+
+
+def _count_leading_steps(columns: Sequence[Sequence[Any]]) -> int:
+    leaders: dict[int, Any] = {}
+    led: dict[int, tuple[Any, ...]] = {}
+    count = 0
+    for node, term, log, stamp, *tests in zip(*columns, strict=True):
+        if all(tests):
+            old = led.get(term, ())
+            if leaders.setdefault(term, node) != node or log[: len(old)] != old:
+                return 0
+            led[term], count = log, count + 1
+        if log and log != led.get(stamp, ())[: len(log)]:
+            return 0
+    is_promise = all(t >= u for t, u in zip(columns[1], columns[3], strict=True))
+    return count if is_promise and any(led.values()) else 0
+
+
+def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Column]) -> str:
+    """Return the number up to which the logs agree in most runs, and of those the largest."""
+    logs = column(meaning.expressions["log_of"])
+
+    def score(text: str) -> tuple[int, int]:
+        fitting = 0
+        for counts, own in zip(column(text), logs, strict=True):
+            pairs = [*zip(counts, own, strict=True)]
+            longest = max((x[:n] for n, x in pairs), key=len, default=())
+            if longest and all(0 <= n <= len(x) and x[:n] == longest[:n] for n, x in pairs):
+                fitting += 1
+            elif longest:
+                fitting -= 10
+        return fitting, sum(map(sum, column(text)))
+
+    places = subject.places()
+    numbers = [x.text for x in places if x.type is int]
+    numbers = [f"{x} + 1" if subject.initially(x)[0] == -1 else x for x in numbers]
+    numbers += [f"len({x.text})" for x in places if element_of(x.type) is not None]
+    return max(subject.declared("commit_of", "s") or numbers, key=score)
+
+
+def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:
+    def with_votes(vote: str, given: Meaning) -> Meaning:
+        records = {"voted": f"self.record_voted(node, {vote})", **given.records}
+        return replace(given, records=records, on_init=["self.voted = {}"])
+
+    for owner in _list_owners(subject, "t"):
+        yield _with(meaning, "OwnedTerms", owner_of=owner)
+    for vote in subject.declared("vote_of", "s") or _list_node_fields(subject):
+        yield with_votes("self.vote_of(node)", _with(meaning, "StoredVotes", vote_of=vote))
+    yield with_votes("sender", _with(meaning, "Elections"))
+
+
+def _count_entitled(subject: Subject, meaning: Meaning) -> int:
+    history, count = History(subject, meaning), 0
+    facts = [x for x in ("leaders_entitled", "votes_remembered") if x in history.members]
+    for run in subject.runs[::3]:
+        with run.universe:
+            if all(getattr(state, x)() for _, state in history.replay(run) for x in facts):
+                count += 1
+    return count

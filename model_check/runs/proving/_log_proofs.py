@@ -1,0 +1,134 @@
+"""Infer the proof of node code that replicates a log, or say why the theorem does not give one."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from typing import NamedTuple
+
+from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.nodes.description import description_of, is_cluster
+from ...answers.value_formatting import render
+from ...induction._logs.draft import Draft
+from ...induction._logs.history import History, template_members
+from ...induction._logs.refuting_run import find_refuting_run
+from ...induction._logs.runs import Step
+from ...induction._logs.selection import Selection
+from ...induction._logs.slot_guess import guess_slots
+from ...induction._logs.subject import Subject
+from ...induction._logs.whole_log_guess import guess_whole_log
+from ...induction.candidate_model import find_model_of_query
+from ...induction.inference.proof_source import ProofSource
+from ...induction.inference.starting_proof import StartingProof
+from ...induction.obligations.proof_obligations import generate_obligations
+from .inference_result import LogReport
+
+__all__ = ["LogAttempt", "attempt_log_proof", "describe_guess", "guess_history"]
+
+EFFORTS = (1, 1, 4)
+"""Each round adds the narrower forms of the lemmas that were dropped before."""
+
+
+class LogAttempt(NamedTuple):
+    """A proof for the prover to check, or else the ``reason`` why there is none."""
+
+    source: ProofSource | None
+    reason: str
+    report: LogReport
+
+
+def guess_history(start: StartingProof) -> History | None:
+    """Return the history of a cluster that seems to replicate a log, and None for anything else."""
+    proof = start.proof
+    if not is_cluster(proof.of) or proof.network is not None:
+        return None
+    described = description_of(proof.of)
+    if described.has_roles or described.has_history or described.timing is not None:
+        return None
+    subject = Subject(proof.of, start.models)
+    meaning = guess_slots(subject) or guess_whole_log(subject)
+    return meaning and History(subject, meaning)
+
+
+def describe_guess(history: History) -> LogReport:
+    """Return what each method of the meaning returns."""
+    meaning = history.meaning
+    members, found = template_members(meaning.module, *meaning.templates), {}
+    for name, text in meaning.expressions.items():
+        parameters = ", ".join(re.findall(r", (\w+):", members[name].text))
+        found[f"{name}({parameters})"] = "as declared" if name in history.declared else text
+    return LogReport(found)
+
+
+def attempt_log_proof(
+    start: StartingProof, history: History, report: Callable[[str], object], *, cache: bool
+) -> LogAttempt:
+    """Select lemmas for the theorem. **Errors** those of ``report``."""
+    try:
+        return _attempt(start, history, report, cache=cache)
+    except (SpecError, Unsupported) as error:
+        lines = (str(getattr(error, "message", error)).partition("\n")[0],)
+        reason = "the prover cannot read the history of this replicated log"
+        return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
+
+
+def _attempt(
+    start: StartingProof, history: History, report: Callable[[str], object], *, cache: bool
+) -> LogAttempt:
+    report("testing lemmas on sampled runs")
+    draft, said = Draft(start, history), describe_guess(history)
+    if (fact := draft.broken) is not None:
+        lines = (*_describe_refutation(history, fact),)
+        reason = "as it was read, the protocol is outside the theorem of replicated logs"
+        return LogAttempt(None, reason, said._replace(failure=lines, is_outside=True))
+    selection = None
+    for effort in EFFORTS:
+        has_more = draft.enumerate_lemmas(selection.dropped if selection else ())
+        if selection is None or has_more:
+            every = draft.to_source([x.name for x in draft.candidates], {})
+            conditions = generate_obligations(every.proof)
+            selection = Selection(
+                conditions, draft.candidates, draft.stages, report, selection, cache=cache
+            )
+        if selection.run(effort):
+            lemmas = [x for x in selection.needed() if x not in (*selection.conditions.goals, "")]
+            source = draft.to_source(lemmas, selection.hints())
+            return LogAttempt(source, "", said._replace(lemmas=len(lemmas)))
+    assert selection is not None
+    reason = "the sampled runs fit the theorem of replicated logs, but a lemma is missing"
+    return LogAttempt(None, reason, said._replace(failure=(*_describe_open_part(selection),)))
+
+
+def _describe_refutation(history: History, fact: str) -> Iterator[str]:
+    yield f"The theorem needs {fact}: {history.members[fact].doc}"
+    if (run := find_refuting_run(history, fact)) is not None:
+        yield f"The last step of this run on {len(run.initial)} nodes breaks that:"
+        with run.universe:
+            steps = (x for x in run.steps if x.handler.action != "start")
+            yield from (f"{i:>4}  {_describe_step(x)}" for i, x in enumerate(steps, 1))
+
+
+def _describe_step(step: Step) -> str:
+    node, given = render(step.node), "" if step.input is None else render(step.input)
+    if step.handler.message:
+        return f"{node} receives {given} from {render(step.sender)}"
+    return f"{node}: {step.handler.action} {given}".rstrip()
+
+
+def _describe_open_part(selection: Selection) -> Iterator[str]:
+    name, part = [*selection.dropped.items()][-1]
+    obligation, goal = part.obligation, part.obligation.goal
+    handler = f"The handler of {part.message}" if part.message else f"`{obligation.action_label}`"
+    if goal is None:
+        places = selection.encoder.partial_expressions.items()
+        spans = (e.span for f, e in places if part.query.goal in (f, *f.args))
+        yield f"{handler} may raise an error at {next(spans, 'some line')}."
+    else:
+        claim = " ".join(goal.doc.partition("\n\n")[0].split())
+        yield f"{handler} may break {name}{': ' if claim else '.'}{claim}"
+    for query in (selection.query_with(part, x) for x in reversed(part.saturated)):
+        if model := find_model_of_query(selection.encoder, obligation, query):
+            yield "No lemma excludes this state before the step, which may be unreachable:"
+            yield "    " + ", ".join(model.values)
+            return
+    yield "The solver has run out of resources, without a counterexample to induction."
