@@ -214,7 +214,9 @@ def summarise(name: str, outcomes: Sequence[Outcome], seconds: float | None = No
 
 def all_groups(settings: Settings) -> list[Row]:
     """Measure every group but the fresh ones, whose figures are those of their first runs."""
-    return measure_groups(GROUPS.keys() - {"fresh", "second"}, sys.stderr, repeats=settings.repeats)
+    return measure_groups(
+        GROUPS.keys() - {"fresh", "second", "logs"}, sys.stderr, repeats=settings.repeats
+    )
 
 
 def beside_duoai(settings: Settings) -> list[Row]:

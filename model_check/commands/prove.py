@@ -166,7 +166,7 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
         is_exhausted = answer.inference is not None and answer.inference.is_exhausted
         state = "a lemma is probably missing" if is_exhausted else "the search goes on"
         if answer.inference and answer.inference.log:
-            state = f"{answer.inference.reason}; general inference goes on"
+            state = f"{answer.inference.reason}; other searches go on"
         lines = format_open_obligations(answer, colouriser_for(sys.stderr), details=False)
         print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
 

@@ -10,7 +10,7 @@ from abc import abstractmethod
 from typing import Any, TypeAlias
 
 from ...spec.lang import Set, invariant
-from .theorem import Id, LogTheorem, Term
+from .theorem import Id, LogTheorem, Position, Term
 
 Entry: TypeAlias = Any
 
@@ -18,12 +18,12 @@ Entry: TypeAlias = Any
 class Slots(LogTheorem):
     """A proposal or a vote is a ballot, a slot and a value."""
 
-    led: Set[tuple[Term, int, Entry]]  # all proposals
+    led: Set[tuple[Term, Position, Entry]]  # all proposals
 
     @abstractmethod
     def has_promised(self, s: Id, t: Term) -> bool: ...
     @abstractmethod
-    def votes_of(self, s: Id) -> frozenset[tuple[Term, int, Entry]]: ...
+    def votes_of(self, s: Id) -> frozenset[tuple[Term, Position, Entry]]: ...
 
     def begin_history(self) -> None:
         self.led = Set()
@@ -40,13 +40,13 @@ class Slots(LogTheorem):
     def led_terms(self) -> frozenset[Term]:
         return frozenset(t for t, _, _ in self.led)
 
-    def chosen(self) -> frozenset[tuple[Term, int]]:
+    def chosen(self) -> frozenset[tuple[Term, Position]]:
         return frozenset((u, i) for u, i, _ in self.led if self.is_held_by_quorum(u, i))
 
-    def drops(self, t: Term, u: Term, i: int) -> bool:
+    def drops(self, t: Term, u: Term, i: Position) -> bool:
         return any(w == t and j == i and (u, i, v) not in self.led for w, j, v in self.led)
 
-    def covers(self, s: Id, t: Term, votes: frozenset[tuple[Term, int]]) -> bool:
+    def covers(self, s: Id, t: Term, votes: frozenset[tuple[Term, Position]]) -> bool:
         """In each slot, some votes are as high as all of this server's before ballot t."""
         return self.has_promised(s, t) and all(
             any(j == i and u <= w for w, j in votes) for r, u, i in self.held if r == s and u < t
@@ -64,7 +64,7 @@ class Slots(LogTheorem):
         """Any value is safe in the slots for which ballot t has no proposal yet."""
         return self.is_election_quorum(frozenset(s for s in Id if self.is_taken_over(s, t)))
 
-    def supports(self, s: Id, t: Term, i: int, v: Entry) -> bool:
+    def supports(self, s: Id, t: Term, i: Position, v: Entry) -> bool:
         """The value was proposed in the ballot of this server's last vote before t, or since."""
         return self.has_promised(s, t) and all(
             any(u <= w < t and k == i and x == v for w, k, x in self.led)
@@ -72,7 +72,7 @@ class Slots(LogTheorem):
             if r == s and j == i and u < t
         )
 
-    def is_chosen(self, i: int, v: Entry) -> bool:
+    def is_chosen(self, i: Position, v: Entry) -> bool:
         return any(j == i and x == v and self.is_held_by_quorum(u, i) for u, j, x in self.led)
 
     @invariant

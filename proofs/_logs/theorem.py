@@ -22,6 +22,7 @@ from typing import TypeAlias
 from ...spec.lang import Set, Sort, invariant
 
 Term: TypeAlias = int  # or any other total order
+Position: TypeAlias = int  # or any sort of slots
 
 
 class Id(Sort):
@@ -31,7 +32,7 @@ class Id(Sort):
 class LogTheorem:
     """The theorem, for any history that defines these methods."""
 
-    held: Set[tuple[Id, Term, int]]  # a server, a term, a position
+    held: Set[tuple[Id, Term, Position]]  # a server, a term, a position
 
     @abstractmethod
     def is_election_quorum(self, servers: frozenset[Id]) -> bool: ...
@@ -40,14 +41,14 @@ class LogTheorem:
     @abstractmethod
     def led_terms(self) -> frozenset[Term]: ...
     @abstractmethod
-    def chosen(self) -> frozenset[tuple[Term, int]]: ...
+    def chosen(self) -> frozenset[tuple[Term, Position]]: ...
     @abstractmethod
-    def drops(self, t: Term, u: Term, i: int) -> bool: ...
+    def drops(self, t: Term, u: Term, i: Position) -> bool: ...
 
-    def is_held_by_quorum(self, u: Term, i: int) -> bool:
+    def is_held_by_quorum(self, u: Term, i: Position) -> bool:
         return self.is_commit_quorum(frozenset(s for s in Id if (s, u, i) in self.held))
 
-    def is_dropped_before(self, t: Term, u: Term, i: int) -> bool:
+    def is_dropped_before(self, t: Term, u: Term, i: Position) -> bool:
         return any(u < w < t and self.drops(w, u, i) for w in self.led_terms())
 
     @invariant

@@ -71,6 +71,13 @@ class WholeLogs(LogTheorem):
         if n > old_commit and self.can_be_held(t, n - 1) and self.is_held_by_quorum(t, n - 1):
             self.decided.add((t, n - 1))
 
+    def record_quorums(self, s: Id) -> None:
+        """The same for a leader that announces a commit without storing it."""
+        t = self.term_of(s)
+        for i in range(len(self.log_of(s))):
+            if self.is_leader(s) and self.can_be_held(t, i) and self.is_held_by_quorum(t, i):
+                self.decided.add((t, i))
+
     def led_terms(self) -> frozenset[int]:
         return frozenset(t for t in self.led)
 
@@ -424,3 +431,15 @@ class StoredVotes(Elections):
     def votes_remembered(self) -> bool:
         """A server keeps its vote throughout the term."""
         return all(self.voted.get((s, self.term_of(s))) == self.vote_of(s) for s in Id)
+
+
+class MarkedVotes(Elections):
+    """It stores only that it has voted."""
+
+    @abstractmethod
+    def has_voted(self, s: Id) -> bool: ...
+
+    @invariant
+    def votes_remembered(self) -> bool:
+        """A server remembers throughout the term that it has voted."""
+        return all(((s, self.term_of(s)) in self.voted) == self.has_voted(s) for s in Id)

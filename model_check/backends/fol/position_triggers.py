@@ -135,8 +135,9 @@ def _bounds_of(x: Term, f: Term) -> Iterator[Term]:
     """Yield the least value that a quantifier's guard allows."""
     body = f.args[0] if f.op == "exists" else t.negate(f.args[0])
     for part in t.conjuncts(body):
-        if part.op == "<=" and part.args[1] is x and part.args[0].free <= f.free:
-            yield part.args[0]
+        if part.op == "<=" and part.args[0].free <= f.free:
+            offsets = map(t.int_literal, (0, 1))
+            yield from (t.add(part.args[0], d, -1) for d in offsets if part.args[1] is t.add(x, d))
 
 
 def _mention(x: Term) -> Term:

@@ -13,6 +13,7 @@ from itertools import groupby
 from random import Random
 from typing import Any, NamedTuple, get_args, get_origin
 
+from ....spec.lang.nodes.description import description_of
 from ....spec.lang.stored_types import alternatives
 from .history import History
 from .places import Clause, Place, modes_of, parts_of, present
@@ -99,16 +100,28 @@ class Samples:
         return True
 
     def message_scopes(self, whole: Any = None) -> Iterator[Scope]:
-        ids = self.subject.types.id
-        ends = Place("a", ids, "sender"), Place("b", ids, "recipient")
-        every = Clause("for a, b, m in self.sent", "", ends)
+        """With roles, yield a scope for each way that a class of messages has been seen to take."""
+        steps = (x for run in self.subject.runs for x in run.steps)
+        seen = dict.fromkeys((*map(type, x),) for step in steps for x in step.sends)
         for kind in self.subject.messages:
-            yield Scope("message", (every, _instance_of("m", kind, whole)), kind)
+            every = Clause("for a, b, m in self.sent", ""), _instance_of("m", kind, whole)
+            tests = []
+            for a, b in dict.fromkeys(
+                (a, b) for a, b, its in seen if isinstance(kind, type) and issubclass(its, kind)
+            ):
+                ends = Place("a", a, "sender"), Place("b", b, "recipient")
+                scope = Scope("message", (every[0]._replace(places=ends), every[1]), kind)
+                if self.subject.roles[1:]:
+                    tests.append(f"isinstance(a, {a.__name__}) and isinstance(b, {b.__name__})")
+                    scope = scope.narrowed(Clause(f"if {tests[-1]}", ""))
+                yield scope
+            if tests:
+                self.add(Scope("message", every, kind), "mode", "route", " or ".join(tests))
 
     def output_scopes(self, whole: Any = None) -> Iterator[Scope]:
-        types = self.subject.types
-        every = Clause("for s, o in self.outputs", "output", (Place("s", types.id, "node"),))
-        for kind in alternatives(types.output) if types.output else ():
+        output = description_of(self.subject.cluster).types.output
+        every = Clause("for s, o in self.outputs", "output")
+        for kind in alternatives(output) if output else ():
             yield Scope("output", (every, _instance_of("o", kind, whole)))
 
     def is_known(self, scope: Scope, claim: str) -> bool:

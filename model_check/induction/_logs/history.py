@@ -51,6 +51,7 @@ class Meaning:
     expressions: Mapping[str, str]
     records: Mapping[str, str]
     term: Any = int
+    position: Any = int
     entry: Any
     on_init: Sequence[str] = ()
     on_send: Sequence[str] = ()
@@ -129,7 +130,7 @@ class History:
             sent += step.sends
             for _, _, message in step.sends:
                 state.on_send(message)
-            if before != step.state:
+            if self.subject.is_own(step) and (step.sends or before != step.state):
                 self._record(state, step)
             yield step, state
 
@@ -137,7 +138,8 @@ class History:
         """Update the ghost fields, and note which handlers need to."""
         for name, update in self._updates.items():
             s, old = step.node, vars(state)[name].copy()
-            if name != "decided" or not state.is_committed(state.term_of(s), state.commit_of(s)):
+            count = state.commit_of(s) if name == "decided" else 0
+            if not (count and state.is_committed(state.term_of(s), count)):
                 update(state, s, step.sender, 0)
             if vars(state)[name] != old:
                 self._writers[name].add(step.handler)
@@ -155,7 +157,8 @@ class History:
         field in some replay update it, which keeps the other obligations small."""
         meaning = self.meaning
         yield self._override("init", ["self.begin_history()", *meaning.on_init])
-        for name in ("send", "broadcast") if meaning.on_send else ():
+        senders = ["send"] if self.subject.roles[1:] else ["send", "broadcast"]
+        for name in senders if meaning.on_send else ():
             yield self._override(name, meaning.on_send)
         for action in methods_of(self.subject.cluster, "action"):
             body = []
@@ -165,6 +168,8 @@ class History:
                     body += [f"if isinstance(message, {' | '.join(classes)}):", f"    {call}"]
                 elif handlers:
                     body.append(call.replace("sender", "node"))
+            if body and self.subject.roles[1:]:
+                body = [f"if isinstance(node, {self.subject.id}):", *(f"    {x}" for x in body)]
             if body:
                 yield Member(action, f"    @action\n{self._override(action, body).text}")
 

@@ -80,9 +80,10 @@ def _instance(growth: Growth, nodes: int) -> Model | None:
     if (model := growth.for_sampling(max(nodes, growth.count_nodes(growth.written)))) is None:
         return None
     values = {x: max(n, 2) for x, n in model.sizes.items() if not issubclass(x, TotalOrder)}
-    if growth.tied_to_size and nodes != growth.count_nodes(model):
+    if (growth.tied_to_size or growth.roles[1:]) and nodes != growth.count_nodes(model):
         return None
-    model = replace(model, sizes={**model.sizes, **values, growth.roles[0]: nodes})
+    roles = {x: max(model.sizes[x], 2) if growth.roles[1:] else nodes for x in growth.roles}
+    model = replace(model, sizes={**model.sizes, **values, **roles})
     return model if is_admissible(model) else None
 
 

@@ -41,6 +41,8 @@ class Part:
     key: str
     message: str | None
     core: tuple[str, ...] | None = None
+    lost: str | None = None
+    """A dropped lemma with which it had been proved."""
     saturated: Sequence[tuple[str, ...]] = ()
     """The sets of lemmas with which the solver has run out of instances."""
 
@@ -59,7 +61,7 @@ class Selection:
         cache: bool,
     ) -> None:
         self.conditions, self._stages, self._report = conditions, stages, report
-        self._candidates = {x.name: x for x in candidates}
+        self.candidates = {x.name: x for x in candidates}
         self.prover = Prover(conditions, ProverSettings())
         self.encoder = self.prover.encoder_for_options(BY_POSITIONS)
         self._order = {**conditions.invariant_order_indices, DEFINED: len(conditions.invariants)}
@@ -108,11 +110,11 @@ class Selection:
         return {name: tuple(sorted(used)) for name, used in found.items()}
 
     def is_essential(self, name: str) -> bool:
-        return name not in self._candidates or self._stage_of(name).is_fact
+        return name not in self.candidates or self._stage_of(name).is_fact
 
     def _stage_of(self, name: str) -> Stage:
-        if name in self._candidates:
-            return self._stages[self._candidates[name].family]
+        if name in self.candidates:
+            return self._stages[self.candidates[name].family]
         return self._stages["defined" if name == DEFINED else "goal"]
 
     def _select(self) -> bool:
@@ -144,7 +146,7 @@ class Selection:
         ways = [own]
         if self._stage_of(name).is_derived and name in conditions.invariants_by_name:
             implied = conditions.implied_invariant_obligation(conditions.invariants_by_name[name])
-            ways = [[implied, own[-1]]] if name in self._candidates else [[implied, own[-1]], own]
+            ways = [[implied, own[-1]]] if name in self.candidates else [[implied, own[-1]], own]
         failed = None
         for obligations in ways:
             self._parts[name] = []
@@ -178,6 +180,7 @@ class Selection:
             part.core = tuple(self._names[x] + ("'" if primed else "") for x, primed in known)
             if self._is_proved(part):
                 return True
+            part.lost = next(x for x in part.core if not self._is_usable(x)).removesuffix("'")
         part.core, stage = None, self._stage_of(name)
         own = (name,) if assumes_own_invariant(part.obligation) else ()
         if self._attempt(part, own, Variation(BARE, OWN_RESOURCES)) is None:
@@ -210,7 +213,7 @@ class Selection:
                 yield from ((x, Variation(other, LEAST_RESOURCES, 2)) for x in part.saturated)
 
     def _is_local(self, name: str) -> bool:
-        return name in self._candidates and self._candidates[name].is_local
+        return name in self.candidates and self.candidates[name].is_local
 
     def _avoid_new_lemmas(self, part: Part, lemmas: Sequence[str], variation: Variation) -> None:
         """An unsat core is not minimal, and each further lemma costs far more than a query."""
@@ -227,12 +230,12 @@ class Selection:
     def _hypotheses(self, name: str, part: Part, families: str) -> Iterator[str]:
         """Yield the candidates of some families that a part may assume, and that can matter."""
         wanted, kind = families.split(), part.obligation.part
-        own = self._candidates[name].message if name in self._candidates else None
+        own = self.candidates[name].message if name in self.candidates else None
         if not self.conditions.may_assume_invariants(part.obligation):
             return
         if "goal" in wanted and kind is not ObligationKind.IMPLIED:
             yield from (x for x in self.conditions.goals if x in self._digests and x != name)
-        for x in self._candidates.values():
+        for x in self.candidates.values():
             is_earlier = self._order[x.name] < self._order.get(name, len(self._order))
             if x.name == name or not self._is_usable(x.name):
                 continue

@@ -11,7 +11,7 @@ from ....spec.lang.node import durable_fields
 from ....spec.lang.source import show_type, written_hints_of
 from ....spec.lang.stored_types import alternatives
 from .history import History, Meaning
-from .places import Clause, Place, loops_over, parts_of, present
+from .places import Clause, Place, loops_over, modes_of, parts_of, present
 from .subject import Subject
 
 __all__ = ["guess_slots", "parts_of_ballot"]
@@ -25,20 +25,21 @@ def parts_of_ballot(text: str, kind: Any) -> list[Place]:
 def guess_slots(subject: Subject) -> Meaning | None:
     """Return the meaning under which most runs replace a vote only by a higher one."""
     kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
-    ballots = [
-        k for k in kinds if [x.type for x in parts_of_ballot("", k)] == [int, subject.types.id]
-    ]
+    pairs = [[int, x] for x in subject.sorts]
+    ballots = [k for k in kinds if [x.type for x in parts_of_ballot("", k)] in pairs]
     scored = [(_score(subject, x), x) for kind in ballots for x in _list_meanings(subject, kind)]
     score, best = max(scored, key=lambda x: x[0], default=(0, None))
     return best if score else None
 
 
-def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, Any]]:
-    """Yield each way to read some places as a ballot, a slot and a value, with the value's type."""
-    ballots, slots = ([x for x in places if x.type == kind] for kind in (ballot, int))
-    values = [x for x in places if not any(y.text.startswith(x.text) for y in ballots)]
-    for t, i, v in product(ballots, slots, [x for x in values if x.type not in (int, bool)]):
-        yield f"({t.text}, {i.text}, {v.text})", v.type
+def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, tuple[Any, ...]]]:
+    """Yield each way to read some places as a ballot, a slot and a value, with two types."""
+    ballots = [x for x in places if x.type == ballot]
+    others = [x for x in places if not any(y.text.startswith(x.text) for y in ballots)]
+    slots = [x for x in others if x.type is int] or others[:1]
+    for t, i, v in product(ballots, slots, others):
+        if v.type not in (i.type, bool):
+            yield f"({t.text}, {i.text}, {v.text})", (i.type, v.type)
 
 
 def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
@@ -50,7 +51,7 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
         if ballot in alternatives(x.type)
     ]
     stores = [
-        (x, get_args(get_args(written_hints_of(subject.cluster.votes_of)["return"])[0])[-1])
+        (x, get_args(get_args(written_hints_of(subject.cluster.votes_of)["return"])[0])[1:])
         for x in subject.declared("votes_of", "s")
     ] or [
         (f"frozenset({triple} {loop.text})", value)
@@ -58,12 +59,17 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
         for loop in loops_over(x, ballot)
         for triple, value in _list_triples(loop.places, ballot)
     ]
-    flags = {x.word for x in places if x.type is bool or isinstance(x.type, type)} - {*durable}
-    for promise, (votes, value) in product(promises, stores):
+    flags = {x.word for c in subject.roles for x in subject.places(role=c) if [*modes_of([x])]}
+    for promise, (votes, (slot, value)) in product(promises, stores):
         yield Meaning(
             module="slots",
             templates=("Slots",),
-            names={"Id": subject.id, "Term": show_type(ballot), "Entry": show_type(value)},
+            names={
+                "Id": subject.id,
+                "Term": show_type(ballot),
+                "Position": show_type(slot),
+                "Entry": show_type(value),
+            },
             expressions={
                 "has_promised": promise,
                 "votes_of": votes,
@@ -71,17 +77,18 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
             },
             records={x: f"self.record_{x}(node)" for x in ("led", "held")},
             term=ballot,
+            position=slot,
             entry=value,
-            on_send=[*_record_proposals(subject, votes, ballot, value)],
+            on_send=[*_record_proposals(subject, votes, ballot, (slot, value))],
         )
 
 
-def _record_proposals(subject: Subject, votes: str, ballot: Any, value: Any) -> Iterator[str]:
+def _record_proposals(subject: Subject, votes: str, ballot: Any, kinds: Any) -> Iterator[str]:
     """A proposal is a message that makes its recipient vote."""
     voting = set[type | None]()
     for run, column in zip(subject.runs, subject.column(votes), strict=True):
         last: dict[Any, frozenset[Any]] = {}
-        for step, now in zip(run.steps, column, strict=True):
+        for step, now in zip(filter(subject.is_own, run.steps), column, strict=True):
             if now - last.get(step.node, frozenset()):
                 voting.add(step.handler.message)
             last[step.node] = now
@@ -93,7 +100,7 @@ def _record_proposals(subject: Subject, votes: str, ballot: Any, value: Any) -> 
             *(x for x in loops if ballot not in (y.type for y in x.places)),
         ):
             triples = _list_triples([*places, *loop.places], ballot)
-            if triple := next((x for x, its in triples if its == value), None):
+            if triple := next((x for x, its in triples if its == kinds), None):
                 heads = [
                     f"if isinstance(message, {kind.__name__})",
                     *re.split(" (?=for |if )", loop.text),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import combinations, permutations, product
+from typing import Any
 
 from ....spec.lang.node import durable_fields
 from .candidates import Samples, Scope, Sieve, Stage
@@ -27,7 +28,8 @@ SLOT_STAGES = {
     "votes_cover_held": Stage([LED], is_fact=True),
     "ack": Stage([f"{LED} ack"]),
     "cover": Stage([BASIC, COVERS]),
-    "taken": Stage([BASIC, COVERS]),
+    "highest": Stage([""]),
+    "taken": Stage([BASIC, COVERS, f"{BASIC} cover highest'"]),
     "leaders_take_over": Stage(
         [LED, f"{LED} slots taken", COVERS, f"{COVERS} one_proposal_per_slot"], is_fact=True
     ),
@@ -43,25 +45,30 @@ SLOT_STAGES = {
 
 def add_slot_candidates(samples: Samples) -> None:
     """Add the local lemmas that the samples satisfy."""
-    ballot = samples.history.meaning.term
+    keys = samples.history.meaning.term, samples.history.meaning.position
     for scope in _list_scopes(samples):
-        sieve = Sieve(samples, scope, [x.text for x in scope.places if x.type in (ballot, int)])
+        sieve = Sieve(samples, scope, [x.text for x in scope.places if x.type in keys])
         if not sieve.is_empty:
             _sift(samples, sieve)
 
 
 def _list_scopes(samples: Samples) -> Iterator[Scope]:
     subject, ballot = samples.subject, samples.history.meaning.term
-    own, durable = subject.places(ballot), durable_fields(subject.node)
-    rounds = [x for x in own if x.type is int and x.word in durable]
-    name = ballot.__name__ if isinstance(ballot, type) else ""
-    mine = [Place(f"{name}({x.text}, s)", ballot, x.word) for x in rounds]
-    places = (Place("s", subject.types.id, "node"), *mine, *own)
-    node = Scope("node", (Clause(f"for s in {subject.id}", "node", places),))
+    name, nodes, has_rounds = ballot.__name__ if isinstance(ballot, type) else "", [], False
+    for role, sort in zip(subject.roles, subject.sorts, strict=True):
+        own, durable = subject.places(ballot, role=role), durable_fields(role)
+        proposes = parts_of_ballot("", ballot)[1].type is sort
+        rounds = [x for x in own if proposes and x.type is int and x.word in durable]
+        mine = [Place(f"{name}({x.text}, s)", ballot, x.word) for x in rounds]
+        places = (Place("s", sort, "node"), *mine, *own)
+        nodes.append(Scope("node", (Clause(f"for s in {sort.__name__}", "node", places),)))
+        has_rounds |= bool(rounds)
     promise = samples.history.meaning.expressions["has_promised"]
-    for scope in (node, *samples.message_scopes(ballot), *samples.output_scopes(ballot)):
+    for scope in (*nodes, *samples.message_scopes(ballot), *samples.output_scopes(ballot)):
         # A proposer with a round of its own needs no lemma about its acceptor's promise.
-        usable = [x for x in scope.places if not (mine and f"{x.text} is not None" in promise)]
+        usable = [
+            x for x in scope.places if not (has_rounds and f"{x.text} is not None" in promise)
+        ]
         loops = [y for x in usable for y in loops_over(x, ballot)]
         options = [*filter(None, (present(x, ballot) for x in usable))]
         modes = [*modes_of(usable)]
@@ -74,8 +81,10 @@ def _list_scopes(samples: Samples) -> Iterator[Scope]:
 
 def _sift(samples: Samples, sieve: Sieve) -> None:
     meaning, scope, keep = samples.history.meaning, sieve.scope, sieve.keep_first
-    kinds = meaning.term, int, meaning.entry, samples.subject.types.id
-    terms, slots, values, nodes = ([x for x in scope.places if x.type == k] for k in kinds)
+    kinds = meaning.term, meaning.position, meaning.entry
+    terms, slots, values = ([x for x in scope.places if x.type == k] for k in kinds)
+    nodes = [x for x in scope.places if x.type in samples.subject.sorts]
+    proposer = parts_of_ballot("w", meaning.term)[1]
     for i, v in product(slots, values):
         keep("commit", "chosen", f"self.is_chosen({i.text}, {v.text})")
     if scope.origin == "output":
@@ -84,36 +93,47 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
     terms = sieve.distinct("term", terms)
     for t, u in permutations(terms, 2):
         keep("term", f"{t.word}_below", f"{t.text} < {u.text}", f"{t.text} <= {u.text}")
-    for i, j in permutations(sieve.distinct("index", slots), 2):
+    for i, j in permutations(sieve.distinct("index", [x for x in slots if x.type is int]), 2):
         keep("index", f"{i.word}_below", f"{i.text} < {j.text}", f"{i.text} <= {j.text}")
     for t, i, v in product(terms, slots, values):
         keep("entries", "proposed", f"({t.text}, {i.text}, {v.text}) in self.led")
     loops = [y for x in scope.places for y in loops_over(x, meaning.term, "cdef")]
     for t, r in product(terms, nodes):
         owner = parts_of_ballot(t.text, t.type)[1].text
-        if t.text.endswith(f", {r.text})") or keep(
-            "term", f"{r.word}_owns", f"{owner} == {r.text}"
-        ):
-            if not samples.has_doubts:  # runs seldom show a proposer that has not promised
-                continue
+        owns = r.type is proposer.type and (
+            t.text.endswith(f", {r.text})")
+            or keep("term", f"{r.word}_owns", f"{owner} == {r.text}")
+        )
+        # Runs seldom show a proposer that has not promised its own ballot.
+        if r.type is not samples.subject.types.id or (owns and not samples.has_doubts):
+            continue
         if keep("term", f"{r.word}_promised", f"self.has_promised({r.text}, {t.text})"):
             for i in slots:
                 keep("ack", "held", f"({r.text}, {t.text}, {i.text}) in self.held")
             if r.text not in ("s", "a") or not scope.has_loop:
-                for votes in _list_votes(loops, t):
+                for votes in _list_votes(loops, kinds[:2]):
                     keep("cover", "covers", f"self.covers({r.text}, {t.text}, {votes})")
-    if scope.origin == "node" and not scope.has_loop:
-        _sift_proposer(sieve, parts_of_ballot("w", meaning.term)[1].text, terms, slots, loops)
+    if scope.origin == "node" and not scope.has_loop and nodes[0].type is proposer.type:
+        for votes in _list_votes([x for x in loops if ".items()" not in x.text], kinds[:2]):
+            # That a set has a highest vote in each slot is true, but the solver must be told.
+            best = f"max((u for u, j in {votes} if j == i), default=w)"
+            keep("highest", "has_highest", f"all(w <= {best} for w, i in {votes})")
+        listed = [(x, y) for x in loops for y in x.places if y.type is meaning.position]
+        _sift_proposer(sieve, proposer.text, terms, [x for x in slots if x.type is int], listed)
 
 
-def _list_votes(loops: list[Clause], ballot: Place) -> Iterator[str]:
+def _list_votes(loops: list[Clause], kinds: tuple[Any, Any]) -> Iterator[str]:
     for loop in loops:
-        for t, i in product(*([x for x in loop.places if x.type == k] for k in (ballot.type, int))):
+        for t, i in product(*([x for x in loop.places if x.type == k] for k in kinds)):
             yield f"frozenset(({t.text}, {i.text}) {loop.text})"
 
 
 def _sift_proposer(
-    sieve: Sieve, owner: str, terms: list[Place], slots: list[Place], loops: list[Clause]
+    sieve: Sieve,
+    owner: str,
+    terms: list[Place],
+    slots: list[Place],
+    listed: list[tuple[Clause, Place]],
 ) -> None:
     """A proposer knows which ballots and slots it has used, and that the others are free."""
     keep = sieve.keep_first
@@ -130,5 +150,5 @@ def _sift_proposer(
                 keep(
                     "slots", f"{i.word}_free", *(f"all(j {x} {i.text} {used})" for x in ("<", "<="))
                 )
-            for loop, i in ((x, y) for x in loops for y in x.places if y.type is int):
+            for loop, i in listed:
                 keep("slots", f"{loop.word}_listed", f"all(any({i.text} == j {loop.text}) {used})")

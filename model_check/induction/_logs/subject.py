@@ -13,27 +13,28 @@ from ....spec.lang import Set, action, invariant
 from ....spec.lang.callees import names_in
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
-from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.description import description_of, roles_of
 from ....spec.lang.nodes.extensions import extensions_of, with_extensions
 from ....spec.lang.source import method_ast
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import SubsetOf
 from ..inference.compile_subclasses import protocol_types_by_name
 from .places import Place, parts_of
-from .runs import Run, sample_runs
+from .runs import Run, Step, sample_runs
 
 __all__ = ["Subject"]
 
 
 class Subject:
-    """A cluster with one class of nodes. Expressions about a node call it ``self.nodes[s]``."""
+    """A cluster, and the class of its nodes that stores the log. Expressions about a node call it
+    ``self.nodes[s]``."""
 
-    def __init__(self, cluster: type[Any], models: Sequence[Model]) -> None:
-        self.cluster, self._models = cluster, models
-        (self.node,) = roles_of(cluster)
-        self.types = node_types(self.node)
-        self.id = self.types.id.__name__
-        self.messages = with_extensions(alternatives(self.types.message), extensions_of(cluster))
+    def __init__(self, cluster: type[Any], models: Sequence[Model], node: type[Any]) -> None:
+        self.cluster, self._models, self.node = cluster, models, node
+        self.roles, self.types = roles_of(cluster), node_types(node)
+        self.id, self.sorts = self.types.id.__name__, [node_types(x).id for x in self.roles]
+        messages = alternatives(description_of(cluster).types.message)
+        self.messages = with_extensions(messages, extensions_of(cluster))
         self.scope: dict[str, Any] = {"Set": Set, "action": action, "invariant": invariant}
         self.scope |= protocol_types_by_name(cluster)
 
@@ -41,9 +42,9 @@ class Subject:
     def runs(self) -> list[Run]:
         return sample_runs(self._models)
 
-    def places(self, whole: Any = None, variable: str = "s") -> list[Place]:
+    def places(self, whole: Any = None, variable: str = "s", role: Any = None) -> list[Place]:
         """Return the parts of a node."""
-        return [*parts_of(Place(f"self.nodes[{variable}]", self.node, ""), whole)][1:]
+        return [*parts_of(Place(f"self.nodes[{variable}]", role or self.node, ""), whole)][1:]
 
     def compile(self, parameters: str, text: str) -> Any:
         """Make a function of an expression that was generated from types."""
@@ -62,12 +63,16 @@ class Subject:
         vars(made)["nodes"] = nodes
         return made
 
+    def is_own(self, step: Step) -> bool:
+        return type(step.node) is self.types.id
+
     def column(self, text: str) -> list[list[Any]]:
-        """Return the value of an expression for the node of each step of each run."""
+        """Return the value of an expression after each step of a node with the log, by runs."""
         value_of, found = self.compile("self, s", text), list[list[Any]]()
         for run in self.runs:
             with run.universe:
-                found.append([value_of(self.view({x.node: x.state}), x.node) for x in run.steps])
+                steps = filter(self.is_own, run.steps)
+                found.append([value_of(self.view({x.node: x.state}), x.node) for x in steps])
         return found
 
     def initially(self, text: str) -> list[Any]:
@@ -80,7 +85,9 @@ class Subject:
     def guess_quorums(self, election_fields: set[str]) -> dict[str, str]:
         """Guess both tests of ``servers``. That of elections is the one that only such methods use
         as go on to set a field that a new leader sets."""
-        methods = dict(inspect.getmembers(self.node, inspect.isfunction))
+        methods = dict(
+            x for c in self.roles[::-1] for x in inspect.getmembers(c, inspect.isfunction)
+        )
         methods = {k: x for k, x in methods.items() if not _is_language(x)}
         calls = {k: methods.keys() & {*names_in(x.__code__)} for k, x in methods.items()}
         electing = {k for k, x in methods.items() if _stored_in(x) & election_fields}

@@ -36,6 +36,8 @@ class _Guess(NamedTuple):
 
 def guess_whole_log(subject: Subject) -> Meaning | None:
     """Return the meaning under which most runs have one leader a term, and logs that copy it."""
+    if subject.roles[1:]:
+        return None
     column = cache(subject.column)
     scores = {x: _score(subject, x, column) for x in _list_guesses(subject, column)}
     best = max(scores, key=scores.__getitem__, default=None)
@@ -47,7 +49,13 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
     meaning = Meaning(
         module="whole_logs",
         templates=("StampedEntries" if best.is_in_entries else "StampedLogs",),
-        names={"Id": subject.id, "Term": "int", "Entry": show_type(entry), "FIRST": str(first)},
+        names={
+            "Id": subject.id,
+            "Term": "int",
+            "Position": "int",
+            "Entry": show_type(entry),
+            "FIRST": str(first),
+        },
         expressions={
             "term_of": best.term,
             "log_of": best.log.text,
@@ -64,6 +72,10 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
         entry=entry,
     )
     meaning = _with(meaning, commit_of=_guess_commit(subject, meaning, column))
+    if meaning.expressions["commit_of"] == "0":
+        meaning = replace(
+            meaning, records={**meaning.records, "decided": "self.record_quorums(node)"}
+        )
     return max(_list_elections(subject, meaning), key=lambda x: _count_entitled(subject, x))
 
 
@@ -110,11 +122,11 @@ def _list_guesses(subject: Subject, column: Callable[[str], Column]) -> Iterator
                 yield _Guess(term, log, stamp, is_in_entries, some)
 
 
-def _only_rises(subject: Subject, values: Column) -> bool:
+def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
     for run, column in zip(subject.runs, values, strict=True):
         last: dict[Any, int] = {}
         for step, value in zip(run.steps, column, strict=True):
-            if value < last.get(step.node, value):
+            if value < last.get(step.node, value) and step.handler.action != until:
                 return False
             last[step.node] = value
     return len({x for column in values for x in column}) > 1
@@ -156,6 +168,8 @@ def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Co
 
     def score(text: str) -> tuple[int, int]:
         fitting = 0
+        if text != "0" and not _only_rises(subject, column(text), until="restart"):
+            fitting = -len(logs) // 4
         for counts, own in zip(column(text), logs, strict=True):
             pairs = [*zip(counts, own, strict=True)]
             longest = max((x[:n] for n, x in pairs), key=len, default=())
@@ -169,7 +183,7 @@ def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Co
     numbers = [x.text for x in places if x.type is int]
     numbers = [f"{x} + 1" if subject.initially(x)[0] == -1 else x for x in numbers]
     numbers += [f"len({x.text})" for x in places if element_of(x.type) is not None]
-    return max(subject.declared("commit_of", "s") or numbers, key=score)
+    return max(subject.declared("commit_of", "s") or ["0", *numbers], key=score)
 
 
 def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:
@@ -182,6 +196,12 @@ def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:
     for vote in subject.declared("vote_of", "s") or _list_node_fields(subject):
         yield with_votes("self.vote_of(node)", _with(meaning, "StoredVotes", vote_of=vote))
     yield with_votes("sender", _with(meaning, "Elections"))
+    term, places = meaning.expressions["term_of"], subject.places()
+    marks = [x.text for x in places if x.type is bool]
+    marks += [f"{x.text} == {term} > 0" for x in places if x.type is int and x.text != term]
+    for mark in subject.declared("has_voted", "s") or marks:
+        marked = _with(meaning, "MarkedVotes", has_voted=mark)
+        yield with_votes("sender if self.has_voted(node) else None", marked)
 
 
 def _count_entitled(subject: Subject, meaning: Meaning) -> int:

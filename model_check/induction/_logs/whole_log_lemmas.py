@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import combinations, permutations, product
+from typing import Any
 
-from ....spec.lang.stored_types import nested_types
+from ....spec.lang.stored_types import alternatives, nested_types
 from .candidates import Samples, Scope, Sieve, shifted
 from .places import Clause, Place, element_of, loops_over, modes_of, parts_of, present
 
@@ -229,6 +230,8 @@ class _Enumerator:
 
     def _sift_entries(self, sieve: Sieve, terms: list[Place], indices: list[Place]) -> None:
         keep, entry = sieve.keep_first, self._meaning.entry
+        if sieve.scope.origin == "node" and not (self._has_entry_terms or sieve.scope.has_loop):
+            keep("length", "begun", "self.begun.get(self.term_of(s)) == len(self.log_of(s))")
         indices = _without_meant(indices)
         terms = [x for x in terms if x.text != "self.stamp_of(s)"]
         for (t, _, _), i in product(terms, indices):
@@ -246,7 +249,7 @@ class _Enumerator:
         for i in indices:
             at = [(t.text, shifted(i, d)) for t in terms for d in (0, -1)]
             entries = [x for x in sieve.scope.places if x.type == entry]
-            for e in entries:
+            for e in entries or _assemble(entry, sieve.scope.places):
                 keep(
                     "entries",
                     f"{e.word}_led",
@@ -268,7 +271,9 @@ class _Enumerator:
                 claims = (f"self.has_held({r.text}, {t.text}, {shifted(i, d)})" for d in (1, 0))
                 keep("ack", f"{i.word}_held", *claims)
         for r, t in product(others, terms[:1]):
-            if not _without_meant(indices) and not self._has_entry_terms:
+            if not self._has_entry_terms and all(
+                x.type is not int or x in terms for x in sieve.scope.clauses[-1].places
+            ):
                 held = f"self.has_held({r.text}, {t.text}, self.begun.get({t.text}, 0))"
                 keep("ack", "synced", f"{t.text} in self.led and {held}")
         if sieve.scope.origin == "node" and sieve.always("self.is_leader(s)"):
@@ -311,6 +316,14 @@ class _Enumerator:
                     ):
                         break
         return found
+
+
+def _assemble(kind: Any, places: list[Place]) -> Iterator[Place]:
+    """Yield the records that a recipient can make of some places."""
+    parts = [x for x in parts_of(Place("", kind, "")) if x.text.count(".") == 1]
+    choices = ([y.text for y in places if y.type in (x.type, *alternatives(x.type))] for x in parts)
+    for arguments in product(*choices) if parts else ():
+        yield Place(f"{kind.__name__}({', '.join(arguments)})", kind, "entry")
 
 
 def _without_meant(places: list[Place]) -> list[Place]:

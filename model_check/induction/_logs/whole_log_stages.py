@@ -105,6 +105,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
         "commit": Stage(
             [
                 f"{BASIC} {commits} commits_decided' decided_led'",
+                f"{LED} {acks}",
                 complete,
                 f"{complete} {acks} commits_decided'",
             ]

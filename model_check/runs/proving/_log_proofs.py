@@ -13,7 +13,7 @@ from ...induction._logs.draft import Draft
 from ...induction._logs.history import History, template_members
 from ...induction._logs.refuting_run import find_refuting_run
 from ...induction._logs.runs import Step
-from ...induction._logs.selection import Selection
+from ...induction._logs.selection import Part, Selection
 from ...induction._logs.slot_guess import guess_slots
 from ...induction._logs.subject import Subject
 from ...induction._logs.whole_log_guess import guess_whole_log
@@ -43,11 +43,12 @@ def guess_history(start: StartingProof) -> History | None:
     if not is_cluster(proof.of) or proof.network is not None:
         return None
     described = description_of(proof.of)
-    if described.has_roles or described.has_history or described.timing is not None:
+    if described.has_history or described.timing is not None:
         return None
-    subject = Subject(proof.of, start.models)
-    meaning = guess_slots(subject) or guess_whole_log(subject)
-    return meaning and History(subject, meaning)
+    for subject in (Subject(proof.of, start.models, x) for x in described.roles):
+        if meaning := guess_slots(subject) or guess_whole_log(subject):
+            return History(subject, meaning)
+    return None
 
 
 def describe_guess(history: History) -> LogReport:
@@ -115,17 +116,28 @@ def _describe_step(step: Step) -> str:
     return f"{node}: {step.handler.action} {given}".rstrip()
 
 
-def _describe_open_part(selection: Selection) -> Iterator[str]:
-    name, part = [*selection.dropped.items()][-1]
+def _describe_part(selection: Selection, part: Part) -> str:
     obligation, goal = part.obligation, part.obligation.goal
     handler = f"The handler of {part.message}" if part.message else f"`{obligation.action_label}`"
     if goal is None:
         places = selection.encoder.partial_expressions.items()
         spans = (e.span for f, e in places if part.query.goal in (f, *f.args))
-        yield f"{handler} may raise an error at {next(spans, 'some line')}."
-    else:
-        claim = " ".join(goal.doc.partition("\n\n")[0].split())
-        yield f"{handler} may break {name}{': ' if claim else '.'}{claim}"
+        return f"{handler} may raise an error at {next(spans, 'some line')}."
+    claim = goal.doc.partition("\n\n")[0]
+    if not claim and goal.name in selection.candidates:
+        claim = " ".join(selection.candidates[goal.name].text.splitlines()[3:-1])
+    return f"{handler} may break {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
+
+
+def _describe_open_part(selection: Selection) -> Iterator[str]:
+    """Name the fact that stays open, and the lemma whose loss has caused that."""
+    part = last = [*selection.dropped.values()][-1]
+    yield _describe_part(selection, last)
+    while part.lost is not None:  # each was dropped before the one that had used it
+        part = selection.dropped[part.lost]
+    if part is not last:
+        yield f"It rests on a lemma that is not preserved. {_describe_part(selection, part)}"
+    obligation = part.obligation
     for query in (selection.query_with(part, x) for x in reversed(part.saturated)):
         if model := find_model_of_query(selection.encoder, obligation, query):
             yield "No lemma excludes this state before the step, which may be unreachable:"

@@ -281,9 +281,9 @@ class _InferenceRun:
             if result.code is not ExitCode.INCONCLUSIVE:
                 return unproved
         self.log_failure = replace(unproved, reason=reason, log=log, is_exhausted=True)
+        self.show_once(self.log_failure)
         if violation := self.refuter.continue_swarm_search(LAST_TURNS):
             return self.build_refuted_result(violation)
-        self.show_once(self.log_failure)
         return None
 
     def check_uncovered_networks(self, made: InferenceResult) -> InferenceResult:
@@ -631,7 +631,7 @@ class _InferenceRun:
             cache=self.cache,
             least=self.least,
             report=report,
-            related=self.start.inherited,
+            related=source.start.inherited,
         )
         self.last = source, result
         if result.unproved and time.monotonic() >= (settings.deadline_s or 0):

@@ -35,7 +35,7 @@ from .proofs import ProofAnswer
 __all__ = ["format_open_obligations", "format_violation", "suggest_next_step"]
 
 CORE_ADVICE = "correct the code, or make the lemmas and ghost fields describe it again"
-MOST_OBLIGATIONS = 3
+MOST_OBLIGATIONS, LOG_LINES = 3, 13
 STATE_LINES, CHANGE_LINES, BEHAVIOUR_LINES = 9, 4, 22
 
 
@@ -45,7 +45,10 @@ def format_open_obligations(
     """Explain why proof obligations are open, with a counterexample to induction for one."""
     p, cti = answer.result, answer.cti
     if (log := answer.inference and answer.inference.log) and log.failure:
-        yield from _fit(log.failure, None if details else BEHAVIOUR_LINES, "  ")
+        lines = [*log.failure]
+        if len(lines) > LOG_LINES and not details:
+            lines[2 : 3 - LOG_LINES] = ["      ... (--details shows every step)"]
+        yield from _fit(lines, None if details else LOG_LINES + 3, "  ")
         return
     run = p.run or p.rule_run
     refused: dict[str, list[str]] = {}
@@ -254,7 +257,7 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         if answer.inference and answer.cti:
             yield "  If its first state is unreachable, a lemma that says why shortens the search."
         yield "  next: run this again with a larger --time"
-    elif answer.inference and (log := answer.inference.log):
+    elif answer.inference and (log := answer.inference.log) and log.failure:
         other = "prove it by other lemmas" if log.is_outside else "state the lemma as an invariant"
         yield f"  next: correct a wrong guess, or {other}, and run this again"
     elif answer.inference is not None and (asked or answer.cti or answer.timed_out):

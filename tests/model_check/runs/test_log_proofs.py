@@ -1,0 +1,139 @@
+"""The theorem of replicated logs on users' node code: guesses, proofs, and each kind of failure."""
+
+from itertools import count
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.discovery.discover import find_models, find_proofs
+from ballotproof.model_check.induction._logs import runs
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+from ballotproof.model_check.runs.proving._log_proofs import (
+    attempt_log_proof,
+    describe_guess,
+    guess_history,
+)
+
+ROOT = Path(__file__).parents[3]
+LOGS = ROOT / "benchmarks/proving/inference_fresh/logs"
+SAVED = ROOT / "tests/data/log_proofs"
+NUMBERS = count()
+
+
+def copy(name, folder, old="", new=""):
+    """Each copy has a name of its own, since Python imports a name once."""
+    text, file = (LOGS / f"{name}.py").read_text(), folder / f"{name}_{next(NUMBERS)}.py"
+    assert old in text
+    file.write_text(text.replace(old, new, 1))
+    return str(file)
+
+
+def start_of(target):
+    models = [x.model for x in find_models(target)]
+    return build_starting_proof(models[0].protocol, models, inherit=False)
+
+
+def attempt(target):
+    start = start_of(target)
+    return attempt_log_proof(start, guess_history(start), lambda _: None, cache=False)
+
+
+def command(*arguments):
+    return CliRunner().invoke(main, [*map(str, arguments)])
+
+
+@pytest.fixture
+def few_runs(monkeypatch):
+    monkeypatch.setattr(runs, "PLAN", ((3, 30_000, 25),))
+
+
+@pytest.mark.sampled(1, "viewstamped")
+@pytest.mark.parametrize("name", ["viewstamped", "raft_flexible", "zab", "paxos_complex"])
+def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
+    expected = {
+        "viewstamped": {"term_of(s)": "view", "stamp_of(s)": "last_normal"},
+        "raft_flexible": {
+            "vote_of(s)": "voted_for",
+            "is_commit_quorum(servers)": "any(all(s in servers for s in q) for q in WriteQuorum)",
+        },
+        "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
+        "paxos_complex": {"votes_of(s)": "frozenset((k.b, k.s, k.c) for k in accepted)"},
+    }[name]
+    guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
+    assert {x: guess[x].replace("self.nodes[s].", "") for x in expected} == expected
+
+
+def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
+    monkeypatch.setattr(runs, "PLAN", None)
+    assert guess_history(start_of("nodes.paxos")) is None
+
+
+@pytest.mark.costly
+def test_a_wrong_declaration_is_refuted_by_a_run(few_runs, tmp_path):
+    wrong = "    def commit_of(self, s: Replica) -> int:\n        return len(self.nodes[s].log)\n\n"
+    made = attempt(copy("viewstamped", tmp_path, "    @invariant", wrong + "    @invariant"))
+    assert made.source is None
+    assert made.report.is_outside
+    assert made.report.meaning["commit_of(s)"] == "as declared"
+    fact, _, step = made.report.failure
+    assert "commits_chosen" in fact
+    assert "request" in step
+
+
+@pytest.mark.slow
+def test_a_bug_beyond_the_samples_is_shown_as_a_step_of_its_handler(few_runs, tmp_path):
+    late = "if pv.b == self.ballot_num or pv.b.round > 99:"
+    made = attempt(copy("paxos_complex", tmp_path, "if pv.b == self.ballot_num:", late))
+    assert made.source is None
+    assert not made.report.is_outside
+    assert "may break leaders_take_over" in made.report.failure[0]
+    assert any("P2a" in x for x in made.report.failure)
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("name", "old", "new", "obligation"),
+    [
+        ("multi_paxos", "vote.ballot >", "vote.ballot <", "receive/leaders_take_over"),
+        ("multi_paxos", "default=0) + 1", "default=0)", "request/one_proposal_per_slot"),
+        ("multi_paxos", "(QuorumOf[", "(SubsetOf[", "receive/no_first_drop"),
+        ("raft_batched", "].term == self.term", "].term <= self.term", "receive/commits_chosen"),
+    ],
+    ids=["lowest vote", "slot used twice", "quorums miss each other", "figure 8"],
+)
+def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
+    name, old, new, obligation, tmp_path
+):
+    verdicts = []
+    proof = (SAVED / f"{name}_proof.py").read_text()
+    for text in (old, new):
+        module = Path(copy(name, tmp_path, old, text)).stem
+        saved = tmp_path / f"{module}_proof.py"
+        saved.write_text(proof.replace(f"from {name} import", f"from {module} import"))
+        (found,) = find_proofs(str(saved))
+        conditions = generate_obligations(found.proof)
+        prover = Prover(conditions, ProverSettings(resources=1_600_000))
+        verdicts.append(prover.prove(conditions.select_obligations([obligation]))[obligation])
+    assert [x.status.holds for x in verdicts] == [True, False]
+
+
+OTHERS = ["multi_paxos", "raft_batched", "raft_flexible", "sequence_paxos", "viewstamped", "zab"]
+
+
+@pytest.mark.slow
+@pytest.mark.nightly_cases(*OTHERS)
+@pytest.mark.parametrize("name", ["paxos_complex", *OTHERS])
+def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
+    saved = tmp_path / f"{name}_saved.py"
+    run = command("prove", copy(name, tmp_path), "--jobs=1", "--write", saved)
+    assert run.exit_code == 0, run.output
+    assert "read as a replicated log" in run.stdout
+    assert "next:" not in run.stdout
+    run = command("prove", saved, "--jobs=1", "--certify", tmp_path / "certificate")
+    assert run.exit_code == 0, run.output
+    assert "proved for every size" in run.stdout
+    assert "certified" in run.stdout
