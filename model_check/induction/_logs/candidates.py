@@ -115,6 +115,10 @@ class Samples:
                     tests.append(f"isinstance(a, {a.__name__}) and isinstance(b, {b.__name__})")
                     scope = scope.narrowed(Clause(f"if {tests[-1]}", ""))
                 yield scope
+            if isinstance(kind, type) and all(its is not kind for *_, its in seen):
+                others = sorted({x.__name__ for *_, x in seen if issubclass(x, kind)})
+                claim = f"isinstance(m, {' | '.join(others)})" if others else "False"
+                self.add(Scope("message", every, kind), "mode", "never_sent", claim)
             if tests:
                 self.add(Scope("message", every, kind), "mode", "route", " or ".join(tests))
 

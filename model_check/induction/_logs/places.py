@@ -72,7 +72,7 @@ def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator
     origin, arguments = get_origin(kind), get_args(kind)
     if not names:
         return
-    key, value = names[:2]
+    key, value = names[0], names[1]
     if origin in (dict, Map):
         head = f"for {key}, {value} in {text}.items()"
         bound = [Place(key, arguments[0], "key"), Place(value, arguments[1], "value")]

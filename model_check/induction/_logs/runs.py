@@ -77,10 +77,12 @@ def sample_runs(models: Sequence[Model]) -> list[Run]:
 
 
 def _instance(growth: Growth, nodes: int) -> Model | None:
-    if (model := growth.for_sampling(max(nodes, growth.count_nodes(growth.written)))) is None:
+    """A proof covers every size that the assumptions allow, whatever a constant was meant for."""
+    written = growth.count_nodes(growth.written)
+    if (model := growth.for_sampling(max(nodes, written)) or growth.for_sampling(written)) is None:
         return None
     values = {x: max(n, 2) for x, n in model.sizes.items() if not issubclass(x, TotalOrder)}
-    if (growth.tied_to_size or growth.roles[1:]) and nodes != growth.count_nodes(model):
+    if growth.roles[1:] and nodes != growth.count_nodes(model):
         return None
     roles = {x: max(model.sizes[x], 2) if growth.roles[1:] else nodes for x in growth.roles}
     model = replace(model, sizes={**model.sizes, **values, **roles})

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from ...backends.fol.solver import NO_INSTANCE, SolverAnswer
 from ...backends.fol.values import RecordValue
 from ...native.machine.cache import hash_key_parts
+from ..inference.compile_subclasses import protocol_types_by_name
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import JsonCache, hash_encoder_inputs
 from ..solving.portfolio import BARE, LEAST_RESOURCES, OWN_RESOURCES, Variation, solve_from
@@ -62,6 +63,7 @@ class Selection:
     ) -> None:
         self.conditions, self._stages, self._report = conditions, stages, report
         self.candidates = {x.name: x for x in candidates}
+        self._classes = protocol_types_by_name(conditions.proof.of)
         self.prover = Prover(conditions, ProverSettings())
         self.encoder = self.prover.encoder_for_options(BY_POSITIONS)
         self._order = {**conditions.invariant_order_indices, DEFINED: len(conditions.invariants)}
@@ -231,6 +233,7 @@ class Selection:
         """Yield the candidates of some families that a part may assume, and that can matter."""
         wanted, kind = families.split(), part.obligation.part
         own = self.candidates[name].message if name in self.candidates else None
+        received = self._classes.get(part.message or "")
         if not self.conditions.may_assume_invariants(part.obligation):
             return
         if "goal" in wanted and kind is not ObligationKind.IMPLIED:
@@ -239,12 +242,9 @@ class Selection:
             is_earlier = self._order[x.name] < self._order.get(name, len(self._order))
             if x.name == name or not self._is_usable(x.name):
                 continue
-            if (
-                x.message
-                and x.message is not own
-                and part.message not in (None, x.message.__name__)
-            ):
-                continue
+            if x.message and part.message is not None:
+                if not any(y and issubclass(y, x.message) for y in (own, received)):
+                    continue
             if x.family in wanted and (is_earlier or kind is not ObligationKind.IMPLIED):
                 yield x.name
             if f"{x.family}'" in wanted and is_earlier:

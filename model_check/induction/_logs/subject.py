@@ -86,7 +86,7 @@ class Subject:
         """Guess both tests of ``servers``. That of elections is the one that only such methods use
         as go on to set a field that a new leader sets."""
         methods = dict(
-            x for c in self.roles[::-1] for x in inspect.getmembers(c, inspect.isfunction)
+            x for c in self.roles[::-1] for x in inspect.getmembers_static(c, inspect.isfunction)
         )
         methods = {k: x for k, x in methods.items() if not _is_language(x)}
         calls = {k: methods.keys() & {*names_in(x.__code__)} for k, x in methods.items()}

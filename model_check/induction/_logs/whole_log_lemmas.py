@@ -172,6 +172,10 @@ class _Enumerator:
         for t in terms:
             keep("term", f"{t.word}_least", *(f"{t.text} {x} {self._first}" for x in (">", ">=")))
             keep("leadership", f"{t.word}_led", f"{t.text} in self.led")
+        self._sift_supporters(sieve, terms, nodes)
+
+    def _sift_supporters(self, sieve: Sieve, terms: list[Place], nodes: list[Place]) -> None:
+        keep = sieve.keep_first
         for (t, _, _), (r, _, word) in product(terms[:1], nodes):
             if t != f"self.term_of({r})":
                 keep("term", f"{word}_has_term", f"{t} <= self.term_of({r})")

@@ -66,6 +66,7 @@ def solve_in_parts(
         alone = replace(part, hypotheses={k: x for k, x in part.hypotheses.items() if k == own})
         attempts = [(alone, Variation(BARE, min(most, OWN_RESOURCES)))]
         attempts += [(part, x._replace(seed=x.seed + seed)) for x in list_variations(most)]
+        reply = SolverResult(SolverAnswer.UNKNOWN)
         for attempt in attempts:
             reply = solve_from(encoders, *attempt)
             work += reply.work

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import traceback
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
@@ -23,10 +24,22 @@ from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import generate_obligations
 from .inference_result import LogReport
 
-__all__ = ["LogAttempt", "attempt_log_proof", "describe_guess", "guess_history"]
+__all__ = [
+    "MISREADINGS",
+    "describe_misreading",
+    "LogAttempt",
+    "attempt_log_proof",
+    "describe_guess",
+    "guess_history",
+]
 
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
+MISREADINGS = (
+    SpecError, Unsupported, ArithmeticError, AssertionError, AttributeError, LookupError, NameError,
+    TypeError, ValueError,
+)  # fmt: skip
+"""What a wrong guess or declaration can raise. It must only lose this proof."""
 
 
 class LogAttempt(NamedTuple):
@@ -61,15 +74,22 @@ def describe_guess(history: History) -> LogReport:
     return LogReport(found)
 
 
+def describe_misreading(error: Exception) -> str:
+    said = str(getattr(error, "message", repr(error))).partition("\n")[0]
+    frames = traceback.extract_tb(error.__traceback__)
+    if frames and not isinstance(error, SpecError | Unsupported):
+        said += f" in {frames[-1].name}"
+    return f"the theorem of replicated logs was not applied: {said}"
+
+
 def attempt_log_proof(
     start: StartingProof, history: History, report: Callable[[str], object], *, cache: bool
 ) -> LogAttempt:
     """Select lemmas for the theorem. **Errors** those of ``report``."""
     try:
         return _attempt(start, history, report, cache=cache)
-    except (SpecError, Unsupported) as error:
-        lines = (str(getattr(error, "message", error)).partition("\n")[0],)
-        reason = "the prover cannot read the history of this replicated log"
+    except MISREADINGS as error:
+        lines, reason = (describe_misreading(error),), "the guessed meaning cannot be used"
         return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
 
 

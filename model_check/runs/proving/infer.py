@@ -263,17 +263,22 @@ class _InferenceRun:
     def try_log_theorem(self) -> InferenceResult | None:
         """Apply the theorem of replicated logs. If that fails, general inference gets its turn,
         and ``log_failure`` is the answer unless it succeeds."""
-        from ._log_proofs import attempt_log_proof, describe_guess, guess_history  # noqa: PLC0415  # slow to load
+        from . import _log_proofs as logs  # noqa: PLC0415  # slow to load
 
-        start, report = self.start, self.report_phase_and_time_left
-        is_users_proof = start.inherited is None and start.proof.protocol is not start.proof.of
-        if is_users_proof or (history := guess_history(start)) is None:
+        start, report, history = self.start, self.report_phase_and_time_left, None
+        try:
+            if start.inherited or start.proof.protocol is start.proof.of:  # no lemmas of the user
+                history = logs.guess_history(start)
+        except logs.MISREADINGS as error:
+            self.start = replace(start, note=logs.describe_misreading(error))
+            report(self.start.note)
+        if history is None:
             return None
         if violation := self.refuter.continue_swarm_search(FIRST_TURNS):
             return self.build_refuted_result(violation)
         unproved = self.build_incomplete_result("the time limit was reached")
-        self.log_failure = replace(unproved, log=describe_guess(history))
-        source, reason, log = attempt_log_proof(start, history, report, cache=self.cache)
+        self.log_failure = replace(unproved, log=logs.describe_guess(history))
+        source, reason, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
         if source is not None:
             resources = max(self.settings.resources, RESOURCES)
             result, reason = self.prove(source, replace(self.settings, resources=resources)), ""

@@ -52,7 +52,9 @@ def few_runs(monkeypatch):
 
 
 @pytest.mark.sampled(1, "viewstamped")
-@pytest.mark.parametrize("name", ["viewstamped", "raft_flexible", "zab", "paxos_complex"])
+@pytest.mark.parametrize(
+    "name", ["viewstamped", "raft_flexible", "raft_batches", "zab", "paxos_complex"]
+)
 def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
     expected = {
         "viewstamped": {"term_of(s)": "view", "stamp_of(s)": "last_normal"},
@@ -60,6 +62,7 @@ def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
             "vote_of(s)": "voted_for",
             "is_commit_quorum(servers)": "any(all(s in servers for s in q) for q in WriteQuorum)",
         },
+        "raft_batches": {"term_of_entry(entry)": "entry.term"},  # its node has a Const
         "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
         "paxos_complex": {"votes_of(s)": "frozenset((k.b, k.s, k.c) for k in accepted)"},
     }[name]
