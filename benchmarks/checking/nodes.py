@@ -1,6 +1,6 @@
 """The reduced search of node code: whole commands with an empty cache, on one thread, in CPU time.
 
-``python -m benchmarks.nodes`` takes a minute, and ``--all`` adds the slow models of the Raft core.
+``python -m benchmarks.nodes`` takes a minute, and ``--all`` adds the slow models.
 ``--stateright`` needs cargo, and takes a quarter of an hour. Stateright's compilation is not
 counted, and it uses its symmetry reduction where the nodes have no order.
 """
@@ -24,7 +24,11 @@ TARGETS = (
     "impl.paxos.real/multi-paxos-3-servers-2-ballots",
     "impl.raft.real/figure-2-3-servers",
 )
-SLOW = ("three-terms", "pre-vote", "pipelining", "snapshots", "membership")
+FEATURES = ("three-terms", "pre-vote", "pipelining", "snapshots", "membership")
+SLOW = (
+    "nodes.paxos/3-nodes-2-ballots --const max_ballots=4",
+    *(f"impl.raft.real/{x}-3-servers" for x in FEATURES),
+)
 
 
 class Twin(NamedTuple):
@@ -111,7 +115,7 @@ def main() -> None:
         compare_cores(given.cores)
     else:
         print("| target | reduced states | CPU s | MiB |\n| --- | --- | --- | --- |")
-        for target in (*TARGETS, *(f"impl.raft.real/{x}-3-servers" for x in SLOW if given.all)):
+        for target in (*TARGETS, *SLOW) if given.all else TARGETS:
             took = check(*target.split())
             cost = f"{took.cpu_s:.1f} | {took.peak_bytes >> 20:,}"
             print(f"| `{target}` | {count_states(took):,} | {cost} |", flush=True)
