@@ -7,8 +7,10 @@ scripts, both are plain code blocks. ``config.playground`` says whether this bui
 
 from __future__ import annotations
 
+import inspect
 import json
 from html import escape
+from importlib import import_module
 from itertools import groupby
 from pathlib import Path
 from typing import Any
@@ -25,6 +27,9 @@ from sphinx.util.docutils import SphinxDirective
 from ballotproof.model_check.checking.check import property_names
 from ballotproof.model_check.discovery.discover import example_modules, find_models, shipped_models
 from ballotproof.spec.lang.source import class_ast
+
+SAMPLING_EFFORT = 0.3
+"""Of the search by rounds, since a browser is about three times slower."""
 
 NEEDS_SCRIPTS = (
     '<p class="needs-scripts facts"><strong>The editor is not running.</strong> '
@@ -92,7 +97,31 @@ class Playground(SphinxDirective):
             return [unindexed(NEEDS_PYODIDE), code_block(source)]
         self.env.note_reread()  # the examples follow the specifications
         menu = write_examples(Path(self.config.playground_output), self.arguments[0])
-        return wrap_code("ballotproof-playground", source, menu)
+        return wrap_code("ballotproof-playground", source, menu, effort=SAMPLING_EFFORT)
+
+
+class Lab(SphinxDirective):
+    """Its argument is ``paxos`` or ``raft``: the skeleton that ``new --lab`` writes."""
+
+    required_arguments = 1
+
+    def run(self) -> list[nodes.Node]:
+        (name,) = self.arguments
+        module = import_module(f"ballotproof.lab._skeletons.{name}")
+        self.env.note_dependency(inspect.getfile(module))
+        stages = [x.name for x in module.MODELS]
+        source: Source = {
+            "file": f"my_{name}.py",
+            "before": "",
+            "text": inspect.getsource(module).rstrip("\n"),
+            "after": "\n",
+            "indent": 0,
+            "model": stages[0],
+            "models": stages,
+        }
+        if not self.config.playground:
+            return [unindexed(NEEDS_PYODIDE), code_block(source)]
+        return wrap_code("ballotproof-playground", source, "<select hidden></select>", is_lab=True)
 
 
 def build_examples() -> dict[str, Source]:
@@ -152,6 +181,7 @@ def setup(app: Sphinx) -> dict[str, bool]:
     app.add_config_value("playground", is_installed(), "env", bool)
     app.add_config_value("playground_output", str(app.outdir / "_static" / "playground"), "env")
     app.add_directive("edit", Edit)
+    app.add_directive("lab", Lab)
     app.add_directive("playground", Playground)
     app.connect("builder-inited", write_runtime)
     app.connect("html-page-context", add_scripts)

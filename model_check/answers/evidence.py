@@ -76,6 +76,8 @@ class ReportOnlyDetails:
     """What the headline adds for a variant: its change is untested, or a violation is auxiliary."""
     notes: tuple[str, ...] = ()
     """Further lines about the search."""
+    pages: tuple[str, ...] = ()
+    """The pages of the manual that explain a failure in the lab, whose run is always drawn."""
     postconditions: tuple[str, ...] = ()
     """The properties of the kind ``REACHABLE`` that are TLA+ postconditions."""
     steps_cut: bool = False

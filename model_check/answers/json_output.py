@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
+from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.fingerprint_statistics import FingerprintStatistics
@@ -412,8 +413,8 @@ def _violation_to_itf_json(
 def _violation_to_itf(
     broken: Counterexample, found: FoundModel, seen: Evidence
 ) -> ItfDocument | None:
-    if broken.behaviour is None:
-        return None
+    if broken.behaviour is None or isinstance(found.model, GradedModel):
+        return None  # a grader's run is not one of the model's instance
     said = {
         "description": broken.describe_violated_property_lines()[0],
         "engine": seen.engine,

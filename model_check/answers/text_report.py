@@ -257,7 +257,11 @@ def _format_reasons(
             lines += [*counterexample.describe_violated_property_lines(paint), ""]
             continue
         shown = counterexample.behaviour
-        lines += [*format_violation(violation, paint, width=width, marks=marks), ""]
+        draws_rounds = bool(verdict.evidence.remarks.pages)
+        lines += format_violation(
+            violation, paint, width=width, marks=marks, draws_rounds=draws_rounds
+        )
+        lines.append("")
     if warned := format_warnings(verdict):
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
     return lines
@@ -421,7 +425,12 @@ def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
 
 
 def format_violation(
-    violation: Violation, paint: Colouriser, *, width: int, marks: Marks | None
+    violation: Violation,
+    paint: Colouriser,
+    *,
+    width: int,
+    marks: Marks | None,
+    draws_rounds: bool = False,
 ) -> list[str]:
     """Format a counterexample: its steps, its diagram, and the violated property."""
     counterexample = violation.counterexample
@@ -429,7 +438,7 @@ def format_violation(
     lines: list[str] = []
     if behaviour is not None:
         lines += [*behaviour.text(paint), ""]
-        if marks is not None and behaviour.steps and not behaviour.rounds:
+        if marks is not None and behaviour.steps and (draws_rounds or not behaviour.rounds):
             from .space_time import space_time  # noqa: PLC0415  # only for a diagram
 
             if chart := space_time(behaviour, width=width, marks=marks):

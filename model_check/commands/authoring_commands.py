@@ -41,8 +41,11 @@ from .main_command import main
     "--change", metavar="RULE", help="The action or helper to change. [default: the first]"
 )
 @click.option("--node", is_flag=True, help="Create node code, which can also be run.")
+@click.option(
+    "--lab", type=click.Choice(["paxos", "raft"]), help="Create a skeleton that `check` grades."
+)
 @DEBUG
-def new(name: str, base: str | None, change: str | None, node: bool) -> int:
+def new(name: str, base: str | None, change: str | None, node: bool, lab: str | None = None) -> int:
     """Write NAME.py and test_NAME.py: a small starter protocol, or a variant of BASE with a copy
     of one action or helper for you to change.
 
@@ -50,12 +53,13 @@ def new(name: str, base: str | None, change: str | None, node: bool) -> int:
     Examples:
       ballotproof new my_lock
       ballotproof new my_vote --node
+      ballotproof new solution --lab raft
       ballotproof new my_raft --base raft
       ballotproof new my_paxos --base paxos.single_decree --change accept
     """
     from .new import run_new  # noqa: PLC0415  # keeps --help quick
 
-    return run_new(name, base, change, node=node)
+    return run_new(name, base, change, node=node, lab=lab)
 
 
 @main.command(short_help="Show how a variant differs from its base protocol.")

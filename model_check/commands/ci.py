@@ -18,6 +18,7 @@ import click
 import msgspec
 from msgspec.structs import replace as changed
 
+from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
 from ..answers.ci_reports import (
@@ -68,7 +69,7 @@ errors."""
 class CheckOrProofJob:
     """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
     key, because it may read files and the environment during the search. Nor have some proofs,
-    and node code that is not translated."""
+    node code that is not translated, and the lab's stages, which depend on the delays of timers."""
 
     found: FoundModel | FoundProof | Path
     at: SourceLocation
@@ -230,7 +231,9 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
                     from ..runs.proving.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
 
                     subject = with_lemmas_first(found).proof
-                if isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model):
+                if isinstance(subject, GradedModel) or (
+                    isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model)
+                ):
                     questions.append(CheckOrProofJob(found, at, None))
                     continue
                 asked = [found.identity, repr(at), f"strict={options.strict}"]

@@ -10,6 +10,7 @@ import re
 import sys
 import textwrap
 from collections.abc import Iterable, Iterator
+from importlib import resources
 from pathlib import Path
 from typing import Any
 
@@ -165,7 +166,9 @@ MODELS = [
 NODE_NAMES = ("Ask", "Cluster", "Grant", "Id")
 
 
-def run_new(name: str, base: str | None, change: str | None, *, node: bool = False) -> int:
+def run_new(
+    name: str, base: str | None, change: str | None, *, node: bool = False, lab: str | None = None
+) -> int:
     """Write ``NAME.py`` and ``test_NAME.py`` and say what to do next. NAME may have a folder."""
     folder = Path(name).parent
     module = re.sub(r"\W", "_", Path(name).name.removesuffix(".py"))
@@ -182,6 +185,10 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
     test = TEST.format(protocol=own, module=module)
     file, test_file = folder / f"{module}.py", folder / f"test_{module}.py"
     target, test_target = quote_word(str(file)), quote_word(str(test_file))
+    if lab is not None:
+        if node or base is not None or change is not None:
+            raise UsageError("--lab writes a skeleton; leave out --node, --base and --change")
+        return _write_skeleton(lab, file)
     if node:
         if base is not None or change is not None:
             raise UsageError("--node writes a new protocol; leave out --base and --change")
@@ -260,6 +267,15 @@ def run_new(name: str, base: str | None, change: str | None, *, node: bool = Fal
     if others:
         click.echo(f"\nOther actions (--change): {', '.join(others)}")
     click.echo(f"Helpers (--change): {', '.join(helpers)}")
+    return 0
+
+
+def _write_skeleton(lab: str, file: Path) -> int:
+    skeleton = resources.files("ballotproof.lab") / "_skeletons" / f"{lab}.py"
+    write_new_files({file: skeleton.read_text("utf-8")})
+    click.echo(f"{file} is written. docs/lab/{lab}.md has the task. To grade a stage:\n")
+    for stage in find_models(str(file)):
+        click.echo(f"  ballotproof check {quote_word(f'{file}/{stage.slug}')}")
     return 0
 
 

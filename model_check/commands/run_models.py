@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import (
     BallotproofError,
     SpecError,
@@ -393,7 +394,7 @@ class ModelCommandRunner:
                 replace(evidence, warnings=(*warnings, *evidence.warnings))
             )
             result.outcome = replace(result.outcome, verdict=verdict)
-        elif options.json and isinstance(model, Model):
+        elif options.json and isinstance(model, Model) and not isinstance(model, GradedModel):
             counted = add_unreduced_counts(model, verdict, options, self.models.deadline)
             if counted is not verdict:
                 result.outcome = outcome_of(counted, result.outcome.expect, strict=options.strict)
@@ -533,7 +534,7 @@ def suggest_next_command(command: Method, verdict: Verdict, options: Options) ->
     elif isinstance(verdict, Holds) and verdict and not evidence.is_vacuous:
         if command == "bound":
             return "raise --steps, or explore every state with `ballotproof check`"
-        if evidence.bounds.sizes:
+        if evidence.bounds.sizes and evidence.search != "rounds":
             return "`ballotproof sweep` tries larger instances, and `ballotproof prove` every size"
     elif isinstance(verdict, Unknown) and evidence.checkpoint is None:
         flags = {StopReason.TIME: "--time", StopReason.STATES: "--max-states"}

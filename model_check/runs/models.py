@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Literal
 
+from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
@@ -95,7 +96,8 @@ class ModelRun:
         failures: list[ModelResult] = []
         if self.method != "check" or self.options.run is not None:
             return failures
-        for results, classes in group_by_variant(self.results):
+        searched = [x for x in self.results if not isinstance(x.found.model, GradedModel)]
+        for results, classes in group_by_variant(searched):
             if any(
                 isinstance(m := x.found.model, Model) and m.protocol in self._unsafe
                 for x in results
@@ -170,6 +172,11 @@ class ModelRun:
         options, start_s = self.options, time.monotonic()
         is_module = isinstance(found, DiscoveredTlaModel)
         try:
+            if self.method == "check" and isinstance(found.model, GradedModel):
+                from ._grading import grade_within  # noqa: PLC0415  # only for the lab
+
+                verdict = grade_within(found.model, options, deadline)
+                return ModelResult(found, outcome_of(verdict, None))
             name, found = found.model.name, apply_options_to_model(found, options)
             if self.method == "bound" and isinstance(found, DiscoveredTlaModel):
                 from .tla_import import import_model_ignoring_deadlock, import_within_time  # noqa: PLC0415  # loads both front ends

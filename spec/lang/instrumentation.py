@@ -15,6 +15,7 @@ import ast
 import copy
 from collections import deque
 from collections.abc import Callable, Iterator
+from contextvars import ContextVar
 from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any, TypeVar
@@ -53,6 +54,8 @@ ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silen
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
+iteration_limit = ContextVar("iteration_limit", default=MAX_ITERATIONS)
+"""Runs that no other engine has to repeat may allow more."""
 
 Edit = Callable[[ast.Module], None]
 Limit = tuple[int, int, int]
@@ -103,8 +106,8 @@ def checked_target(of: Any, computed: tuple[bool, bool]) -> Any:
 
 def count_iterations() -> Iterator[int]:
     """Yield once for each iteration that a ``while`` may begin. **Errors** BP521 after those."""
-    yield from range(MAX_ITERATIONS)
-    raise Diagnostic.ENDLESS_LOOP.error(limit=MAX_ITERATIONS)
+    yield from range(limit := iteration_limit.get())
+    raise Diagnostic.ENDLESS_LOOP.error(limit=limit)
 
 
 def negative_literal(node: ast.expr | None) -> int | None:

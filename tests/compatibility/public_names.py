@@ -34,6 +34,8 @@ PACKAGES = (
     "raft",
     "paxos",
     "recovery",
+    "lab.paxos",
+    "lab.raft",
     "strategies",
     "impl.core",
     "impl.detector",

@@ -13,11 +13,12 @@ import sys
 
 import pytest
 
+from ..lab.mistakes import read_solution
 from .test_book import CHAPTERS, experiments  # it puts the Sphinx extensions on the path
 
 # isort: split
 from editable_source import build_example
-from playground import build_examples
+from playground import SAMPLING_EFFORT, build_examples
 from playground_runtime import ABSENT_LIBRARIES, select_files, write_python_files
 
 CALL_ALL = """
@@ -84,6 +85,16 @@ def test_every_kind_of_check(call_all):
     requests = {name: request_for(build_example(name)) for name in statuses}
     answers = call_all("page_checker.check_source", requests)
     assert {name: x["status"] for name, x in answers.items()} == statuses
+
+
+@pytest.mark.slow
+def test_the_playground_samples_node_code_and_grades_the_lab(call_all):
+    raft = request_for(build_example("nodes.raft"), effort=SAMPLING_EFFORT)
+    raft["source"] = raft["source"].replace(" and self.may_commit(index)", "")
+    requests = {"figure 8": raft, "lab": {"source": read_solution("whole_logs")}}
+    answers = call_all("page_checker.check_source", requests)
+    assert answers["figure 8"]["headline"].startswith("state_machine_safety violated")
+    assert answers["lab"]["status"] == "passed"
 
 
 @pytest.mark.slow

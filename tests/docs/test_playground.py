@@ -7,6 +7,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from ..lab.mistakes import MISTAKES, read_solution
 from .book_edits import FURTHER_UNSAFE, MISSED
 from .browser import (
     build_site,
@@ -27,7 +28,7 @@ pytestmark = with_playground
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_*,book/13_*")
+    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_*,book/13_*,lab/*")
     with static(folder) as address:
         yield address
 
@@ -77,6 +78,26 @@ def test_a_pass_in_the_book_says_what_was_tried(tab, site):
     press(tab, "Check")
     says(tab, "this is not a proof")
     expect(tab.locator(".result").get_by_text("steps of random runs")).to_be_visible()
+
+
+@pytest.mark.slow
+def test_the_lab_grades_in_the_page_and_keeps_the_solution(tab, site):
+    tab.goto(f"{site}/lab/raft.html")
+    press(tab, "Check")
+    says(tab, "progress violated")
+    expect(tab.locator(".result ballotproof-run")).to_be_visible()
+    link = tab.get_by_role("link", name="Read chapter 3")
+    expect(link).to_have_attribute("href", f"{site}/book/03_elections.html")
+
+    press(tab, "Edit")
+    tab.locator(".cm-content").press("Control+a")
+    tab.keyboard.insert_text(read_solution("whole_logs", *MISTAKES["late_copy"][1:]))
+    tab.reload()
+    expect(tab.locator(".cm-content")).to_contain_text("Viewstamped Replication")
+    tab.get_by_label("Stage").select_option("replication")
+    press(tab, "Check")
+    says(tab, "state_machine_safety violated")
+    assert not too_wide(tab)
 
 
 CALL = """async ([name, keywords]) => {

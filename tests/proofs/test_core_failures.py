@@ -1,5 +1,6 @@
 """The failed proof of a core shows a run of its code, or else a counterexample to induction."""
 
+import dataclasses
 import inspect
 import re
 from dataclasses import replace
@@ -55,6 +56,15 @@ def test_no_random_run_of_a_shipped_core_fails_or_breaks_a_rule(protocol, monkey
     monkeypatch.setattr(random_runs, "MISREAD", ())
     focus = "snapshot change read lease transfer restart"
     assert after_failure.find_random_run(protocol, focus, 30_000) is None
+
+
+@pytest.mark.costly
+def test_an_instance_without_fairness_refutes_no_liveness():
+    proof = next(x.proof for x in find_proofs("paxos.live") if x.proof.rankings)
+    unfair = [dataclasses.replace(x, fairness=()) for x in proof.instances]
+    search = core_search.CoreSearch(dataclasses.replace(proof, instances=unfair), Deadline())
+    search.search(["an open obligation"])
+    assert (search.run, len(search.tried)) == (None, 1)
 
 
 def test_an_error_in_the_rules_is_not_blamed_on_the_core(monkeypatch):

@@ -32,9 +32,11 @@ from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Holds, Model, SubsetOf
+from ballotproof.spec.lang._graded_model import GradedModel
 from ballotproof.spec.lang.errors import BallotproofError, InternalError, Span, SpecError
 from ballotproof.spec.lang.execute import Execution
 from ballotproof.spec.lang.model import sorts_of
+from ballotproof.spec.lang.nodes.description import is_cluster
 
 MAX_STATES = 1_000_000
 """A search stops here, before it exhausts the memory of a browser tab."""
@@ -71,7 +73,7 @@ class Answer(TypedDict, total=False):
     """What the page shows after a check."""
 
     status: Literal["holds", "passed", "violated", "unknown", "error"]
-    """An edit in the book has ``passed`` if some searches have found nothing."""
+    """Code in the book or the lab has ``passed`` if some searches have found nothing."""
     headline: str
     bounds: str
     report: str
@@ -82,6 +84,8 @@ class Answer(TypedDict, total=False):
     models: list[str]
     model: str
     """The one of the file's ``models`` that was checked."""
+    pages: list[str]
+    """The pages of the manual that explain a failure in the lab."""
     unmet_goal: str
     """For an exercise, why it is not solved; empty if it is."""
 
@@ -96,11 +100,13 @@ def check_source(
     editable: tuple[int, int] = (1, sys.maxsize),
     max_states: int = MAX_STATES,
     report: Callable[[int], None] = lambda states: None,
+    effort: float = 0,
 ) -> Answer:
     """Check the named model of a source text, or its first if it has none of that name.
 
     ``editable`` is the first and last line that the reader sees; warnings about other lines of the
     text are only in the full report. ``report`` is called with the number of states found so far.
+    With ``effort``, node code that holds is also searched by rounds in larger instances.
     """
     answer: Answer = {}
     printed = io.StringIO()
@@ -114,14 +120,20 @@ def check_source(
                 replace(models[label], expect=None), properties=properties
             )
             chosen, advice = _with_default_sizes(chosen)
-            verdict = check(
-                chosen,
-                engine=Engine.INTERPRET,
-                limits=Limits(states=max_states),
-                report=lambda so_far: report(so_far.states),
-                coverage=True,
-                reduces=True,
-            )
+            if isinstance(chosen, GradedModel):
+                verdict = chosen.grade(seed=0, effort=1)
+                answer["pages"] = [*verdict.evidence.remarks.pages]
+            else:
+                verdict = check(
+                    chosen,
+                    engine=Engine.INTERPRET,
+                    limits=Limits(states=max_states),
+                    report=lambda so_far: report(so_far.states),
+                    coverage=True,
+                    reduces=True,
+                )
+                if effort and verdict and is_cluster(chosen.protocol):
+                    chosen, verdict = _sample_larger_instances(chosen, verdict, effort)
             answer |= _describe_verdict(Result(chosen, verdict), chosen, path)
             if isinstance(verdict, Holds | Unknown):
                 answer["warnings"] = _format_warnings(verdict, path, editable)
@@ -143,6 +155,19 @@ def check_source(
     _shorten_paths(answer)
     answer["printed"] = printed.getvalue()[:MAX_PRINTED]
     return answer
+
+
+def _sample_larger_instances(model: Model, held: Verdict, effort: float) -> tuple[Model, Verdict]:
+    """Return an instance that fails, or else the model with a note of what was sampled."""
+    from ballotproof.model_check.rounds.campaign import search_by_rounds  # noqa: PLC0415  # only for node code
+    from ballotproof.model_check.rounds.verdicts import verdict_of_run  # noqa: PLC0415  # likewise
+
+    remarks = held.evidence.remarks
+    sampling = search_by_rounds(model, is_translated=remarks.is_translated, effort=effort)
+    if (run := sampling.failure) is not None:
+        return run.model, verdict_of_run(run, 0, is_translated=remarks.is_translated)
+    remarks = replace(remarks, notes=(*remarks.notes, f"sampled: {sampling.describe()}"))
+    return model, held.with_evidence(replace(held.evidence, remarks=remarks))
 
 
 def _note_unchecked_proofs(answer: Answer, source: str, file: str) -> None:
@@ -302,6 +327,8 @@ def _describe_verdict(result: Result, model: Model, path: Path) -> Answer:
     }
     if isinstance(verdict, Holds | Unknown):
         answer["status"] = "holds" if verdict and not verdict.evidence.cut_off else "unknown"
+    if verdict and isinstance(model, GradedModel):
+        answer["status"] = "passed"
     if found is not None and found.behaviour is not None:
         title = headline(verdict)
         answer["trace"] = build_trace_data(title, found.behaviour, model.protocol, found.claim)

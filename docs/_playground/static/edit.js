@@ -9,12 +9,13 @@ import { WORDS } from "./words.js";
  * In an `experiment` of the book it is one function of a core, and `broken` is the suggested edit.
  * @typedef {{file: string, before: string, text: string, after: string, indent: number,
  *   model: string, models: string[], properties: string[], goal: string, known_bugs: object[],
- *   experiment?: {scenario: string, function: string}, broken?: string}} Source */
+ *   experiment?: {scenario: string, function: string}, broken?: string,
+ *   effort?: number, is_lab?: boolean}} Source */
 
 /** The `Answer` of python/page_checker.py.
  * @typedef {{status: string, headline?: string, bounds?: string, report: string, warnings?: string,
  *   printed?: string, diagnostics?: import("../bundled/editor.js").Diagnostic[], trace?: object,
- *   models?: string[], model?: string, unmet_goal?: string}} Answer */
+ *   models?: string[], model?: string, unmet_goal?: string, pages?: string[]}} Answer */
 
 /** Create an element. Strings among its children are text.
  * @template {keyof HTMLElementTagNameMap} K
@@ -182,7 +183,7 @@ export class Edit extends HTMLElement {
   async check() {
     if (running === this) return;
     running?.abandonCheck();
-    const { file, model, properties, goal, known_bugs, before, after, experiment } = this.source, source = this.fileText;
+    const { file, model, properties, goal, known_bugs, before, after, experiment, effort } = this.source, source = this.fileText;
     const editable = [before, source.slice(0, -after.length)].map((text) => text.split("\n").length);
     this.setRunning(true);
     this.result.classList.add("outdated");
@@ -191,7 +192,7 @@ export class Edit extends HTMLElement {
     try {
       const [name, request] = experiment
         ? ["book_checker.check_edit", { source, ...experiment }]
-        : ["page_checker.check_source", { source, file, model, properties, goal, known_bugs, editable }];
+        : ["page_checker.check_source", { source, file, model, properties, goal, known_bugs, editable, effort }];
       /** @type {Answer} */
       const answer = await python.call(name, request, (progress) => {
         if (experiment) this.say(`${WORDS.checking} ${progress}`);
@@ -221,6 +222,12 @@ export class Edit extends HTMLElement {
       parts.push(element("p", { className }, unmet_goal ? `${WORDS.unsolved} ${unmet_goal}` : WORDS.solved));
     }
     if (warnings) parts.push(preformatted(warnings));
+    for (const page of answer.pages ?? []) {
+      const chapter = /^book\/(\d+)_\w+$/.exec(page); // the checked code could name any address
+      if (!chapter) continue;
+      const href = new URL(`../../${page}.html`, import.meta.url).href;
+      parts.push(element("p", {}, element("a", { href, target: "_blank" }, WORDS.chapter(Number(chapter[1])))));
+    }
     // The recorded run below shows the suggested edit, with notes.
     const isNarrated = isCurrent && status === "violated" && !!this.editor && this.editor.text === this.source.broken;
     if (trace && !isNarrated) {

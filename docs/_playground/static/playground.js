@@ -9,19 +9,39 @@ class Playground extends Edit {
   examples = /** @type {HTMLSelectElement} */ (this.querySelector("select"));
   models = document.createElement("select");
   linked = element("option", { value: "", disabled: true }, WORDS.linkedCode);
+  draftKey = `ballotproof/${this.source.file}`;
 
   connectedCallback() {
     super.connectedCallback();
     this.examples.hidden = false;
     this.models.onchange = () => this.chooseModel();
     this.examples.onchange = () => this.loadExample();
-    const example = element("label", {}, WORDS.example), model = element("label", {}, WORDS.model);
+    const { is_lab } = this.source;
+    const example = element("label", {}, WORDS.example), model = element("label", {}, is_lab ? WORDS.stage : WORDS.model);
     example.append(this.examples);
     model.append(this.models);
-    this.prepend(element("div", { className: "controls" }, example, model));
+    this.prepend(element("div", { className: "controls" }, ...(is_lab ? [] : [example]), model));
     this.listModels();
     addEventListener("hashchange", () => this.followLink());
-    this.followLink();
+    this.restoreDraft().then(() => this.followLink());
+  }
+
+  /** A solution to the lab takes hours, so it outlives the page, where the browser allows that. */
+  async restoreDraft() {
+    let draft = null;
+    try {
+      if (this.source.is_lab) draft = localStorage.getItem(this.draftKey);
+    } catch {}
+    if (draft === null) return;
+    await this.openEditor();
+    if (this.editor) this.editor.text = draft;
+  }
+
+  noteChange() {
+    super.noteChange();
+    try { // code from a link must not replace the reader's own
+      if (this.source.is_lab && this.editor && !this.linked.parentNode) localStorage.setItem(this.draftKey, this.editor.text);
+    } catch {}
   }
 
   createOtherControls() {
@@ -53,7 +73,7 @@ class Playground extends Edit {
   async load(source) {
     await this.openEditor();
     this.abandonCheck();
-    if (this.linked.isConnected) stopPython(); // linked code may have changed the checker
+    if (this.linked.parentNode) stopPython(); // linked code may have changed the checker
     Object.assign(this.source, source);
     this.reset();
     this.listModels();

@@ -19,6 +19,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import contracts_of
 from ...answers.counterexample import Behaviour
+from ...answers.instance_bounds import liveness_property_names
 from ...answers.verdict import Violated
 from ...discovery.companions import companions_of, load_companion
 from ...explore.search import Limits
@@ -112,7 +113,7 @@ class CoreSearch:
                     self.run = CoreRun(**fields)
 
     def _search_model(self, model: Model | None) -> None:
-        from ...checking.check import check  # noqa: PLC0415  # only after a failure
+        from ...checking.check import check, property_names  # noqa: PLC0415  # only after a failure
         from ...checking.languages.base import RuntimeErrorWithTrace  # noqa: PLC0415
         from ...discovery.system_loading import Engine  # noqa: PLC0415
 
@@ -120,13 +121,18 @@ class CoreSearch:
             return
         limits = Limits(seconds=self.deadline.cap(SEARCH_S))
         chosen = model or replace(self.proof.instances[0], protocol=self.proof.of)
+        if liveness := liveness_property_names(chosen):  # the model may lack the proof's fairness
+            names = chosen.properties or property_names(chosen)
+            chosen = replace(
+                chosen, properties=[x for x in names if x not in liveness], fairness=()
+            )
         setting = f"the model `{chosen.name}`"
         try:
             if model is None:
                 limits = replace(limits, states=INSTANCE_STATES)
                 verdict = check(chosen, engine=Engine.INTERPRET, limits=limits)
             else:
-                verdict = check(model, limits=limits, resources=self.resources, reduces=True)
+                verdict = check(chosen, limits=limits, resources=self.resources, reduces=True)
         except RuntimeErrorWithTrace as error:
             if error.behaviour is not None and error.span is not None:
                 at, steps = (error.span.file, error.span.line), _list_steps(error.behaviour)
@@ -140,7 +146,7 @@ class CoreSearch:
                 doc = " ".join((getattr(chosen.protocol, x.name).__doc__ or "").split())
                 steps = _list_steps(x.counterexample.behaviour)
                 self.run = CoreRun(x.name, f"this is false: {doc}", setting, steps)
-        self.tried.append(f"{'all states' if verdict else 'a part'} of {setting}")
+        self.tried.append(f"{'all states' if verdict.evidence.complete else 'a part'} of {setting}")
 
 
 def _list_steps(behaviour: Behaviour) -> list[CoreStep]:

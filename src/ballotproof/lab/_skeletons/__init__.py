@@ -1,0 +1,1 @@
+"""The files that ``ballotproof new --lab`` copies."""
