@@ -167,5 +167,5 @@ def test_a_solution_runs_on_three_processes(tmp_path):
     from ballotproof.running import LocalCluster  # noqa: PLC0415  # slow to import
 
     with LocalCluster(str(SOLUTIONS / "paxos_simple.py"), nodes=3, data=tmp_path / "run") as nodes:
-        assert str(nodes.request("Propose(v1)", to="s1")) == "v1"
-        assert str(nodes.request("Propose(v2)", to="s2")) == "v1"
+        assert nodes.request({"value": "v1"}, to="s1") == "v1"
+        assert nodes.request({"value": "v2"}, to="s2") == "v1"

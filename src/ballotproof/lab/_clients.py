@@ -116,7 +116,7 @@ class Decree(Clients):
 
 class Elections(Clients):
     data = Command
-    properties = ("election_safety", "leader_has_majority")
+    properties: ClassVar[tuple[str, ...]] = ("election_safety", "leader_has_majority")
 
     def __init__(self, solution: Solution, seed: int) -> None:
         self.leaders: dict[int, int] = {}
@@ -158,7 +158,12 @@ class Elections(Clients):
 
 
 class Replication(Elections):
-    properties = (*Elections.properties, "state_machine_safety", "validity", "applied_in_order")
+    properties: ClassVar[tuple[str, ...]] = (
+        *Elections.properties,
+        "state_machine_safety",
+        "validity",
+        "applied_in_order",
+    )
 
     def __init__(self, solution: Solution, seed: int) -> None:
         self._log: list[tuple[int, Command | None]] = []

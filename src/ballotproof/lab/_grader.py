@@ -12,7 +12,7 @@ import random
 from collections.abc import Iterator
 from contextlib import redirect_stdout
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from ..impl.refine.recovery.timed_cluster import Stalled
 from ..model_check.answers.call_history import explain_history
@@ -213,6 +213,8 @@ class _Grader:
             case Stalled():
                 claim = ViolatedProperty(PropertyKind.LIVENESS, "progress")
                 claim = claim.with_reasons(*_explain_stall(trial, failure))
+            case _:
+                assert_never(error)
         return Counterexample(claim, behaviour)
 
     def _describe(self, size: int, steps: int, remarks: ReportOnlyDetails) -> Evidence:

@@ -58,9 +58,9 @@ class Host(TimedCluster):
         """Until :meth:`connect`, no time passes, and new messages wait here."""
         self._is_timed = False
         self._messages: dict[tuple[int, int, type], list[Any]] = {}
-        self._delays: dict[tuple[int, Any], SetTimer] = {}
+        self._delays: dict[tuple[int, Any], SetTimer[Any]] = {}
         self._sends: list[Send[Any]] = []
-        self._set: dict[Any, SetTimer] = {}
+        self._set: dict[Any, SetTimer[Any]] = {}
         self._replies: list[Any] = []
         self._shown: list[Step] | None = None
         self._initial: dict[str, Any] = {}
