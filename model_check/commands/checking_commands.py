@@ -77,7 +77,8 @@ from .main_command import EXIT_CODES, main
     "--cluster",
     metavar="ADDRESS",
     help="With --engine native: distribute the search over a Ray cluster, or over local "
-    "processes if ADDRESS is local. Needs ballotproof[scale].",
+    "processes if ADDRESS is local. Without it: only the sampling of node code. "
+    "Needs ballotproof[scale].",
 )
 @click.option(
     "--workers",

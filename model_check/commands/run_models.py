@@ -54,7 +54,7 @@ from ..discovery.system_loading import Engine
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from ..explore.search import SearchProgress, StopReason
 from ..explore.system import UnusedCodeWarning
-from ..runs.models import Method, ModelRun, is_shipped_model
+from ..runs.models import Method, ModelRun, is_shipped_model, options_of_search
 from ..runs.options import Options
 from ..runs.settings import (
     apply_options_to_model,
@@ -375,7 +375,7 @@ class ModelCommandRunner:
 
     def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
         """Check one model, and add to its result what concerns the command's flags."""
-        options = self.options
+        options = options_of_search(found.model, self.options)
         if lost := describe_lost_reduction(found.model, options):
             self.progress.report(SearchProgress(notice=f"note: {lost}"))
         take_interrupted_call()  # that of an earlier model

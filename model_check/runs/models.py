@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from ..discovery.discover import FoundModel
     from .auxiliary import GuaranteeStatus
 
-__all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model"]
+__all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model", "options_of_search"]
 
 Method = Literal["check", "bound", "simulate"]
 
@@ -66,6 +66,16 @@ def check_one_model(
 
 def is_shipped_model(model: AnyModel) -> bool:
     return isinstance(model, Model) and model.protocol.__module__.startswith("ballotproof.spec.")
+
+
+def options_of_search(model: AnyModel, options: Options) -> Options:
+    """Without ``--engine``, a Ray cluster does only the sampling that follows node code."""
+    is_own = isinstance(model, Model) and is_cluster(model.protocol) and not is_shipped_model(model)
+    chosen = options.sizes or options.constants or options.quorums or options.network
+    is_grown = is_own and options.grow and not chosen and options.restarts is None
+    if options.cluster and options.engine == "auto" and is_grown:
+        return replace(options, cluster=None, workers=None)
+    return options
 
 
 class ModelRun:
@@ -215,7 +225,7 @@ class ModelRun:
         return result
 
     def _search(self, model: AnyModel, deadline: Deadline, report: Report | None) -> Verdict:
-        options = self.options
+        options = options_of_search(model, self.options)
         if options.run is not None:
             from .variant_checks.node_growth import replay_run  # noqa: PLC0415  # only on request
 

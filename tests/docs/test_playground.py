@@ -91,12 +91,12 @@ def test_the_lab_grades_in_the_page_and_keeps_the_solution(tab, site):
 
     press(tab, "Edit")
     tab.locator(".cm-content").press("Control+a")
-    tab.keyboard.insert_text(read_solution("whole_logs", *MISTAKES["late_copy"][1:]))
+    tab.keyboard.insert_text(read_solution("raft_figure_2", *MISTAKES["volatile_vote"][1:]))
     tab.reload()
-    expect(tab.locator(".cm-content")).to_contain_text("Viewstamped Replication")
-    tab.get_by_label("Stage").select_option("replication")
+    expect(tab.locator(".cm-content")).to_contain_text("batches, refusals")
+    tab.get_by_label("Stage").select_option("restarts")
     press(tab, "Check")
-    says(tab, "state_machine_safety violated")
+    says(tab, "_safety violated")
     assert not too_wide(tab)
 
 

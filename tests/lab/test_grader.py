@@ -42,7 +42,11 @@ def test_a_correct_solution_passes(name, tmp_path):
 @pytest.mark.nightly
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_faulty_solution_fails(name, tmp_path):
-    assert grade(write_mistake(name, tmp_path)).violations
+    assert command(
+        tmp_path, "check", write_mistake(name, tmp_path), "--effort", "1"
+    ).returncode in (
+        (12, 65) if name in ("late_copy", "always_truncates", "volatile_stamp") else (12, 13)
+    )  # a lost entry may first show as an index out of range
 
 
 @pytest.mark.costly
@@ -166,6 +170,8 @@ def test_a_class_that_does_not_fit_is_refused(old, new, advice, tmp_path):
 def test_a_solution_runs_on_three_processes(tmp_path):
     from ballotproof.running import LocalCluster  # noqa: PLC0415  # slow to import
 
-    with LocalCluster(str(SOLUTIONS / "paxos_simple.py"), nodes=3, data=tmp_path / "run") as nodes:
-        assert nodes.request({"value": "v1"}, to="s1") == "v1"
-        assert nodes.request({"value": "v2"}, to="s2") == "v1"
+    with LocalCluster(
+        str(SOLUTIONS / "paxos_learners.py"), nodes=3, data=tmp_path / "run"
+    ) as nodes:
+        assert nodes.request({"is": "Propose", "value": "v1"}, to="s1") == "v1"
+        assert nodes.request({"is": "Propose", "value": "v2"}, to="s2") == "v1"

@@ -23,14 +23,15 @@ class Playground extends Edit {
     this.prepend(element("div", { className: "controls" }, ...(is_lab ? [] : [example]), model));
     this.listModels();
     addEventListener("hashchange", () => this.followLink());
-    this.restoreDraft().then(() => this.followLink());
+    if (is_lab && !location.hash.startsWith("#code=")) this.restoreDraft();
+    else this.followLink();
   }
 
   /** A solution to the lab takes hours, so it outlives the page, where the browser allows that. */
   async restoreDraft() {
     let draft = null;
     try {
-      if (this.source.is_lab) draft = localStorage.getItem(this.draftKey);
+      draft = localStorage.getItem(this.draftKey);
     } catch {}
     if (draft === null) return;
     await this.openEditor();
@@ -39,8 +40,11 @@ class Playground extends Edit {
 
   noteChange() {
     super.noteChange();
-    try { // code from a link must not replace the reader's own
-      if (this.source.is_lab && this.editor && !this.linked.parentNode) localStorage.setItem(this.draftKey, this.editor.text);
+    if (!this.source.is_lab || !this.editor) return;
+    if (this.linked.parentNode) return; // code from a link must not replace the reader's own
+    if (location.hash.startsWith("#code=")) history.replaceState(null, "", location.pathname); // it is outdated
+    try {
+      localStorage.setItem(this.draftKey, this.editor.text);
     } catch {}
   }
 

@@ -105,6 +105,8 @@ class VariantCheck:
             self.lines += growth.describe_coverage()
             if growth.has_sampled:
                 return None
+        elif is_cluster(models[0].protocol) and self._options.network and not failed:
+            self.lines.append("sampled: nothing, since --network chooses one instance")
         if not is_translated:
             return None  # the test of a change compares the translations
         classes = {f.model.protocol for f in (*self._models, *every)}

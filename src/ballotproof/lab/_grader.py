@@ -90,6 +90,10 @@ def grade(stage: Model, seed: int, effort: float) -> Verdict:
     try:
         with redirect_stdout(io.StringIO()):  # a handler's prints, from thousands of runs
             return _Grader(stage, seed, effort).run()
+    except RuntimeErrorWithTrace as error:
+        if error.code == Diagnostic.INDEX_OUT_OF_RANGE.code:  # the usual advice is a `require`
+            error.advice = "test the index with `if`, or find the earlier step that makes it wrong"
+        raise
     finally:
         random.setstate(state)
         iteration_limit.reset(token)

@@ -4,7 +4,9 @@ from functools import partial
 from types import SimpleNamespace
 
 import pytest
+from click.testing import CliRunner
 
+from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
 from ballotproof.model_check.sweep import rounds_on_ray
@@ -22,3 +24,8 @@ def test_workers_find_the_same_run(tmp_path, monkeypatch):
     here, there = (Campaign([found[0].model], is_translated=True) for _ in range(2))
     assert there.run(0.1, spread).failure.script == here.run(0.1).failure.script
     assert there.sampling.steps == here.sampling.steps
+
+    asked = []
+    monkeypatch.setattr(rounds_on_ray, "connect_to_ray", lambda x: asked.append(x.address) or ray)
+    result = CliRunner().invoke(main, ["check", str(file), "--cluster", "local", "--effort", "0.1"])
+    assert (result.exit_code, asked) == (12, ["local"])

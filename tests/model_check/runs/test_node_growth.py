@@ -176,3 +176,13 @@ def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
     proof = "PROOFS = [Proof(name='p', protocol=Election, of=Election)]\nMODELS ="
     code, out = run("prove FILE --jobs 1", ("MODELS =", proof))
     assert (code, "small with Id=4" in out, "round 2" in out) == (12, True, True), out
+
+
+@pytest.mark.costly
+def test_a_pass_says_if_nothing_was_sampled(run):
+    small = "Id: 3", "Id: 2"
+    field = "ghost: bool\n    def init(self) -> None: super().init(); self.ghost = False"
+    code, out = run("check FILE", SAFE, small, ("# cluster", field))
+    assert (code, "sampled: nothing, since the cluster has the field `ghost`" in out) == (0, True)
+    code, out = run("check FILE --network bag:2", SAFE, small)
+    assert (code, "sampled: nothing, since --network" in out) == (0, True)
