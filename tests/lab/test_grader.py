@@ -45,7 +45,7 @@ def test_a_faulty_solution_fails(name, tmp_path):
     assert command(
         tmp_path, "check", write_mistake(name, tmp_path), "--effort", "1"
     ).returncode in (
-        (12, 65) if name in ("late_copy", "always_truncates", "volatile_stamp") else (12, 13)
+        (12, 65) if name in ("late_copy", "volatile_stamp") else (12, 13)
     )  # a lost entry may first show as an index out of range
 
 

@@ -64,6 +64,26 @@ class Adversary:
         nodes = sorted(self._shuffled(), key=lambda x: (x in self._informed, x == self._actors[-1]))
         return sorted(nodes[: self._majority])
 
+    def run_repair(self, reigns: int) -> list[int]:
+        """Let logs diverge after a common beginning, and a busy leader repair them."""
+        world, rng = self._world, self._rng
+        actor = self._elect()
+        self._serve_all(actor)
+        self._serve(actor, rng.randint(1, 3), is_minority=True)
+        for _ in range(reigns // 2):
+            self._serve(actor := self._elect(), rng.randint(1, 3), is_minority=rng.random() < 0.2)
+        self._serve_all(actor)
+        return sorted(rng.sample(world.nodes, self._majority))
+
+    def _serve_all(self, actor: int) -> None:
+        world = self._world
+        world.load(actor, self._rng.randint(1, 5))
+        for _ in range(3):
+            world.expire_timer(actor)
+            self._exchange(world.nodes, MOST_HOPS)
+            if self._rng.random() < self._late:
+                self._deliver_old_messages(actor)
+
     def _deliver_late(self) -> None:
         for n in self._shuffled():
             if self._rng.random() < self._late:

@@ -38,9 +38,10 @@ from ..spec.lang.nodes.description import description_of, roles_of
 from ..spec.lang.source import class_span, show_type
 from ..spec.lang.stored_types import alternatives
 from . import paxos, raft
+from ._adversary import Adversary
 from ._clients import Broken, Clients, Decree, Elections, Registers, Replication
 from ._host import Solution
-from ._trials import PATIENCE, Failure, Trial
+from ._trials import PATIENCE, Failure, Past, Trial
 
 __all__ = ["grade"]
 
@@ -171,6 +172,7 @@ class _Grader:
             or self._run_trials(trials[:FIRST_TRIALS])
             or self._search_by_rounds(most_shards=None)
             or self._run_trials(trials[FIRST_TRIALS:])
+            or self._run_trials(trials[: len(trials) // 10], Adversary.run_repair)
         )
         if found is None:
             return Holds(self._describe_pass())
@@ -189,7 +191,7 @@ class _Grader:
         assert run.violation is not None
         return run.violation.counterexample
 
-    def _run_trials(self, numbers: range) -> Counterexample | None:
+    def _run_trials(self, numbers: range, draw: Past = Adversary.run) -> Counterexample | None:
         task, model = self._task, self._model
         draws = bool(description_of(model.protocol).draws) or not self._is_translated
         for size, share in zip(SIZES, SHARES, strict=True):
@@ -198,7 +200,7 @@ class _Grader:
                 for number in range(int(share * numbers.start), int(share * numbers.stop)):
                     trial = Trial(task.clients, solution, self._seed << 32 | number << 3 | size)
                     reigns = REIGNS[number % len(REIGNS)] if number else 0
-                    if failure := trial.run(reigns, restarts=task.restarts):
+                    if failure := trial.run(draw, reigns, restarts=task.restarts):
                         return self._explain(trial, failure)
                     self._trials += 1
                     self._steps += trial.steps

@@ -17,7 +17,9 @@ from ._adversary import Adversary
 from ._clients import Broken, Clients
 from ._host import Event, Solution
 
-__all__ = ["PATIENCE", "Failure", "Trial"]
+__all__ = ["PATIENCE", "Failure", "Past", "Trial"]
+
+Past = Callable[[Adversary, int], list[int]]
 
 PATIENCE = Limits(timeouts=60, messages=20_000)
 """For each goal, in seconds. Random timers all but never fail to elect for so long."""
@@ -47,9 +49,9 @@ class Trial:
         self.steps = 0
         self._past: list[Event] = []
 
-    def run(self, reigns: int, *, restarts: bool) -> Failure | None:
+    def run(self, draw: Past, reigns: int, *, restarts: bool) -> Failure | None:
         def cause_faults(world: Clients) -> None:
-            self.healthy = Adversary(world, restarts=restarts).run(reigns)
+            self.healthy = draw(Adversary(world, restarts=restarts), reigns)
 
         error = self._attempt(cause_faults, PATIENCE)
         if error is None:
