@@ -121,7 +121,7 @@ def check_source(
             )
             chosen, advice = _with_default_sizes(chosen)
             if isinstance(chosen, GradedModel):
-                verdict = chosen.grade(seed=0, effort=1)
+                verdict: Verdict = chosen.grade(seed=0, effort=1)
                 answer["pages"] = [*verdict.evidence.remarks.pages]
             else:
                 verdict = check(
