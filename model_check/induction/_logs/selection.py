@@ -202,7 +202,7 @@ class Selection:
         """Yield each set of lemmas, and then variations. A local lemma may be false, so it gets
         fewer."""
         style = BY_POSITIONS if self._stage_of(name).needs_laws else BARE
-        first = Variation(style, limit := LEAST_RESOURCES * self._effort)
+        first = Variation(style, limit := LEAST_RESOURCES * self._effort, self._effort - 1)
         yield from ((x, first) for x in sets)
         hard = [x for x in sets if self._attempt(part, x, first)]
         part.saturated = [x for x in sets if x not in hard]
@@ -211,8 +211,14 @@ class Selection:
         yield from ((x, Variation(replace(style, shallow=True), limit, 1)) for x in hard)
         yield from ((x, Variation(style, 4 * limit, 2)) for x in hard[:3])
         if not self._is_local(name) or self._effort > 1:
-            for other in (BY_POSITIONS, replace(style, integers="all")):
-                yield from ((x, Variation(other, LEAST_RESOURCES, 2)) for x in part.saturated)
+            # By relevance, the solver can run out of instances although the claim follows.
+            for other in (
+                replace(style, shallow=True),
+                BY_POSITIONS,
+                replace(style, integers="all"),
+            ):
+                most = 2 * limit if other.shallow else LEAST_RESOURCES
+                yield from ((x, Variation(other, most, 2)) for x in part.saturated)
 
     def _is_local(self, name: str) -> bool:
         return name in self.candidates and self.candidates[name].is_local

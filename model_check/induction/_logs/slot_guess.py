@@ -85,7 +85,7 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
 
 def _record_proposals(subject: Subject, votes: str, ballot: Any, kinds: Any) -> Iterator[str]:
     """A proposal is a message that makes its recipient vote."""
-    voting = set[type | None]()
+    voting = set[Any]()
     for run, column in zip(subject.runs, subject.column(votes), strict=True):
         last: dict[Any, frozenset[Any]] = {}
         for step, now in zip(filter(subject.is_own, run.steps), column, strict=True):

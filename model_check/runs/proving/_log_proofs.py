@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import traceback
 from collections.abc import Callable, Iterator
+from itertools import filterfalse
 from typing import NamedTuple
 
 from ....spec.lang.errors import SpecError, Unsupported
@@ -35,6 +36,8 @@ __all__ = [
 
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
+ENCODED = re.compile(r"^(is\.|sent|started|message\.\d)|= $")
+"""Values of a candidate model that only repeat the message, in the terms of its encoding."""
 MISREADINGS = (
     SpecError, Unsupported, ArithmeticError, AssertionError, AttributeError, LookupError, NameError,
     TypeError, ValueError,
@@ -161,6 +164,6 @@ def _describe_open_part(selection: Selection) -> Iterator[str]:
     for query in (selection.query_with(part, x) for x in reversed(part.saturated)):
         if model := find_model_of_query(selection.encoder, obligation, query):
             yield "No lemma excludes this state before the step, which may be unreachable:"
-            yield "    " + ", ".join(model.values)
+            yield "    " + ", ".join(filterfalse(ENCODED.search, model.values))
             return
     yield "The solver has run out of resources, without a counterexample to induction."
