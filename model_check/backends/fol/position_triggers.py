@@ -80,6 +80,8 @@ class PositionTriggers(ReadTriggers):
             return quantifier(f.binders, t.TRUE, body, given)
         patterns, seeds = self._choose_patterns(f, own)
         seeds = self._visit(seeds, None, False)
+        if polarity is None and len(patterns) == 1:  # its witness then triggers other copies of it
+            hints += [x for x in patterns[0] if x.name.startswith("looked.")]
         made = quantifier(f.binders, t.conjunction(hints), body, patterns)
         if polarity is None:
             return made

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ...backends.fol.solver import NO_INSTANCE, SolverAnswer
+from ...backends.fol.solver import NO_INSTANCE, SolverAnswer, SolverResult
 from ...backends.fol.values import RecordValue
 from ...native.machine.cache import hash_key_parts
 from ..inference.compile_subclasses import protocol_types_by_name
@@ -79,6 +79,8 @@ class Selection:
         )
         self._answers: Answers = earlier._answers if earlier else self._store.get(self._entry) or {}
         self._effort, self._work, self._needed = 1, 0, list[str]()
+        self._given: Sequence[str] = ()
+        """The hypotheses of the last proof, which has taken ``_work``."""
         self._has_own_lemmas = len(conditions.goals) > 1
 
     def run(self, effort: int) -> bool:
@@ -193,6 +195,7 @@ class Selection:
         for lemmas, variation in self._list_attempts(name, part, sets):
             if self._attempt(part, lemmas, variation) is None:
                 self._avoid_new_lemmas(part, lemmas, variation)
+                self._add_triggering_lemmas(part, variation)
                 return True
         return False
 
@@ -268,17 +271,42 @@ class Selection:
                 hypotheses[x] = self.encoder.encode_pre_state_invariant(x)
         return replace(part.query, hypotheses=hypotheses)
 
+    def _solve(self, part: Part, lemmas: Sequence[str], variation: Variation) -> SolverResult:
+        return solve_from(self.prover.encoder_for_options, self.query_with(part, lemmas), variation)
+
+    def _digest_of(self, hypothesis: str) -> tuple[str, bool]:
+        return self._digests[hypothesis.removesuffix("'")], hypothesis.endswith("'")
+
+    def _keep_core(self, part: Part, lemmas: Sequence[str]) -> None:
+        part.core, self._answers[part.key] = (*lemmas,), [*map(self._digest_of, lemmas)]
+
+    def _add_triggering_lemmas(self, part: Part, variation: Variation) -> None:
+        """An unsat core lacks the lemmas that have only supplied terms to instantiate others. If
+        the solver runs out of instances without them, find them by bisection."""
+        core = part.core or ()
+
+        def suffices(more: Sequence[str], how: Variation = variation) -> bool:
+            lemmas = [x for x in self._given if x in core or x in more]
+            return self._solve(part, lemmas, how).reason != NO_INSTANCE
+
+        others = [x for x in self._given if x not in core]
+        by_activity = variation._replace(style=replace(variation.style, shallow=True))
+        if not others or suffices(()) or suffices((), by_activity):
+            return
+        while half := len(others) // 2:
+            if (fewer := next(filter(suffices, (others[:half], others[half:])), None)) is None:
+                break
+            others = fewer
+        self._keep_core(part, [*core, *others])
+
     def _attempt(self, part: Part, lemmas: Sequence[str], variation: Variation) -> bool | None:
         """Return None if a part is proved, and otherwise whether more resources might help."""
-        digests = {x: (self._digests[x.removesuffix("'")], x.endswith("'")) for x in lemmas}
-        key = hash_key_parts([part.key, repr((variation, *digests.values()))])
+        key = hash_key_parts([part.key, repr((variation, *map(self._digest_of, lemmas)))])
         if key not in self._answers:
-            reply = solve_from(
-                self.prover.encoder_for_options, self.query_with(part, lemmas), variation
-            )
+            reply = self._solve(part, lemmas, variation)
             if reply.answer is SolverAnswer.UNSATISFIABLE:
-                self._work = reply.work
-                part.core, self._answers[part.key] = reply.used, [digests[x] for x in reply.used]
+                self._work, self._given = reply.work, lemmas
+                self._keep_core(part, reply.used)
                 return None
             self._answers[key] = reply.reason != NO_INSTANCE
         return bool(self._answers[key])

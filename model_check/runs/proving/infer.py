@@ -281,7 +281,8 @@ class _InferenceRun:
         source, reason, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
         if source is not None:
             resources = max(self.settings.resources, RESOURCES)
-            result, reason = self.prove(source, replace(self.settings, resources=resources)), ""
+            result = self.prove(source, replace(self.settings, resources=resources))
+            reason = "the prover does not confirm the selected lemmas"
             unproved = replace(self.build_inference_result(source, result), log=log)
             if result.code is not ExitCode.INCONCLUSIVE:
                 return unproved
