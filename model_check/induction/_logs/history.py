@@ -53,6 +53,7 @@ class Meaning:
     term: Any = int
     position: Any = int
     entry: Any
+    is_single: bool = False  # one slot, which no field or message names
     on_init: Sequence[str] = ()
     on_send: Sequence[str] = ()
 

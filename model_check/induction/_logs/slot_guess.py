@@ -11,10 +11,21 @@ from ....spec.lang.node import durable_fields
 from ....spec.lang.source import show_type, written_hints_of
 from ....spec.lang.stored_types import alternatives
 from .history import History, Meaning
-from .places import Clause, Place, loops_over, modes_of, parts_of, present
+from .places import Clause, Place, loops_over, parts_of, present
 from .subject import Subject
 
-__all__ = ["guess_slots", "parts_of_ballot"]
+__all__ = ["ONLY_SLOT", "guess_slots", "list_tables", "parts_of_ballot"]
+
+ONLY_SLOT = Place("0", int, "slot")
+"""The slot of a single decree."""
+
+
+def list_tables(place: Place, ballot: Any, names: str, *, is_single: bool) -> Iterator[Clause]:
+    """Yield the loops over a place. For a single decree, an optional value is a collection too."""
+    loops = [*loops_over(place, ballot, names)]
+    if is_single and (test := present(place, ballot)):
+        loops.append(test._replace(text=f"for _ in (0,) {test.text}"))
+    yield from (x._replace(places=(ONLY_SLOT, *x.places)) if is_single else x for x in loops)
 
 
 def parts_of_ballot(text: str, kind: Any) -> list[Place]:
@@ -22,12 +33,16 @@ def parts_of_ballot(text: str, kind: Any) -> list[Place]:
     return [*parts_of(Place(text, kind, ""))][1:]
 
 
-def guess_slots(subject: Subject) -> Meaning | None:
+def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
     """Return the meaning under which most runs replace a vote only by a higher one."""
     kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
     pairs = [[int, x] for x in subject.sorts]
     ballots = [k for k in kinds if [x.type for x in parts_of_ballot("", k)] in pairs]
-    scored = [(_score(subject, x), x) for kind in ballots for x in _list_meanings(subject, kind)]
+    scored = [
+        (_score(subject, x), x)
+        for kind in ballots
+        for x in _list_meanings(subject, kind, is_single)
+    ]
     score, best = max(scored, key=lambda x: x[0], default=(0, None))
     return best if score else None
 
@@ -42,7 +57,7 @@ def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, t
             yield f"({t.text}, {i.text}, {v.text})", (i.type, v.type)
 
 
-def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
+def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[Meaning]:
     durable = durable_fields(subject.node)
     places = sorted(subject.places(ballot), key=lambda x: x.word not in durable)
     promises = subject.declared("has_promised", "s", "t") or [
@@ -56,11 +71,12 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
     ] or [
         (f"frozenset({triple} {loop.text})", value)
         for x in places
-        for loop in loops_over(x, ballot)
+        for loop in list_tables(x, ballot, "kvxy", is_single=is_single)
         for triple, value in _list_triples(loop.places, ballot)
     ]
-    flags = {x.word for c in subject.roles for x in subject.places(role=c) if [*modes_of([x])]}
     for promise, (votes, (slot, value)) in product(promises, stores):
+        proposals = _list_proposals(subject, votes)
+        given = [ONLY_SLOT] if is_single else []
         yield Meaning(
             module="slots",
             templates=("Slots",),
@@ -73,17 +89,18 @@ def _list_meanings(subject: Subject, ballot: Any) -> Iterator[Meaning]:
             expressions={
                 "has_promised": promise,
                 "votes_of": votes,
-                **subject.guess_quorums(flags),
+                **subject.guess_quorums({x.__name__ for x in proposals}),
             },
             records={x: f"self.record_{x}(node)" for x in ("led", "held")},
             term=ballot,
             position=slot,
             entry=value,
-            on_send=[*_record_proposals(subject, votes, ballot, (slot, value))],
+            on_send=[*_record_proposals(proposals, given, ballot, (slot, value))],
+            is_single=is_single,
         )
 
 
-def _record_proposals(subject: Subject, votes: str, ballot: Any, kinds: Any) -> Iterator[str]:
+def _list_proposals(subject: Subject, votes: str) -> list[Any]:
     """A proposal is a message that makes its recipient vote."""
     voting = set[Any]()
     for run, column in zip(subject.runs, subject.column(votes), strict=True):
@@ -92,8 +109,14 @@ def _record_proposals(subject: Subject, votes: str, ballot: Any, kinds: Any) -> 
             if now - last.get(step.node, frozenset()):
                 voting.add(step.handler.message)
             last[step.node] = now
-    for kind in (x for x in subject.messages if x in voting):
-        places = [*parts_of(Place("message", kind, ""), ballot)]
+    return [x for x in subject.messages if x in voting]
+
+
+def _record_proposals(
+    proposals: list[Any], given: list[Place], ballot: Any, kinds: Any
+) -> Iterator[str]:
+    for kind in proposals:
+        places = [*given, *parts_of(Place("message", kind, ""), ballot)]
         loops = (y for x in places for y in loops_over(x, ballot))
         for loop in (
             Clause("", ""),

@@ -9,7 +9,7 @@ from typing import Any
 from ....spec.lang.node import durable_fields
 from .candidates import Samples, Scope, Sieve, Stage
 from .places import Clause, Place, loops_over, modes_of, present
-from .slot_guess import parts_of_ballot
+from .slot_guess import ONLY_SLOT, list_tables, parts_of_ballot
 
 __all__ = ["SLOT_STAGES", "add_slot_candidates"]
 
@@ -46,6 +46,14 @@ SLOT_STAGES = {
 def add_slot_candidates(samples: Samples) -> None:
     """Add the local lemmas that the samples satisfy."""
     keys = samples.history.meaning.term, samples.history.meaning.position
+    if samples.history.meaning.is_single:
+        for rows in ("for _, i, _ in self.led", "for _, _, i in self.held"):
+            samples.add(
+                Scope("history", (Clause(rows, rows.partition(".")[2]),)),
+                "index",
+                "one_slot",
+                "i == 0",
+            )
     for scope in _list_scopes(samples):
         sieve = Sieve(samples, scope, [x.text for x in scope.places if x.type in keys])
         if not sieve.is_empty:
@@ -83,6 +91,8 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
     meaning, scope, keep = samples.history.meaning, sieve.scope, sieve.keep_first
     kinds = meaning.term, meaning.position, meaning.entry
     terms, slots, values = ([x for x in scope.places if x.type == k] for k in kinds)
+    if meaning.is_single:
+        slots = [ONLY_SLOT]
     nodes = [x for x in scope.places if x.type in samples.subject.sorts]
     proposer = parts_of_ballot("w", meaning.term)[1]
     for i, v in product(slots, values):
@@ -97,7 +107,12 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
         keep("index", f"{i.word}_below", f"{i.text} < {j.text}", f"{i.text} <= {j.text}")
     for t, i, v in product(terms, slots, values):
         keep("entries", "proposed", f"({t.text}, {i.text}, {v.text}) in self.led")
-    loops = [y for x in scope.places for y in loops_over(x, meaning.term, "cdef")]
+    declared = dict.fromkeys(x for clause in scope.clauses for x in clause.places)
+    loops = [
+        y
+        for x in declared
+        for y in list_tables(x, meaning.term, "cdef", is_single=meaning.is_single)
+    ]
     for t, r in product(terms, nodes):
         owner = parts_of_ballot(t.text, t.type)[1].text
         owns = r.type is proposer.type and (
@@ -114,7 +129,9 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
                 for votes in _list_votes(loops, kinds[:2]):
                     keep("cover", "covers", f"self.covers({r.text}, {t.text}, {votes})")
     if scope.origin == "node" and not scope.has_loop and nodes[0].type is proposer.type:
-        for votes in _list_votes([x for x in loops if ".items()" not in x.text], kinds[:2]):
+        for votes in _list_votes(
+            [x for x in loops if ".items()" not in x.text and "(0,)" not in x.text], kinds[:2]
+        ):
             # That a set has a highest vote in each slot is true, but the solver must be told.
             best = f"max((u for u, j in {votes} if j == i), default=w)"
             keep("highest", "has_highest", f"all(w <= {best} for w, i in {votes})")

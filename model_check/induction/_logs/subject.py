@@ -82,15 +82,15 @@ class Subject:
             return [value_of(self.view(run.initial), x) for x in run.initial]
 
     # --------------------------------------------------------------------------------- quorums
-    def guess_quorums(self, election_fields: set[str]) -> dict[str, str]:
+    def guess_quorums(self, of_leaders: set[str]) -> dict[str, str]:
         """Guess both tests of ``servers``. That of elections is the one that only such methods use
-        as go on to set a field that a new leader sets."""
+        as go on to write one of the fields or messages ``of_leaders``."""
         methods = dict(
             x for c in self.roles[::-1] for x in inspect.getmembers_static(c, inspect.isfunction)
         )
         methods = {k: x for k, x in methods.items() if not _is_language(x)}
         calls = {k: methods.keys() & {*names_in(x.__code__)} for k, x in methods.items()}
-        electing = {k for k, x in methods.items() if _stored_in(x) & election_fields}
+        electing = {k for k, x in methods.items() if of_leaders.intersection(_written_in(x))}
         electing |= {k for k in methods if calls[k] & electing}
         users: dict[str, set[str]] = {}
         for name, method in methods.items():
@@ -130,6 +130,11 @@ def _is_language(method: FunctionType) -> bool:
     return method.__name__.startswith("__") or method.__module__ == node_types.__module__
 
 
-def _stored_in(method: FunctionType) -> set[str]:
-    nodes = ast.walk(method_ast(method))
-    return {x.attr for x in nodes if isinstance(x, ast.Attribute) and isinstance(x.ctx, ast.Store)}
+def _written_in(method: FunctionType) -> Iterator[str]:
+    """Yield the fields that a method sets, and the records that it makes."""
+    for node in ast.walk(method_ast(method)):
+        match node:
+            case ast.Attribute(_, name, ast.Store()) | ast.Call(ast.Name(name)):
+                yield name
+            case _:
+                pass

@@ -64,6 +64,9 @@ def guess_history(start: StartingProof) -> History | None:
     for subject in (Subject(proof.of, start.models, x) for x in described.roles):
         if meaning := guess_slots(subject) or guess_whole_log(subject):
             return History(subject, meaning)
+        # General inference proves a single decree from scratch, but is slow to repair a proof.
+        if start.inherited and (meaning := guess_slots(subject, is_single=True)):
+            return History(subject, meaning)
     return None
 
 

@@ -124,7 +124,15 @@ def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
     assert [x.status.holds for x in verdicts] == [True, False]
 
 
-OTHERS = ["multi_paxos", "raft_batched", "raft_flexible", "sequence_paxos", "viewstamped", "zab"]
+OTHERS = [
+    "multi_paxos",
+    "paxos_all_learn",
+    "raft_batched",
+    "raft_flexible",
+    "sequence_paxos",
+    "viewstamped",
+    "zab",
+]
 
 
 @pytest.mark.slow
