@@ -53,7 +53,7 @@ class PositionTriggers(ReadTriggers):
         if not f.binders:
             signs = iter(t.argument_polarities(f, polarity))
             return t.map_direct_subterms(f, lambda x: self._visit(x, next(signs), is_outermost))
-        quantifier, subsets = t.forall if f.op == "forall" else t.exists, self._signature.subsets
+        subsets = self._signature.subsets
         is_skolem, applied = polarity is (f.op == "exists"), _applications_in(f.args[0])
         # An extremum is defined only once it is mentioned outside the inner quantifiers.
         extrema = [_mention(x) for x in applied if x.function in self._extrema and _is_own(x, f)]
@@ -63,7 +63,7 @@ class PositionTriggers(ReadTriggers):
             and any(x.function in self._extrema for p in f.patterns for x in p)
         ):
             body = self._visit(t.conjunction((*extrema, f.args[0])), polarity, is_outermost)
-            return quantifier(f.binders, t.TRUE, body, f.patterns)
+            return t.requantify(f, t.TRUE, body, f.patterns)
         is_outermost = is_outermost and is_skolem
         body = self._visit(f.args[0], polarity, is_outermost)
         hints = [mention_tag(x) for x in f.binders if is_outermost or x.sort in subsets]
@@ -72,17 +72,17 @@ class PositionTriggers(ReadTriggers):
             hints += extrema
             hints += [y for x in own if (y := self._as_lookup(x)) is not x]
             hints += [t.apply_function(g, (x,)) for g, x in self._positions_in(f) if _is_own(x, f)]
-            return quantifier(f.binders, self._visit(t.conjunction(hints), None, False), body)
+            return t.requantify(f, self._visit(t.conjunction(hints), None, False), body)
         if f.patterns or (own and all(x.name.endswith(".<=") for x in applied)):
             x, *others = f.binders
             needs_tag = self._is_generative(f) and x.sort != t.INT and not others
             given = [(*p, mention_tag(x)) for p in f.patterns] if needs_tag else f.patterns
-            return quantifier(f.binders, t.TRUE, body, given)
+            return t.requantify(f, t.TRUE, body, given)
         patterns, seeds = self._choose_patterns(f, own)
         seeds = self._visit(seeds, None, False)
         if polarity is None and len(patterns) == 1:  # its witness then triggers other copies of it
             hints += [x for x in patterns[0] if x.name.startswith("looked.")]
-        made = quantifier(f.binders, t.conjunction(hints), body, patterns)
+        made = t.requantify(f, t.conjunction(hints), body, patterns)
         if polarity is None:
             return made
         return t.conjunction((seeds, made)) if polarity else t.implies(seeds, made)

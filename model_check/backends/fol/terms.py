@@ -56,6 +56,7 @@ __all__ = [
     "negate",
     "rename_functions",
     "replace_subterms",
+    "requantify",
     "substitute",
     "subterms",
     "variable",
@@ -299,6 +300,14 @@ def exists(
 ) -> Term:
     """Build ``exists binders. guard and body``."""
     return _build_quantifier(binders, guard, body, patterns, universal=False)
+
+
+def requantify(f: Term, guard: Term, body: Term, patterns: Sequence[Pattern] = ()) -> Term:
+    """Build a quantifier with the kind and the variables of ``f``. None is eliminated, so that a
+    certificate recognises it."""
+    inner = implies(guard, body) if f.op == "forall" else conjunction((guard, body))
+    kept = tuple(x for x in patterns if _is_valid_pattern(x, f.binders))
+    return _intern_term(f.op, (inner,), BOOL, binders=f.binders, patterns=kept)
 
 
 def _build_quantifier(

@@ -17,6 +17,7 @@ from ...ir import walk
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
+    "BY_POSITIONS",
     "BY_READS",
     "FIRST_TRY_RESOURCES",
     "LemmaHint",
