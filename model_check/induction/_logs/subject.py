@@ -107,9 +107,18 @@ class Subject:
     def _majority(self) -> str:
         return f"2 * len(servers) > len({self.id})"
 
+    def _is_threshold(self, bound: ast.expr) -> bool:
+        """Whether an expression reads constants, and otherwise only the number of servers."""
+        read = {x.attr for x in ast.walk(bound) if isinstance(x, ast.Attribute)}
+        names = {x.id for x in ast.walk(bound) if isinstance(x, ast.Name)}
+        return (
+            bool(read)
+            and read <= {*constants_of(self.cluster)}
+            and names <= {"self", "len", self.id}
+        )
+
     def _quorum_tests_in(self, method: FunctionType) -> Iterator[str]:
         subsets = [x.__name__ for x in sorts_of(self.cluster) if issubclass(x, SubsetOf)]
-        constants = constants_of(self.cluster)
         for node in ast.walk(method_ast(method)):
             match node:
                 case ast.Name(name) if name in subsets:
@@ -117,9 +126,10 @@ class Subject:
                 case ast.Compare(
                     ast.Call(ast.Name("len" | "sum")),
                     [ast.Gt() | ast.GtE() as order],
-                    [ast.Attribute(_, name)],
-                ) if name in constants:
-                    yield f"len(servers) {'>' if isinstance(order, ast.Gt) else '>='} self.{name}"
+                    [bound],
+                ) if self._is_threshold(bound):
+                    sign = ">" if isinstance(order, ast.Gt) else ">="
+                    yield f"len(servers) {sign} {ast.unparse(bound)}"
                 case ast.Compare() if f"len({self.id})" in ast.unparse(node):
                     yield self._majority
                 case _:

@@ -149,6 +149,8 @@ class ProverSettings:
     thorough: bool = True
     is_inferred: bool = False
     """Whether the lemmas were inferred, and so not written with triggers in mind."""
+    largest_share: float = math.inf
+    """An obligation that needs more work in one turn stays open."""
     jobs: int = 1
     solver: str = "z3"
     seeds: int = 0
@@ -243,7 +245,7 @@ class Prover:
             paused = set[str]()
             for result in self._prove_all(cells):
                 self.failures.update(result.failures)
-                if result.reason == PAUSED:
+                if result.reason == PAUSED and self._share < self.settings.largest_share:
                     paused.add(result.name)
                 else:
                     yield result

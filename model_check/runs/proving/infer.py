@@ -51,7 +51,7 @@ from ...induction.inference.search import (
 from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
-from ...induction.solving.prover import RESOURCES, ProofStatus, ProverSettings
+from ...induction.solving.prover import FIRST_SHARE, RESOURCES, ProofStatus, ProverSettings
 from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
 from ...induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
 from ...induction.vacuity_witnesses import (
@@ -381,12 +381,15 @@ class _InferenceRun:
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
             is_nearly_proved = len(result.unproved) <= max(FEW_OPEN, len(result.results) // 20)
         is_node_code = is_cluster(self.start.proof.of)
+        # A handler is a large step, whose hardest obligations need more than the quick pass.
+        may_suffice = self.start.inherited and is_node_code and is_nearly_proved
+        brief = replace(self.settings, largest_share=4 * FIRST_SHARE)
+        if may_suffice and not self.prove(source, brief).unproved:
+            return self.build_incomplete_result("")
         if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
             return settled
-        if self.start.inherited and is_node_code and is_nearly_proved:
-            # A handler is a large step, whose hardest obligations need more than the quick pass.
-            if not self.prove(source, self.settings).unproved:
-                return self.build_incomplete_result("")
+        if may_suffice and not self.prove(source, self.settings).unproved:
+            return self.build_incomplete_result("")
         if self.start.inherited and (violation := self.refuter.continue_swarm_search(FIRST_TURNS)):
             return self.build_refuted_result(violation)
         return None

@@ -8,7 +8,13 @@ import pytest
 from ballotproof.model_check.native import kernels
 
 FOLDER = Path(kernels.__file__).parent
-NOT_KERNELS = {"__init__", "intrinsics", "address_intrinsics", "decoupled_layout"}
+NOT_KERNELS = {
+    "__init__",
+    "intrinsics",
+    "address_intrinsics",
+    "decoupled_layout",
+    "local_steps_layout",
+}
 MODULES = sorted({path.stem for path in FOLDER.glob("*.py")} - NOT_KERNELS)
 
 
