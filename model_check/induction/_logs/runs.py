@@ -86,7 +86,10 @@ def _instance(growth: Growth, nodes: int) -> Model | None:
         return None
     roles = {x: max(model.sizes[x], 2) if growth.roles[1:] else nodes for x in growth.roles}
     model = replace(model, sizes={**model.sizes, **values, **roles})
-    return model if is_admissible(model) else None
+    # A threshold of one would show no node that waits for a second reply.
+    more = {k: x + max(0, nodes - 3) for k, x in growth.parameters.items() if type(x) is int}
+    raised = replace(model, constants={**model.constants, **more})
+    return next(filter(is_admissible, (raised, model)), None)
 
 
 def _sample(model: Model, work: int, count: int) -> list[Run]:
