@@ -3,6 +3,8 @@
 # ruff: noqa: E501  # one case in each row
 
 import random
+import subprocess
+import sys
 import textwrap
 
 import pytest
@@ -141,5 +143,9 @@ def test_a_handler_cannot_tell_a_hollow_record_from_a_whole_one(body, tmp_path):
     ["impl.raft.real/snapshots-3-servers", "impl.paxos.real/multi-paxos-3-servers-2-ballots"],
 )
 def test_a_core_takes_the_same_steps(target):
-    (found,) = find_models(target)
-    assert compare(found.model, 100)
+    """In a new process: other tests import a subclass of Server, which is then not split."""
+    subprocess.run([sys.executable, "-P", __file__, target], check=True)
+
+
+if __name__ == "__main__":
+    assert compare(find_models(sys.argv[1])[0].model, 100)
