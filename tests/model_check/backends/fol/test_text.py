@@ -105,7 +105,7 @@ def test_an_answer_that_is_remembered_is_the_one_that_z3_gives() -> None:
         text = lowering.signature.to_smtlib(problem)
         for most in (100, 50, 400_000, 300_000, 100):
             kept = solver.solve_with_z3(lowering.signature, problem, resources=most)
-            anew = solver._run_z3(text, problem, most, 0, False, False)
+            anew = solver._run_z3(text, problem, most, 0, False, solver.BY_RELEVANCE)
             assert (kept.answer, kept.used) == (anew.answer, anew.used)
             seen.add((kept.answer, kept.reason))
     assert len(seen) >= 3
