@@ -60,7 +60,7 @@ LOCAL_STATE_BYTES, CALL_BYTES = 1000, 1500
 TABLE_SHARE = 0.5
 """The completion, which may never end, is given up at this part of the memory."""
 MOST_PASSED = 200_000
-"""So many combinations on which an invariant holds are remembered for the other tasks."""
+"""This many combinations on which an invariant holds are remembered for the other tasks."""
 COMPARED = 100
 """How many entries of the completed table are computed once more in Python."""
 

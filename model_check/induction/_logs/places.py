@@ -92,7 +92,7 @@ def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator
 
 
 def modes_of(places: Sequence[Place], most: int = 1) -> Iterator[Place]:
-    """Yield the tests of flags and enumerations. Each allows at ``most`` so many members."""
+    """Yield the tests of flags and enumerations. Each allows up to ``most`` members."""
     for text, kind, word in places:
         members: dict[str, str] = {}
         if kind is bool:

@@ -84,7 +84,7 @@ class Selection:
         self._has_own_lemmas = len(conditions.goals) > 1
 
     def run(self, effort: int) -> bool:
-        """Return whether the goals are proved, with so many times the least resources."""
+        """Return whether the goals are proved, with ``effort`` times the least resources."""
         self._effort, self.dropped = effort, {}
         try:
             return self._select()

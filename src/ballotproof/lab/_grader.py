@@ -53,7 +53,7 @@ VALUES = 1000
 REIGNS = (2, 3, 3, 4, 4, 7)
 """The lengths of the pasts. The first trial of each size has none."""
 FIRST_TRIALS = 100
-"""So many trials precede the search by rounds, whose runs shrink better."""
+"""This many trials precede the search by rounds, whose runs shrink better."""
 MOST_ITERATIONS = 2000
 """Of a ``while``, which may go through the longest log of a trial."""
 LONGEST_STATE = 300

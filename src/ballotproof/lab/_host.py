@@ -68,7 +68,7 @@ class Host(TimedCluster):
 
     @abstractmethod
     def observe(self, n: int, given: Any, outputs: list[Any], replies: list[Any]) -> None:
-        """Judge what a client could see of a step."""
+        """Check what a client could see of a step."""
 
     # ----------------------------------------------------------------------------------- steps
     def recover(self, n: int, lost: bool) -> tuple[Any, Iterable[Any]]:
@@ -157,7 +157,7 @@ class Host(TimedCluster):
             self.give(n, given)
 
     def connect(self, nodes: Iterable[int]) -> None:
-        """Lose all messages, and run only these nodes from now on. Their timers begin anew."""
+        """Lose all messages, and run only these nodes from now on. Their timers start again."""
         self.up = self.healthy = frozenset(nodes)
         self._is_timed, self.events = True, []
         for n, timer in sorted(self.timers, key=repr):
