@@ -110,5 +110,6 @@ PROOFS = [
     ),
     TURN_PROOF,
     SERVICE,
-    DECISIONS,
 ]
+_MORE_PROOFS = [DECISIONS]
+"""The commands run these after ``PROOFS``, whose length programs rely on."""

@@ -26,6 +26,7 @@ from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.runs.options import Options
 
+from .public_lists import listing
 from .public_names import Parameter, parameters, read_parameters, taken
 from .samples import DATA, VERSIONS
 
@@ -100,6 +101,11 @@ def test_every_public_name_is_there(version, monkeypatch):
     if version == "version_4":  # names that are looked up at run time show no release
         monkeypatch.setenv("BALLOTPROOF_CORE_MODELS", "0.2.0")
     assert list(lost((DATA / version / "names.txt").read_text(encoding="utf-8"))) == []
+
+
+def test_public_lists_keep_their_lengths_and_the_order_of_their_models_and_proofs():
+    before = (DATA / "version_5" / "lists.txt").read_text(encoding="utf-8").splitlines()
+    assert list(listing("version_5")) == before
 
 
 @pytest.mark.parametrize("commit", ["f78d9ae", "29efbe8"])

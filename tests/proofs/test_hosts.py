@@ -29,10 +29,10 @@ from ballotproof.impl.host.live.host import Host
 from ballotproof.impl.host.live.multi_paxos_host import MultiPaxosHost
 from ballotproof.impl.raft import server, sessions
 from ballotproof.model_check.answers.verdict import ExitCode
+from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.proofs.impl import raft
 from ballotproof.proofs.impl._hosts import contract_tests, decisions
 from ballotproof.proofs.impl.raft_core.contract_tests import median
 from ballotproof.spec.lang.instantiation import instantiate
@@ -45,7 +45,7 @@ MACHINES, REGISTERS = contract_tests.SERVICE_TESTS
 
 @pytest.mark.slow
 def test_the_decisions_are_proved_with_the_core():
-    assert decisions.DECISIONS in raft.PROOFS
+    assert decisions.DECISIONS in [x.proof for x in find_proofs("impl.raft")]
     assert decisions.rules.with_batch.__code__ == _decisions.with_batch.__code__
     result = prove(decisions.DECISIONS, ProverSettings(), cache=False)
     assert result.code is ExitCode.HOLDS
@@ -197,7 +197,7 @@ EDITS = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("function", "old", "new", "test"), EDITS.values(), ids=EDITS)
 def test_an_unsafe_edit_fails_a_contract_test(function, old, new, test, monkeypatch):
-    assert any(test in x.contract_tests for x in raft.PROOFS)
+    assert any(test in x.proof.contract_tests for x in find_proofs("impl.raft"))
     text, made = inspect.getsource(function).replace("@property", ""), {}
     assert text.count(old) == 1
     body = "".join(f" {x}" for x in text.replace(old, new).splitlines(keepends=True))

@@ -10,7 +10,6 @@ from random import Random
 from typing import Any, get_args
 
 from ....impl.raft import sessions as real
-from .._hosts.contract_tests import SERVICE_TESTS
 from ..side_by_side import Abstraction, require_same, seeds
 from .instance import sessions
 
@@ -74,4 +73,4 @@ def respond(count: int, command: bytes) -> bytes:
     return command and b"%d %b" % (count, command)
 
 
-CONTRACT_TESTS = (same_outcomes, forgets_in_order, *SERVICE_TESTS)
+CONTRACT_TESTS = (same_outcomes, forgets_in_order)
