@@ -308,6 +308,11 @@ def is_proved_for_some_sizes_only(attempt: ProofAttempt[ProofAnswer]) -> bool:
     return scope is not None and bool(scope.limits or scope.covers_only_some_instances)
 
 
+def _has_limit_on_size(attempt: ProofAttempt[ProofAnswer]) -> bool:
+    scope = None if attempt.made is None else attempt.made.result.scope
+    return scope is not None and bool(scope.limits or scope.fixed)
+
+
 def summarise_verdicts(results: Sequence[ModelSummary]) -> str:
     """Summarise the verdicts of a specification's models, with counts if they differ."""
     words = Counter(r.word for r in results)
@@ -321,7 +326,8 @@ def format_proved_obligation_count(attempt: ProofAttempt[ProofAnswer]) -> str:
         return "error!"
     results = attempt.made.result.results.values()
     said = f"{sum(r.status.holds for r in results):,} of {len(results):,}"
-    said += " (small sizes)" * is_proved_for_some_sizes_only(attempt)
+    if is_proved_for_some_sizes_only(attempt):
+        said += " (small sizes)" if _has_limit_on_size(attempt) else " (restricted)"
     return said + "!" * (attempt.code is not ExitCode.HOLDS)
 
 
@@ -355,4 +361,8 @@ def format_conclusion(
     said = f"{pluralise(models, 'model')} passed, explored{also} by Z3 within {steps} steps"
     limited = sum(is_proved_for_some_sizes_only(a) for row in table.values() for a in row.proofs)
     said += f"; {pluralise(proofs - limited, 'proof')} for every size"
-    return paint("good", said + f", {limited} for small sizes only" * bool(limited))
+    if small := sum(_has_limit_on_size(a) for row in table.values() for a in row.proofs):
+        said += f", {small} for small sizes only"
+    if limited > small:
+        said += f", {limited - small} under a restriction"
+    return paint("good", said)

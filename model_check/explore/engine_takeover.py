@@ -181,7 +181,7 @@ class _BudgetedSearch(BreadthFirstSearch):
         if found.transitions > self.most_steps / 20 and self._depth != len(found.levels):
             self._depth = len(found.levels)
             is_large |= estimate_steps_from_growth(found) > 3 * self.most_steps
-        if is_large or _thread_cpu_s() > self.until_cpu_s:
+        if is_large or (self.until_cpu_s < math.inf and _thread_cpu_s() > self.until_cpu_s):
             raise _SearchBudgetExceeded
         super().report_progress()
 

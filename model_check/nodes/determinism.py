@@ -6,7 +6,7 @@ raise an error in only some orders of a set. :mod:`.any_python` has the checks f
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from types import CodeType, FunctionType
@@ -71,6 +71,10 @@ class DeterminismChecks:
     def reset_outside_state(self) -> None:
         """Give the values outside the nodes their first contents."""
 
+    def isolate_observations(self) -> Callable[[], Hashable]:
+        """Return a function that returns and forgets what calls have added to the final review."""
+        return lambda: None
+
     def error(self, problem: str, advice: str, at: Span | None) -> SpecError:
         if problem not in self._errors:
             cls = self.node_class
@@ -97,7 +101,7 @@ class OrderChecks(DeterminismChecks):
 
     def __init__(self, cluster: type[Any], values: Values, places: Sequence[Span]) -> None:
         super().__init__(roles_of(cluster)[0], values)
-        self._places, files = places, {x.file for x in places}
+        self.places, files = places, {x.file for x in places}
         self._functions = [
             x for x in reachable_functions(cluster) if x.__code__.co_filename in files
         ]
@@ -108,13 +112,13 @@ class OrderChecks(DeterminismChecks):
     def _rewrite(self, function: FunctionType) -> CodeType | None:
         code = function.__code__
         lines = {line for *_, line in code.co_lines()}
-        own = [x for x in self._places if x.file == code.co_filename and x.line in lines]
+        own = [x for x in self.places if x.file == code.co_filename and x.line in lines]
         return instrumented_code(function, partial(ask_for_order_at, own)) if own else None
 
     def _order_error(self, error: SpecError) -> SpecError:
         at, self.orders.turn = error.span, 0
-        near = (x for x in self._places if at and x.file == at.file and x.line <= at.line)
-        place = max(near, key=lambda x: x.line, default=self._places[0])
+        near = (x for x in self.places if at and x.file == at.file and x.line <= at.line)
+        place = max(near, key=lambda x: x.line, default=self.places[0])
         return self._errors.setdefault(
             str(place), Diagnostic.ERROR_IN_SOME_ORDER.error(place, others="")
         )

@@ -60,3 +60,8 @@ class Effects(NamedTuple):
 
 Call = Callable[[], list[Effects]]
 """Calls one handler on one node and input, once for each outcome of its random choices."""
+
+
+class WorkersDisagree(Exception):
+    """A call has another result in another process, as if it tests the identity of equal values.
+    The check has to start again, with new tables and without workers."""

@@ -25,7 +25,7 @@ from ...spec.lang.source import span_of
 from ...spec.lang.values import Sort
 from .declared_types import DeclaredTypes
 from .determinism import DeterminismChecks
-from .effects import RECOVER, Choices, Effects, Fields, Input
+from .effects import RECOVER, Call, Choices, Effects, Fields, Input, WorkersDisagree
 from .values import Values
 
 __all__ = ["NO_EFFECT", "UNKNOWN", "Handlers", "LazyNodes", "RecordingHost", "as_spec_error"]
@@ -220,6 +220,8 @@ class Handlers:
         self.errors: dict[tuple[object, ...], SpecError] = {}
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
         """Finds the errors of a call that plain Python does not raise, such as a misplaced None."""
+        self.intercept: Callable[[Fields, Input, Call], list[Effects]] | None = None
+        """Makes a call, or supplies its effects and ``nodes.reads`` (:mod:`._prefetching`)."""
 
     def effects(self, fields: Fields, given: Input) -> list[Effects]:
         """Return what a handler can do: nothing if a ``require`` fails, and several things if it
@@ -250,6 +252,9 @@ class Handlers:
             return found
         return self._learn(fields, given), [*dict.fromkeys(self.nodes.reads)]
 
+    def learn_if_unknown(self, flat: Fields, given: Input) -> None:
+        Handlers.effects(self, flat, given)
+
     def _follow_tree(self, fields: Fields, given: Input) -> tuple[list[Effects], list[int]]:
         tree, reads = self._trees.get(given, {}).get(self._roots[fields[0]], UNKNOWN), list[int]()
         while isinstance(tree, tuple):
@@ -261,13 +266,17 @@ class Handlers:
         self.calls += 1
         self.nodes.reads.clear()
         self._checks.node_class = self.nodes.classes[fields[0]]
-        found = self._checks.run_handler(partial(self.call, fields, given), given.handler, fields)
+        once = partial(self.call, fields, given)
+        call = partial(self._checks.run_handler, once, given.handler, fields)
+        found = call() if self.intercept is None else self.intercept(fields, given, call)
         if self.validate is not None:
             cls = self.nodes.classes[fields[0]]
             found = [Effects(error=e) if (e := self.validate(cls, x)) else x for x in found]
         if found == NO_EFFECT and not any(found[0].choices.drawn):
             found = NO_EFFECT
         if not self._add_to_tree(fields, given, found):
+            if self.intercept is not None:
+                raise WorkersDisagree
             raise self._checks.changing_result_error(given.handler)
         return found
 

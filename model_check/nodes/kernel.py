@@ -21,7 +21,7 @@ __all__ = ["FUNCTIONS", "Heap", "Words", "assemble_kernel", "load_kernel"]
 
 FUNCTIONS = (
     "add_edges", "add_initial_state", "explore", "find_steps",
-    "add_answers", "complete_rows", "describe_orbit", "number_vector",
+    "add_answers", "complete_rows", "describe_orbit", "list_coming_questions", "number_vector",
     "group_messages", "list_edges", "refine", "spread_groups",
 )  # fmt: skip
 

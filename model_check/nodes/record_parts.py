@@ -114,7 +114,8 @@ class PartialHandlers(Handlers):
             self._splits[slot] = _Split(self.nodes.names[slot], cls, slots, each)
         self._hollows: dict[int, Fields] = {}
         """The numbers of the parts of each hollow record, with -1 for a hole."""
-        self._number_hollow = cache(self._add_hollow)
+        self._slots_of_hollows: dict[int, int] = {}
+        self.number_hollow = cache(self._add_hollow)
         self._take_apart, self._join = cache(self._find_parts), cache(self._find_record)
         self._flat: Fields = ()
         self.is_abandoned = self.is_open = False
@@ -128,14 +129,29 @@ class PartialHandlers(Handlers):
                 pairs = [*zip(parts, split.holes, strict=True)]
                 kept = tuple([x if hole is None else -1 for x, hole in pairs])
                 taken = tuple([x for x, hole in pairs if hole is not None])
-                return self._number_hollow(slot, kept), taken
+                return self.number_hollow(slot, kept), taken
         return number, (self._none,) * len(split.slots)
 
     def _add_hollow(self, slot: int, kept: Fields) -> int:
         split, copy = self._splits[slot], self.values.copy
         parts = [hole if x < 0 else copy(x) for x, hole in zip(kept, split.holes, strict=True)]
         self._hollows[number := self.values.number_opaque(_make_record(split.cls, parts))] = kept
+        self._slots_of_hollows[number] = slot
         return number
+
+    def find_hollow(self, number: int) -> tuple[int, Fields] | None:
+        """Return the arguments of ``number_hollow`` if a value is a hollow record."""
+        kept = self._hollows.get(number)
+        return None if kept is None else (self._slots_of_hollows[number], kept)
+
+    def list_holes(self) -> dict[int, list[str]]:
+        """Return the parts that have holes, for each slot that is split."""
+        return {
+            slot: [
+                x for x, hole in zip(cls.__struct_fields__, holes, strict=True) if hole is not None
+            ]
+            for slot, (_, cls, _, holes) in self._splits.items()
+        }
 
     def _find_record(self, slot: int, hollow: int, taken: Fields) -> int:
         rest = iter(taken)
@@ -185,6 +201,9 @@ class PartialHandlers(Handlers):
             self._checks.orders.turn = 0
             self._add_to_tree(flat, given, WHOLE)
             return WHOLE, []
+
+    def learn_if_unknown(self, flat: Fields, given: Input) -> None:
+        self._look_up(flat, given)
 
     def _call_on_whole(self, fields: Fields, given: Input) -> tuple[list[Effects], list[int]]:
         whole = self._whole
@@ -247,7 +266,7 @@ class PartialHandlers(Handlers):
                     kept[i] = number
                 else:
                     writes.append((hole.slot, number))
-        return [*writes, (slot, self._number_hollow(slot, tuple(kept)))]
+        return [*writes, (slot, self.number_hollow(slot, tuple(kept)))]
 
     def make_attribute(self, member: Any) -> property:
         """Return an attribute that looks through a hole."""
@@ -298,7 +317,14 @@ def _can_split(cls: Any) -> bool:
         return False
     members = [vars(cls).get(x) for x in cls.__struct_fields__]
     is_plain = all(isinstance(x, MemberDescriptorType) for x in members)
-    return is_plain and len(members) >= LEAST_PARTS and not cls.__subclasses__()
+    return is_plain and len(members) >= LEAST_PARTS
+
+
+def _find_shapes_of_subclasses(cls: type) -> None:
+    """A shape lists the slots of all bases, so it must be cached before those are replaced."""
+    for subclass in type.__subclasses__(cls):
+        shape_of(subclass)
+        _find_shapes_of_subclasses(subclass)
 
 
 def _find_large_records(graph: LocalGraph, values: ObjectGraphs) -> dict[int, Any]:
@@ -323,6 +349,7 @@ def _using_holes(
     )
     with ExitStack() as stack:
         for cls, own in names.items():
+            _find_shapes_of_subclasses(cls)
             members: dict[str, object] = {
                 x: _refusing_holes(getattr(cls, x)) for x in WHOLE_METHODS
             }
@@ -357,9 +384,12 @@ def _count_reads(graph: LocalGraph) -> Counter[int]:
 
 
 @contextmanager
-def splitting_records(graph: LocalGraph) -> Iterator[None]:
+def splitting_records(
+    graph: LocalGraph, holes: Mapping[int, Sequence[str]] | None = None
+) -> Iterator[None]:
     """Inside the block, a graph's handlers get hollow records where that is possible. What they
-    have learnt stays in use afterwards, so that it is validated on the unchanged classes."""
+    have learnt stays in use afterwards, so that it is validated on the unchanged classes.
+    ``holes`` repeats the choice of another process."""
     checks, whole = graph.checks, graph.handlers
     assert isinstance(checks, PythonChecks)
     classes = _find_large_records(graph, checks.values)
@@ -367,11 +397,14 @@ def splitting_records(graph: LocalGraph) -> Iterator[None]:
     if not (classes and type(whole) is Handlers and _reads_only_attributes(checks)):
         yield
         return
-    with _using_holes(graph, checks, classes, names):
-        reads = _count_reads(graph)
-    for slot, cls in classes.items():
-        parts = zip(cls.__struct_fields__, graph.handlers.expand([slot])[1:], strict=True)
-        names[cls] = [name for name, x in parts if reads[x] <= OFTEN * reads[slot]]
+    if holes is None:
+        with _using_holes(graph, checks, classes, names):
+            reads = _count_reads(graph)
+        for slot, cls in classes.items():
+            parts = zip(cls.__struct_fields__, graph.handlers.expand([slot])[1:], strict=True)
+            names[cls] = [name for name, x in parts if reads[x] <= OFTEN * reads[slot]]
+    else:
+        names = {classes[slot]: own for slot, own in holes.items()}
     graph.handlers, names = whole, {cls: own for cls, own in names.items() if own}
     classes = {slot: cls for slot, cls in classes.items() if cls in names}
     with _using_holes(graph, checks, classes, names) if classes else nullcontext():

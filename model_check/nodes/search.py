@@ -5,7 +5,8 @@
 * A search of a *small network* finds deep bugs early, and ends when it has seen its few states.
 
 They take turns by a count of their work and not by the clock, so each run finds the same.
-While one has its turn, other threads run the kernels of the others.
+While one has its turn, other threads run the kernels of the others. In a long search, other
+processes call handlers for the completion (:mod:`._prefetching`).
 """
 
 from __future__ import annotations
@@ -35,6 +36,8 @@ if TYPE_CHECKING:
     from concurrent.futures import Executor
 
     from ..native.machine.runtime import Code
+    from ._prefetching import Prefetcher
+    from ._worker_choice import StartWorkers
 
 __all__ = ["ReducedSearch"]
 
@@ -63,6 +66,8 @@ MOST_PASSED = 200_000
 """This many combinations on which an invariant holds are remembered for the other tasks."""
 COMPARED = 100
 """How many entries of the completed table are computed once more in Python."""
+CALLS_ALONE = 15_000
+"""Workers start after this many calls of handlers, which take a second or two."""
 
 
 class _Task:
@@ -103,6 +108,8 @@ class ReducedSearch(Search):
     head_start: float = HEAD_START
     tries_small_network = True
     threads = 1
+    start_workers: StartWorkers | None = None
+    prefetcher: Prefetcher | None = None
     _plain: _Task
     _table: StepTable
     memory_bytes: int | None = None
@@ -122,6 +129,7 @@ class ReducedSearch(Search):
         self._effort = EFFORT * (INTERPRETED if is_interpreted else 1)
         self._table_effort = TABLE_EFFORT * (TABLE_INTERPRETED if is_interpreted else 1)
         self._counted = 0.0
+        self._contexts = ExitStack()
         self._pool: Executor | None = None
         self._merged: _Task | None = None
         self._small: _Task | None = None
@@ -142,7 +150,7 @@ class ReducedSearch(Search):
         return self._counted + own + self._table_effort * table.r.words[COST]
 
     def explore(self) -> None:
-        with ExitStack() as stack:
+        with self._contexts as stack:
             if self.threads > 1 and not isinstance(self._code, InterpretedProgram):
                 from ..support.thread_executor import ThreadExecutor  # noqa: PLC0415  # slow to load
 
@@ -221,9 +229,9 @@ class ReducedSearch(Search):
             self._completing = math.inf
             return
         completion = self._completion = self._completion or Completion(self._table)
-        before, is_done = self._work(), False
+        before, is_done, prefetch = self._work(), False, self._prepare_workers()
         while not is_done and self._work() < before + TURN:
-            is_done = completion.advance(int(TURN / self._table_effort) + 1)
+            is_done = completion.advance(int(TURN / self._table_effort) + 1, prefetch)
             self._counted += SERVICE
         self._completing += self._work() - before + 1
         if is_done:
@@ -237,6 +245,19 @@ class ReducedSearch(Search):
             start = partial(DecoupledSearch, self._table, quotient)
             self._merged = _Task(start, self._completing)
             self._alphabet_is_closed = lambda: completion.is_current
+
+    def _prepare_workers(self) -> Callable[[], None] | None:
+        """Start the workers once they pay. Return what exchanges jobs with them."""
+        if self.start_workers is None or self.graph.handlers.calls < CALLS_ALONE:
+            return None
+        if self.prefetcher is None:
+            from ._prefetching import Prefetcher  # noqa: PLC0415  # only for a long search
+
+            self.prefetcher = Prefetcher(self._table, self.report_progress)
+            self._contexts.callback(self.prefetcher.close)
+            for link in self.start_workers(self.graph):
+                self.prefetcher.add_worker(link)
+        return self.prefetcher.exchange
 
     def _advance(self, task: _Task) -> bool:
         """Give a search one turn, and return whether it has finished."""

@@ -103,11 +103,14 @@ class StepTable:
         self._t.halves[2 * at.VECTOR : 2 * at.VECTOR + len(vector)] = memoryview(array("i", vector))
         return self.run("number_vector") - 1
 
+    def vector(self, local: int) -> tuple[int, ...]:
+        first = 2 * self.read(local, at.ITS_VECTOR)
+        return tuple(self._g.halves[first : first + self._slots])
+
     def real(self, local: int) -> int:
         """Return the graph's number of a local state."""
         if (real := self._real.get(local)) is None:
-            first, graph = 2 * self.read(local, at.ITS_VECTOR), self.graph
-            vector = tuple(self._g.halves[first : first + self._slots])
+            graph, vector = self.graph, self.vector(local)
             real = self._real[local] = graph.number_state(graph.handlers.unflatten(vector))
         return real
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from typing import TYPE_CHECKING, Literal
 
@@ -69,11 +70,13 @@ def is_shipped_model(model: AnyModel) -> bool:
 
 
 def options_of_search(model: AnyModel, options: Options) -> Options:
-    """Without ``--engine``, a Ray cluster does only the sampling that follows node code."""
-    is_own = isinstance(model, Model) and is_cluster(model.protocol) and not is_shipped_model(model)
+    """Without ``--engine``, a Ray cluster only calls the handlers of node code and samples it."""
+    if not (isinstance(model, Model) and is_cluster(model.protocol)):
+        return options
+    is_own = not is_shipped_model(model)
     chosen = options.sizes or options.constants or options.quorums or options.network
     is_grown = is_own and options.grow and not chosen and options.restarts is None
-    if options.cluster and options.engine == "auto" and is_grown:
+    if options.cluster and options.engine == "auto" and (is_grown or not options.full):
         return replace(options, cluster=None, workers=None)
     return options
 
@@ -187,6 +190,7 @@ class ModelRun:
 
                 verdict = grade_within(found.model, options, deadline)
                 return ModelResult(found, outcome_of(verdict, None))
+            target = found.identity
             name, found = found.model.name, apply_options_to_model(found, options)
             if self.method == "bound" and isinstance(found, DiscoveredTlaModel):
                 from .tla_import import import_model_ignoring_deadlock, import_within_time  # noqa: PLC0415  # loads both front ends
@@ -194,7 +198,8 @@ class ModelRun:
                 found = import_within_time(import_model_ignoring_deadlock, found, deadline.left_s)
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
-            same_as, verdict = known or (None, self._search(found.model, deadline, report))
+            with self._using_cluster(target, found.model):
+                same_as, verdict = known or (None, self._search(found.model, deadline, report))
         except ImportTimeoutError:
             same_as = None
             verdict = verdict_of_import_timeout(found.model.name, options.steps, start_s)
@@ -223,6 +228,13 @@ class ModelRun:
         result = ModelResult(found, outcome)
         result.same_as = same_as
         return result
+
+    def _using_cluster(self, target: str, model: AnyModel) -> AbstractContextManager[None]:
+        if options_of_search(model, self.options).cluster == self.options.cluster:
+            return nullcontext()
+        from ._calls_on_ray import calling_handlers_on_ray  # noqa: PLC0415  # only on request
+
+        return calling_handlers_on_ray(target, self.options)
 
     def _search(self, model: AnyModel, deadline: Deadline, report: Report | None) -> Verdict:
         options = options_of_search(model, self.options)

@@ -34,6 +34,8 @@ from ...explore.search import (
 )
 from ...explore.system import OUT_OF_TIME, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
+from ...nodes._worker_choice import choose_workers, remote_workers
+from ...nodes.effects import WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
 from ...nodes.replay import replay_in_cluster_model, replay_on_live_nodes, take_snapshot
@@ -75,6 +77,7 @@ class LoadedCluster(LoadedProtocol):
         self._reduced: ReducedSearch | None = None
         self._contexts = ExitStack()
         self._vacuous: list[str] = []
+        self._has_workers = plan.most_work is None
 
     def run(self, stages: Callable[[], T]) -> T:
         with self._contexts:
@@ -174,6 +177,13 @@ class LoadedCluster(LoadedProtocol):
                 found = self._choose_and_run_search()
         except TimeoutError:
             raise LimitReached(StopReason.TIME) from None
+        except WorkersDisagree:
+            self._contexts.close()
+            self._tables, self._reduced, self._has_workers = None, None, False
+            self.compile()
+            note = "searched again in one process, since a handler behaves differently in another"
+            self.remarks = replace(self.remarks, notes=(*self.remarks.notes, note))
+            return self.search()
         if found.stopped is StopReason.INTERRUPTED and deadline.left_s == 0:
             found.stopped = StopReason.TIME
         steps = (step for x in found.findings if x.path for step in x.path.steps)
@@ -226,7 +236,12 @@ class LoadedCluster(LoadedProtocol):
                 return self._search_reduced()
             except NotLocal as error:
                 self._reduced, reason = None, str(error)
-        self.remarks = replace(self.remarks, notes=(f"the search is not reduced: {reason}",))
+        notes = [f"the search is not reduced: {reason}"]
+        if remote_workers.get() is not None and self._refusal is None:
+            notes.append(
+                "it runs on this machine; add --engine native to spread it over the cluster"
+            )
+        self.remarks = replace(self.remarks, notes=tuple(notes))
         return self._search_all_states()
 
     def _search_all_states(self) -> Exploration:
@@ -246,6 +261,8 @@ class LoadedCluster(LoadedProtocol):
         search.memory_bytes = self.plan.resources.memory_bytes
         search.most_work = self.plan.most_work
         search.threads = self.plan.resources.threads or count_processors()
+        if self._has_workers:  # a limit on memory would have to cover forked workers
+            search.start_workers = choose_workers(1 if search.memory_bytes else search.threads)
         if self._refusal is None:
             self._vacuous = list(self.claims.invariants_with_unmet_premise)
             search.on_combination = partial(

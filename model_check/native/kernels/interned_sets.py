@@ -45,15 +45,34 @@ def double_table(m: Memory) -> int:
     return table
 
 
-def intern(m: Memory, t: Memory, first: int, length: int) -> int:
-    """Return the block of the words at ``t[first:]``."""
-    if 2 * ld(m, at.USED) >= ld(m, at.SLOTS) and double_table(m) == 0:
-        return 0
+def hash_block(t: Memory, first: int, length: int) -> int:
     x = length
     for i in range(length):
         x = wmul(x ^ ld(t, first + i), 0x2545F4914F6CDD1D)
         x ^= lshr(x, 29)
-    tag = lshr(wmul(x, 0x2545F4914F6CDD1D), 34)
+    return lshr(wmul(x, 0x2545F4914F6CDD1D), 34)
+
+
+def find_word(m: Memory, t: Memory, word: int) -> int:
+    """Return the block of one word, or 0, in a heap that has some block. It changes ``t[0]``."""
+    sto(t, 0, word)
+    tag = hash_block(t, 0, 1)
+    slot = tag
+    entry = 1
+    while entry:
+        entry = ld(m, ld(m, at.TABLE) + (slot & ld(m, at.SLOTS) - 1))
+        block = entry & 0x1FFFFFFFF
+        if entry >> 33 == tag and ld(m, block) == 1 and ld(m, block + 2) == word:
+            return block
+        slot += 1
+    return 0
+
+
+def intern(m: Memory, t: Memory, first: int, length: int) -> int:
+    """Return the block of the words at ``t[first:]``."""
+    if 2 * ld(m, at.USED) >= ld(m, at.SLOTS) and double_table(m) == 0:
+        return 0
+    tag = hash_block(t, first, length)
     table = ld(m, at.TABLE)
     last = ld(m, at.SLOTS) - 1
     slot = tag & last

@@ -3,8 +3,6 @@
 # ruff: noqa: E501  # one case in each row
 
 import random
-import subprocess
-import sys
 import textwrap
 
 import pytest
@@ -31,6 +29,8 @@ class State(msgspec.Struct, frozen=True, order=True):
     d: object = 0
     e: int = 0
     f: int = 0
+class Wider(State, frozen=True):
+    g: object = 0
 @dataclasses.dataclass(frozen=True)
 class Strict:
     def __eq__(self, other): return type(other) is int
@@ -57,6 +57,8 @@ SPLIT = [
     "self.s = replace(s, b=None, d=True if s.c else 1)",
     "self.s = State(c=s.c)",
     "self.s = None",
+    "self.s = Wider(b=s.b, g=s.c)",
+    "self.x = Wider(c=s.c, g=[self.x and self.x.c, Wider() == s])",
     "self.s = replace(s, d=[s.b])",
     "self.x = s",
     "self.x = {1: (s,)}",
@@ -143,9 +145,4 @@ def test_a_handler_cannot_tell_a_hollow_record_from_a_whole_one(body, tmp_path):
     ["impl.raft.real/snapshots-3-servers", "impl.paxos.real/multi-paxos-3-servers-2-ballots"],
 )
 def test_a_core_takes_the_same_steps(target):
-    """In a new process: other tests import a subclass of Server, which is then not split."""
-    subprocess.run([sys.executable, "-P", __file__, target], check=True)
-
-
-if __name__ == "__main__":
-    assert compare(find_models(sys.argv[1])[0].model, 100)
+    assert compare(find_models(target)[0].model, 100)
