@@ -98,6 +98,15 @@ class InterpretedTraffic:
     def satisfies(self, state: State, constraint: str) -> bool:
         return bool(self._system.satisfied_reachability_properties(state, [constraint]))
 
+    def outputs(self, state: State) -> frozenset[Any]:
+        (cell,) = self._system.cells.of_field["outputs"]
+        return frozenset(cast("tuple[Any, ...]", state)[cell.number])
+
+    def with_outputs(self, state: State, outputs: frozenset[Any]) -> State:
+        (cell,) = self._system.cells.of_field["outputs"]
+        cells = cast("tuple[Any, ...]", state)
+        return (*cells[: cell.number], outputs, *cells[cell.number + 1 :])
+
 
 def _with_ghost_fields(system: Interpreter, ghosts: dict[str, n.Field]) -> Interpreter:
     def record(body: Iterable[n.Stmt]) -> Iterator[n.Stmt]:
@@ -179,6 +188,17 @@ class PlainTraffic:
 
     def satisfies(self, state: State, constraint: str) -> bool:
         return self._execution.holds(constraint, cast("Snapshot", state))
+
+    def outputs(self, state: State) -> frozenset[Any]:
+        with self._execution.universe:
+            return frozenset(vars(self._execution.thaw(cast("Snapshot", state)))["outputs"])
+
+    def with_outputs(self, state: State, outputs: frozenset[Any]) -> State:
+        execution, snapshot = self._execution, cast("Snapshot", state)
+        with execution.universe:
+            thawed = execution.thaw(snapshot)
+            vars(thawed)["outputs"] = Set(outputs)
+            return execution.freeze(thawed, snapshot[-1] if execution.counts_restarts else 0)
 
 
 def _make_recorder(value: Any) -> _RecordingSet | _RecordingNetwork:

@@ -169,6 +169,12 @@ class Traffic(Protocol):
 
     def satisfies(self, state: State, constraint: str) -> bool: ...
 
+    def outputs(self, state: State) -> frozenset[Any]:
+        """Return a cluster's outputs, in a form that only :meth:`with_outputs` reads."""
+        ...
+
+    def with_outputs(self, state: State, outputs: frozenset[Any]) -> State: ...
+
 
 def ends_of(message: Any) -> tuple[Any, Any]:
     """Return the sender and the recipient of a message; None for one that it does not name."""

@@ -62,3 +62,17 @@ class TabulatedTraffic:
 
     def satisfies(self, state: State, constraint: str) -> bool:
         return self._system.satisfies(state, constraint)
+
+    def outputs(self, state: State) -> frozenset[Any]:
+        graph = self._graph
+        sets = (graph.states[x][graph.outputs] for x in cast("ClusterState", state).locals)
+        return frozenset((node, x) for node, own in enumerate(sets) for x in graph.members(own))
+
+    def with_outputs(self, state: State, outputs: frozenset[Any]) -> State:
+        graph, now, locals_ = self._graph, cast("ClusterState", state), list[int]()
+        for node, local in enumerate(now.locals):
+            slots = list(graph.states[local])
+            own = frozenset(graph.values.packed[x] for owner, x in outputs if owner == node)
+            slots[graph.outputs] = graph.values.number_of_packed(own)
+            locals_.append(graph.number_state(tuple(slots)))
+        return now._replace(locals=tuple(locals_))

@@ -38,6 +38,8 @@ class PaxosProgress(paxos.PaxosCluster):
     past_ballots = Const[int]()  # how many are tried before faults end
     absent = Const[frozenset[paxos.Id]]()  # the nodes that take no step until then
 
+    loses_outputs = False  # an output stands for what its node has learned
+
     @constraint
     def before_faults_end(self) -> bool:
         return sum(self.nodes[n].round for n in paxos.Id) <= self.past_ballots and all(
@@ -80,6 +82,8 @@ class RaftProgress(raft.RaftCluster):
     past_term = Const[int]()  # the highest term before faults end
     past_log = Const[int]()  # the longest log until then
     absent = Const[frozenset[raft.Id]]()  # the servers that do not start until then
+
+    loses_outputs = False  # an output stands for what its server has applied
 
     def is_below(self, term: int, log: int) -> bool:
         return all(

@@ -172,3 +172,23 @@ def test_a_store_keeps_its_constants_and_quorums(write, edit, said):
             read_fields(new, stored)
         del (of_version_3 := json.loads(stored))[""]["settings"]
         assert not read_fields(new, json.dumps(of_version_3))[1]  # it opens, and is written anew
+
+
+@pytest.mark.parametrize("fairness", ["", "random_timing()"])
+@pytest.mark.parametrize("engine", ["interpret", "python", "tables"])
+def test_liveness_does_not_count_an_output_that_a_crash_loses(write, engine, fairness):
+    def check_with(*edit):
+        file = Path(write("output_once", *edit))
+        text = file.read_text().replace("fairness=[]", f"fairness=[{fairness}]")
+        if engine == "tables":
+            text = text.replace("output(1)", "output(int('1'.strip()))")
+        file.write_text(text)
+        return check(str(file), *([] if engine == "tables" else ["--engine", engine]))
+
+    lost = check_with()
+    assert (lost.exit_code, "but loses an output" in lost.output) == (13, True), lost.output
+    repeated = check_with("Durable[bool]", "bool")
+    assert repeated.exit_code == 0, repeated.output
+    assert ("run as plain Python" in repeated.output) == (engine == "tables")
+    recorded = check_with("    @eventually", "    loses_outputs = False\n\n    @eventually")
+    assert recorded.exit_code == 0, recorded.output

@@ -303,6 +303,7 @@ class LoadedProtocol(SearchableProtocolModel):
         if found.long_run and found.complete:
             yield from self.liveness.warn_of_reliable_network()
             yield from self.liveness.warn_of_steps_without_node()
+            yield from self.liveness.warn_of_lost_outputs()
             yield from self.liveness.warn_of_unsatisfiable_fairness()
             yield from self.liveness.warn_of_goals_never_awaited(found)
 

@@ -32,7 +32,7 @@ from ...explore.predicate_liveness import index_of_violating_state
 from ...explore.search import DeadEnd, Finding, Path
 from ...explore.system import LivenessInstance, State, TemporalOperator, Transition
 from ...nodes.system import TabulatedSystem
-from .python_liveness import PythonLiveness
+from .python_liveness import LOST_OUTPUT_ADVICE, PythonLiveness
 
 __all__ = ["explain_lasso"]
 
@@ -60,6 +60,10 @@ def explain_lasso(
     chosen = liveness.system.liveness_arguments_by_name(finding.claim)
     named = ", ".join(f"{n} = {render(v)}" for n, v in chosen.items())
     reasons = [f"for {named}"] if chosen else []
+    if (lossy := liveness.with_lost_outputs.get(finding.name)) is not None:
+        assert lossy.path is not None
+        explainer = _Explainer(liveness, lossy.path)
+        reasons += explainer.explain_lost_outputs()
     if finding.dead_end is not None:
         return claim.with_reasons(*reasons, *explainer.explain_dead_end(finding.dead_end))
     assert finding.loop is not None
@@ -86,11 +90,20 @@ class _Explainer:
         """Replay a behaviour, and the fairness of a lasso. **Errors** InternalError."""
         taken = replay(self.model, behaviour_from_path(self.system, self.path, finding.loop))
         is_violated = finding.loop is None or finding.name in {b.name for b in taken.long_run}
+        is_violated |= finding.name in self.liveness.with_lost_outputs  # which a replay keeps
         if not (taken.is_valid and is_violated):
             raise InternalError(
                 f"engines disagree: in plain Python the behaviour that breaks {finding.name} "
                 f"{'does not break it' if taken.is_valid else 'is none'}"
             )
+
+    def explain_lost_outputs(self) -> Iterator[str]:
+        for n, (state, step) in enumerate(
+            zip(self.path.states(), self.path.steps, strict=False), 1
+        ):
+            if step not in self.system.successors(state):
+                yield f"the crash in step {n + 1} keeps what step {n} stored, but loses an output"
+        yield LOST_OUTPUT_ADVICE
 
     def _of_host(self) -> list[str]:
         is_cluster = self.environment.is_cluster

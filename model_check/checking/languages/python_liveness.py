@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import cached_property, partial
+from typing import Any
 
 from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.errors import SpecError
@@ -13,7 +15,7 @@ from ....spec.lang.model import Violated as ExpectViolated
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.objects import Saved, reachable_objects
 from ....spec.lang.nodes.roles import node_fields
-from ....spec.lang.protocol import methods_of
+from ....spec.lang.protocol import field_names, methods_of
 from ....spec.lang.source import span_of
 from ....spec.lang.values import TotalOrder, Universe
 from ...answers.value_formatting import record_fields
@@ -29,6 +31,7 @@ from ...explore.environment import Environment, Events, Traffic, ends_of
 from ...explore.fair_loss import EventGraph, StepFairness
 from ...explore.fairness import fairness_assumptions
 from ...explore.liveness import check_liveness, find_simple_violation, record_liveness_findings
+from ...explore.lost_outputs import LostOutputs
 from ...explore.predicate_liveness import PredicateLivenessProperties
 from ...explore.property_checks import PropertyKind
 from ...explore.recovery import DeadEndSearch
@@ -54,6 +57,11 @@ __all__ = ["PythonLiveness"]
 
 Poll = Callable[[], None]
 
+LOST_OUTPUT_ADVICE = (
+    "repeat the output in on_start; if outputs only record what a node did, "
+    "write `loses_outputs = False` in the cluster"
+)
+
 
 class PythonLiveness:
     """The liveness properties ``names`` of one model. **Errors** BP624."""
@@ -69,6 +77,9 @@ class PythonLiveness:
         self._graph: EventGraph | None = None
         self._is_satisfiable: bool | None = None  # whether some behaviour is fair, if that is known
         self._dead_ends: dict[LivenessInstance, DeadEndSearch] = {}
+        self.with_lost_outputs: dict[str, Finding] = {}
+        """The violations that need a crash to lose an output, with states that lack it."""
+        self._without_run: list[str] = []  # those of them that the cluster model cannot show
         if environment.has(Kind.RANDOM_TIMING):
             self._refuse_what_recovery_cannot_decide()
         elif environment.has(Kind.FAIR_LOSS) and environment.keeps_messages:
@@ -79,14 +90,19 @@ class PythonLiveness:
         for name in set(self.names) & methods_of(protocol, "eventually_always").keys():
             problem = f"cannot decide {name}, which is @eventually_always"
             raise error("random timing", problem, "state it with @always_eventually or @leads_to")
+        if "sent" in self._list_names_read():
+            problem = "removes messages, and a liveness property reads `sent`"
+            raise error("random timing", problem, "read the nodes or their outputs instead")
+
+    def _list_names_read(self) -> list[str]:
+        """Return the names that the properties of a cluster use, also through other functions."""
+        protocol = self.model.protocol
         functions = reachable_functions(protocol) if self.environment.is_cluster else ()
         used = list(self.names)
         for name in used:  # grows while it is read
             codes = (f.__code__ for f in functions if f.__name__ == name)
             used += {x for code in codes for x in names_in(code)}.difference(used)
-        if "sent" in used:
-            problem = "removes messages, and a liveness property reads `sent`"
-            raise error("random timing", problem, "read the nodes or their outputs instead")
+        return used
 
     def _refuse_other_reads_of_network(self) -> None:
         if self.environment.is_cluster or isinstance(self.system, TabulatedSystem):
@@ -99,17 +115,29 @@ class PythonLiveness:
             )
 
     @cached_property
-    def events(self) -> Events:
+    def _traffic(self) -> Traffic:
         system = self.system
-        traffic: Traffic
         if isinstance(system, TabulatedSystem):
-            traffic = TabulatedTraffic(system)
-        elif isinstance(system, Interpreter):
-            traffic = InterpretedTraffic(system, self.environment)
-        else:
-            assert isinstance(system, PlainPythonSystem)
-            traffic = PlainTraffic(system, self.environment)
-        return Events(system, traffic, self.environment, [*self.universe.elements.values()])
+            return TabulatedTraffic(system)
+        if isinstance(system, Interpreter):
+            return InterpretedTraffic(system, self.environment)
+        assert isinstance(system, PlainPythonSystem)
+        return PlainTraffic(system, self.environment)
+
+    @cached_property
+    def _lossy(self) -> LostOutputs | None:
+        """The system with lost outputs, if a crash can lose one that a property reads."""
+        protocol = self.model.protocol
+        may_lose = "restart" in self.system.actions and getattr(protocol, "loses_outputs", True)
+        if may_lose and "outputs" in field_names(protocol) and "outputs" in self._list_names_read():
+            return LostOutputs(self.system, self._traffic)
+        return None
+
+    @cached_property
+    def events(self) -> Events:
+        lossy: Any = self._lossy
+        sorts = [*self.universe.elements.values()]
+        return Events(lossy or self.system, lossy or self._traffic, self.environment, sorts)
 
     # ---------------------------------------------------------------------------------- search
     def check(
@@ -140,8 +168,39 @@ class PythonLiveness:
                 vacuous.append(name)
             return finding
 
+        def check_with_lost_outputs(name: str, poll: Poll) -> Finding | None:
+            assert self._lossy is not None
+            if name == held[0]:
+                try:
+                    self._graph, states[:] = None, self._lossy.explore(states, poll)
+                except SpecError as error:
+                    raise RuntimeErrorFound(error, None) from error
+            findings = (find(claim, states, poll) for claim in self._claims[name])
+            finding = next(filter(None, findings), None)
+            return finding and self._restore_outputs(self._lossy, finding)
+
         record_liveness_findings(check_property, self.names, found, context, is_cut=not is_random)
         found.vacuous = (*found.vacuous, *vacuous)
+        held = [x for x in self.names if all(x != y.name for y in found.findings)]
+        goes_on = found.long_run and (context.keep_going or not found.findings)
+        if self._lossy and found.states and goes_on:
+            if found.stopped is StopReason.CONSTRAINT:
+                found.stopped = None  # the second pass decides that again
+            record_liveness_findings(
+                check_with_lost_outputs, held, found, context, is_cut=not is_random
+            )
+
+    def _restore_outputs(self, lossy: LostOutputs, finding: Finding) -> Finding | None:
+        """Return a finding with a behaviour of the cluster model, which can be replayed."""
+        assert finding.path is not None
+        split = lossy.split_twins(finding.path)
+        added = len(split.steps) - len(finding.path.steps)  # a cycle has no fault, and so no twin
+        loop = None if finding.loop is None else finding.loop + added
+        if (path := lossy.restore_outputs(split)) is None:
+            self._without_run.append(finding.name)
+            return None
+        self.with_lost_outputs[finding.name] = replace(finding, path=split, loop=loop)
+        return replace(finding, path=path, loop=loop)
 
     def _values(self, name: str, states: Sequence[State]) -> Iterator[tuple[bool, bool]]:
         evaluate = self.system.evaluate_premise_and_conclusion
@@ -151,7 +210,8 @@ class PythonLiveness:
         self, claim: LivenessInstance, states: Sequence[State], poll: Poll, *, is_final: bool
     ) -> Finding | None:
         if claim not in self._dead_ends:
-            self._dead_ends[claim] = DeadEndSearch(self.system, self.events, claim)
+            system: Any = self.events.system
+            self._dead_ends[claim] = DeadEndSearch(system, self.events, claim)
         return self._dead_ends[claim].run(set(states), poll, self._is_used_up if is_final else None)
 
     def _is_used_up(self, state: State) -> bool:
@@ -281,6 +341,15 @@ class PythonLiveness:
         for name in sorted(unknown):
             message = f"{name} is taken even if the {sort} in its message is down"
             yield UnusedCodeWarning(message, span_of(getattr(self.model.protocol, name)), advice)
+
+    def warn_of_lost_outputs(self) -> Iterator[UnusedCodeWarning]:
+        """Warn of a violation that has no run to show, because an action reads ``outputs``."""
+        for name in self._without_run:
+            yield UnusedCodeWarning(
+                f"{name} is violated if a crash loses an output",
+                span_of(getattr(self.model.protocol, name)),
+                LOST_OUTPUT_ADVICE,
+            )
 
     def warn_of_unsatisfiable_fairness(self) -> Iterator[UnusedCodeWarning]:
         """Warn if no behaviour is fair. Weak and strong fairness alone always leave one."""
