@@ -21,6 +21,7 @@ MISTAKES = {
     "old_promise": (SIMPLE, "== 1 and m.ballot.round == self.round", "== 1"),
     "old_acceptance": (SIMPLE, "== 2 and m.ballot.round == self.round", "== 2"),
     "volatile_round": (SIMPLE, "round: Durable[int]", "round: int"),
+    "reuses_ballot": (("paxos_refusals", "single-decree"), "round: Durable[int]", "round: int"),
     "volatile_promise": (SIMPLE, "Durable[Ballot | None]", "Ballot | None"),
     "tally_by_value": (LEARNERS, "setdefault(p.n,", "setdefault(p.value.index,"),
     "no_retry": (LEARNERS, 'self.set_timer("retry", random.randint(100, 400))', "pass"),

@@ -75,6 +75,21 @@ class Adversary:
         self._serve_all(actor)
         return sorted(rng.sample(world.nodes, self._majority))
 
+    def run_comeback(self, reigns: int) -> list[int]:
+        """Let a leader crash and lead again, before the messages of its first life arrive."""
+        world, rng = self._world, self._rng
+        for _ in range(1 + reigns // 4):
+            self._serve(self._elect(), 1, is_minority=True)
+        actor = self._actors[-1]
+        old = [(n, x) for n in world.nodes for x in world.list_messages_to(n) if x.sender == actor]
+        world.restart(actor)
+        others = [x for x in self._rank_voters() if x != actor]
+        self._campaign(actor, [actor, *others[: self._majority - rng.randint(0, 1)]])
+        self._serve(actor, 1, is_minority=False)
+        for n, message in old[-MOST_IN_FLIGHT:]:
+            world.give(n, message)
+        return sorted(rng.sample(others, self._majority))
+
     def _serve_all(self, actor: int) -> None:
         world = self._world
         world.load(actor, self._rng.randint(1, 5))

@@ -174,6 +174,8 @@ class _Grader:
             or self._run_trials(trials[FIRST_TRIALS:])
             or self._run_trials(trials[: len(trials) // 10], Adversary.run_repair)
         )
+        if found is None and self._task.restarts:
+            found = self._run_trials(trials[: len(trials) // 10], Adversary.run_comeback)
         if found is None:
             return Holds(self._describe_pass())
         violation = Violation(found.claim.kind, found.claim.name, found)
