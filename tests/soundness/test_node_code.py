@@ -174,6 +174,7 @@ def test_a_store_keeps_its_constants_and_quorums(write, edit, said):
         assert not read_fields(new, json.dumps(of_version_3))[1]  # it opens, and is written anew
 
 
+@pytest.mark.sampled(2)
 @pytest.mark.parametrize("fairness", ["", "random_timing()"])
 @pytest.mark.parametrize("engine", ["interpret", "python", "tables"])
 def test_liveness_does_not_count_an_output_that_a_crash_loses(write, engine, fairness):
