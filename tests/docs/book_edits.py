@@ -63,8 +63,9 @@ HARMLESS = [
 ]
 
 
-# The editors are known to miss these two of the list below.
-MISSED = ("9: mix the chunks of two leaders", "9: acknowledge the whole log")
+# The editors are known to miss these of the two lists below.
+MISSED = ("9: mix the chunks of two leaders", "9: acknowledge the whole log",
+          "3: a transfer skips the comparison", "14: check only the first slot")
 FURTHER_UNSAFE = [
     ("1: two always suffice", ("even-cluster", "raft.configuration.majority"), "len(of) // 2 + 1", "min(2, len(of))"),
     ("2: a candidate writes nothing", STEP, "(*record,", "(*(() if after.role is Role.CANDIDATE else record),"),
@@ -86,4 +87,30 @@ FURTHER_UNSAFE = [
     ("12: keep only the last response", PERFORM, "(*responses[:place], (asked.sequence, response), *responses[place:])", "((asked.sequence, response),)"),
     ("13: count older promises", PROMISE, "if ballot == m.ballot", "if ballot >= m.ballot"),
     ("14: do not note the promise", PREPARE, "promised=m.ballot", "promised=s.durable.promised"),
+]
+
+SUCCEEDED = "pipeline", "raft.progress.succeeded"
+LEARN = "outdated-vote", "paxos.multi.learners.learn_slots_chosen_by_leader"
+# The editors were not adapted to these.
+HELD_OUT = [
+    ("1: more than a third", ("even-cluster", "raft.configuration.majority"), "len(of) // 2 + 1", "len(of) // 3 + 1"),
+    ("2: write only when the log changes", STEP, "(*record,", "(*(record if after.log is not s.log else ()),"),
+    ("3: a candidate yields to a longer log", VOTE, "s.voted_for in (None, sender)", "(s.voted_for in (None, sender) or m.last_index > s.log.last_index)"),
+    ("3: a transfer skips the comparison", VOTE, "up_to_date(s, m.last_index, m.last_term)", "(m.handed_over or up_to_date(s, m.last_index, m.last_term))"),
+    ("4: obey the previous term", APPEND, "if m.term < s.term:", "if m.term < s.term - 1:"),
+    ("4: commit on a refusal", APPEND, "        refused: Refused | None = None\n", "        refused = None\n        s = replace(s, commit=max(s.commit, min(m.commit, log.last_index)))\n"),
+    ("5: compare with the commit index", NEWER, PAIRS, "(last_term, last_index) >= (s.log.last_term, s.commit)"),
+    ("5: the last entry has the term", COMMIT, "s.log.term_at(stored)", "s.log.last_term"),
+    ("6: count what is in flight", SUCCEEDED, "max(match, p.match), p.inflight", "max(match, p.next - 1), p.inflight"),
+    ("7: keep the earlier votes", CAMPAIGN, "votes=frozenset({s.me})", "votes=s.votes | {s.me}"),
+    ("7: ask with the current term", CAMPAIGN, "s.log.last_term, handed", "s.term - 1, handed"),
+    ("8: forget the configurations in the log", RESTART, "first, later),", "first, ()),"),
+    ("9: keep the own configuration", SNAPSHOT, "m.configuration, join", "s.configuration, join"),
+    ("9: label a snapshot with the leader's term", SNAPSHOT, "Snapshot(m.last_index, m.last_term,", "Snapshot(m.last_index, m.term,"),
+    ("10: count only removals", CHANGED, "(old - new) | (new - old)", "old - new"),
+    ("10: leave a joint configuration at once", CHANGE, "if latest(s.configurations).index > s.commit:", "if asked.changes and latest(s.configurations).index > s.commit:"),
+    ("11: a lease never ends", READ, "has_valid_lease(s, asked.now)", "reads.lease is not None"),
+    ("12: append the response", PERFORM, "(*responses[:place], (asked.sequence, response), *responses[place:])", "(*responses, (asked.sequence, response))"),
+    ("13: adopt the last vote", PROMISE, " and (highest is None or m.vote.ballot > highest.ballot)", ""),
+    ("14: check only the first slot", LEARN, "votes[at].ballot != ballot", "votes[first].ballot != ballot"),
 ]

@@ -21,6 +21,7 @@ sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
 from book import Experiment, find_lemma, state_lemma
 from book_checker import check_edit, check_scenario, edited, find_function
+from book_rounds import search_differences
 from book_scenarios import SCENARIOS, WITHOUT_A_CHAPTER
 
 SITE = DOCS / "_build" / "html"
@@ -152,7 +153,8 @@ def test_useless_code_misses_a_goal(edit, monkeypatch):
 @pytest.mark.slow
 @pytest.mark.nightly_cases("3: reorder a tuple", "5: spell out the comparison")
 @each_edit(book_edits.HARMLESS)
-def test_a_harmless_edit_passes_but_is_not_called_proved(edit):
+def test_a_harmless_edit_passes_but_is_not_called_proved(edit, monkeypatch):
+    monkeypatch.setattr("book_checker.GUIDED_STEPS", 10_000)
     answer = judge(*edit)
     assert (answer["status"], "not a proof" in answer["headline"]) == ("passed", True)
     assert all(x in answer["report"] for x in ("every run", "random runs", "progress"))
@@ -188,6 +190,16 @@ def test_a_scenario_without_a_chapter_catches_its_race(scenario, name):
     _, editor, old, new = next(x for x in book_edits.FURTHER_UNSAFE if x[0] == name)
     answers = [check_scenario(edit_source(editor, old, x), editor[1], scenario) for x in (old, new)]
     assert [x["status"] for x in answers] == ["passed", "violated"]
+
+
+@pytest.mark.slow
+def test_the_differences_of_an_edit_lead_to_a_violation():
+    _, editor, old, new = next(x for x in book_edits.FURTHER_UNSAFE if x[0].startswith("14"))
+    original = find_function(path := editor[1])
+    with edited(path, edit_source(editor, old, new)) as code:
+        failure = search_differences(path, original, 120_000, code)
+        assert find_function(path).__code__ is code
+    assert failure.trace["title"].startswith("agreement is false")
 
 
 def test_an_internal_error_is_not_blamed_on_the_reader(monkeypatch):

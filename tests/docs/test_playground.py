@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from ..lab.mistakes import MISTAKES, read_solution
-from .book_edits import FURTHER_UNSAFE, MISSED
+from .book_edits import FURTHER_UNSAFE, HELD_OUT, MISSED
 from .browser import (
     build_site,
     press,
@@ -118,7 +118,7 @@ def test_the_reduced_search_runs_in_the_page(tab, site):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@each_edit(x for x in FURTHER_UNSAFE if x[0] not in MISSED)
+@each_edit(x for x in FURTHER_UNSAFE + HELD_OUT if x[0] not in MISSED)
 def test_an_unsafe_edit_gets_a_failing_run_in_the_page(tab, site, edit):
     """With ``--durations 0`` this measures how long a reader waits."""
     if tab.url != f"{site}/playground.html":

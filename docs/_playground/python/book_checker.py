@@ -4,6 +4,7 @@ from __future__ import annotations
 import __future__
 
 import importlib
+import inspect
 import linecache
 import sys
 import traceback
@@ -15,7 +16,7 @@ from types import CodeType
 from typing import Any
 
 from book_progress import check_progress
-from book_rounds import search_by_rounds
+from book_rounds import search_by_rounds, search_differences
 from book_runs import Failure, Run
 from book_scenarios import SCENARIOS
 from page_checker import Answer
@@ -30,7 +31,7 @@ from ballotproof.model_check.explore.search import Limits
 PACKAGE = "ballotproof.impl"
 MAX_STATES = 100_000
 """For one scenario. An edit can make its states endless."""
-STEPS, STEPS_AFTER_A_LEAD = 60_000, 300_000
+STEPS, GUIDED_STEPS, STEPS_AFTER_A_LEAD = 60_000, 120_000, 300_000
 """The search by rounds takes some seconds in a browser, and goes on if a rule is broken."""
 
 _numbers = count(1)
@@ -101,6 +102,10 @@ def check_edit(
     stages["progress on a fair schedule, with servers cut off and restarted"] = partial(
         check_progress, function
     )
+    if source.strip() != inspect.getsource(original := find_function(function)).strip():
+        stages["random runs that go on from where the edit makes a difference"] = partial(
+            search_differences, function, original, GUIDED_STEPS
+        )
     return _judge(source, function, stages | _list_searches(others), report)
 
 

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from random import Random
 from types import CodeType
+from typing import Any
 
+from book_differences import find_guided_trail
 from book_runs import Failure, Line, Recording, describe_server, record_calls, show
 
 from ballotproof.impl.core import Send
 from ballotproof.proofs.impl.searches.paxos_runs import MultiPaxosWorld, SingleDecreeWorld
-from ballotproof.proofs.impl.searches.raft_runs import RaftWorld
+from ballotproof.proofs.impl.searches.raft_runs import FEATURES, RaftWorld
 from ballotproof.proofs.impl.searches.random_runs import Violation, World
 from ballotproof.proofs.impl.searches.run_search import Trail, find_trail
 from ballotproof.proofs.impl.searches.session_runs import SessionWorld
@@ -26,9 +29,26 @@ WORLDS: dict[str, Callable[[str, Random, int], World]] = {
 
 def search_by_rounds(function: str, edited: CodeType, steps: int) -> Failure | None:
     """Return a run that violates a property, or else one that breaks a rule of the protocol."""
-    kind = next(x for start, x in WORLDS.items() if function.startswith(start))
-    trail = find_trail(kind, function, steps)
+    trail = find_trail(_world_of(function), function, steps)
     return None if trail is None else describe_trail(trail, edited)
+
+
+def search_differences(
+    function: str, original: Any, steps: int, edited: CodeType
+) -> Failure | None:
+    """The same, but most runs go on from a call whose result the edit has changed."""
+    trail = find_guided_trail(partial(_make_eventful_world, function), original, steps)
+    return None if trail is None else describe_trail(trail, edited)
+
+
+def _make_eventful_world(function: str, rng: Random, most: int) -> World:
+    """An edit may concern a feature that the function's name does not mention."""
+    words = rng.choice(list(FEATURES.values()))
+    return _world_of(function)(" ".join((function, *words)), rng, most)
+
+
+def _world_of(function: str) -> Callable[[str, Random, int], World]:
+    return next(x for start, x in WORLDS.items() if function.startswith(start))
 
 
 def describe_trail(trail: Trail, edited: CodeType, missed_goal: str = "") -> Failure:
