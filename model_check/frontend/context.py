@@ -581,7 +581,7 @@ def _is_unshadowed_name(node: ast.expr, name: str | None, scope: Scope) -> bool:
 def getattr_static(cls: type[Any], name: str) -> Any:
     """Return a class attribute without running descriptors, or None if it is not defined."""
     for parent in cls.__mro__:
-        if parent not in (Protocol, object) and name in vars(parent):
+        if name in parent.__dict__ and parent not in (Protocol, object):
             return vars(parent)[name]
     return None
 

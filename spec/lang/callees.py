@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import inspect
 import sys
-from collections import ChainMap
 from collections.abc import Iterator
+from functools import lru_cache
 from opcode import EXTENDED_ARG, opmap
 from types import CodeType, FunctionType
 from typing import Any, TypeGuard
@@ -54,21 +54,21 @@ def reachable_records(cls: type[Any]) -> list[type[Any]]:
 def _reachable_code(protocol: type[Any]) -> list[Any]:
     found = dict.fromkeys(_functions_of_class(protocol))
     work: list[Any] = [protocol, *found]
-    seen = set(work)
+    seen = set(map(id, work))
     for item in work:  # the list grows during iteration
         types = (x for hint in valid_hints_and_errors(item)[0].values() for x in nested_types(hint))
         named = [*types, *(() if isinstance(item, type) else named_objects(item))]
         if isinstance(item, type):
             named += _functions_of_class(item)
         for x in named:
-            if (is_user_function(x) or adopt_record_class(x)) and x not in seen:
-                seen.add(x)
+            if id(x) not in seen and (is_user_function(x) or adopt_record_class(x)):
+                seen.add(id(x))
                 work.append(x)
     return work
 
 
 def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
-    for base in reversed(cls.__mro__):
+    for base in reversed(cls.__mro__[:-1]):
         getters = (x.fget for x in vars(base).values() if type(x) is property)
         members: list[Any] = [*methods_in_class_body(base).values(), *getters]
         yield from filter(is_user_function, members)
@@ -78,20 +78,27 @@ def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
 def named_objects(function: FunctionType) -> list[Any]:
     """Return the globals, builtins and closure variables that a function names, also as
     ``module.name``, and the members of each type alias among them."""
-    names = list(names_in(function.__code__))
-    visible = ChainMap(function.__globals__, getattr(function, "__builtins__", {}))
-    loaded = set(_globals_in(function.__code__))  # an attribute may have the name of a global
-    work = [visible[x] for x in names if x in loaded and x in visible]
+    names, loaded = _names_and_globals(function.__code__)
+    own, builtins = function.__globals__, getattr(function, "__builtins__", {})
+    work = [own[x] if x in own else builtins[x] for x in loaded if x in own or x in builtins]
     work += closure_of(function).values()
     modules: set[int] = set()
     found: list[Any] = []
     for value in work:  # the list grows during iteration
-        if not inspect.ismodule(value):
+        if type(value) is FunctionType or type(value) is type:
+            found.append(value)
+        elif not inspect.ismodule(value):
             found += nested_types(value)
         elif id(value) not in modules:
             modules.add(id(value))
             work += [getattr(value, x) for x in names if hasattr(value, x)]
     return found
+
+
+@lru_cache(maxsize=8192)
+def _names_and_globals(code: CodeType) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    names, loaded = tuple(names_in(code)), set(_globals_in(code))
+    return names, tuple(x for x in names if x in loaded)  # an attribute may have a global's name
 
 
 def _globals_in(code: CodeType) -> Iterator[str]:
