@@ -101,9 +101,9 @@ types: mypy pyright  ## mypy --strict and pyright, on the source (over a minute)
 mypy: $(READY_DEV)
 	$(BIN)/mypy
 
-# Beside the tests, it takes the time in which they wait for servers, disks and browsers.
+# Beside the stages of CI, it takes the time in which they wait or leave a core idle.
 pyright: $(READY_DEV)
-	nice $(BIN)/basedpyright
+	nice -n 19 $(BIN)/basedpyright
 
 conform: $(READY)  ## validate the implementations against their specifications, three ways (ten minutes)
 	$(BIN)/ballotproof impl conform
@@ -177,12 +177,16 @@ test-changed: lint kernels  ## the sampled tests that your uncommitted changes a
 
 # All stages share the cache of tests/conftest.py, and the survey stands for one of the tests.
 ci ci-survey: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_cache/native
+# Huge pages and longer free lists in glibc's malloc save about 4 %.
+ci: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000
 UNSAMPLED := TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_the_survey
 
 ci: lint player  ## all that CI runs: also pyright, `make survey`, every case and the slow tests
-	$(MAKE) --no-print-directory --jobs 2 --output-sync docs mypy survey
-	$(MAKE) --no-print-directory --jobs 2 pytest pyright $(UNSAMPLED)
-	$(MAKE) --no-print-directory test-long
+	$(MAKE) --no-print-directory pyright & idle=$$!; \
+	$(MAKE) --no-print-directory --jobs 2 --output-sync docs mypy survey && \
+	$(MAKE) --no-print-directory pytest $(UNSAMPLED) && \
+	$(MAKE) --no-print-directory test-long ; \
+	status=$$?; wait $$idle && exit $$status
 
 # The same as four jobs for separate machines. One of them has time for `make check` too.
 ci-static: lint player mypy pyright
@@ -192,9 +196,9 @@ ci-quick: player docs mypy
 ci-slow: player docs kernels test-long
 
 pytest: $(READY_DEV) kernels
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet $(TESTS)
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 $(TESTS)
 
-test-long: $(READY_DEV)  ## the slow, deterministic tests (a quarter of an hour on two cores)
+test-long: $(READY_DEV)  ## the slow, deterministic tests (up to half an hour on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 -m "slow and not nightly"
 
 test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)

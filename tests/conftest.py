@@ -29,6 +29,8 @@ os.environ.setdefault("BALLOTPROOF_EFFORT", "0.01")  # tests of the search by ro
 os.environ.setdefault(
     "BALLOTPROOF_CACHE", str(Path(__file__).resolve().parent.parent / ".pytest_cache" / "native")
 )
+if "PYTEST_XDIST_WORKER" in os.environ:
+    os.environ.pop("GLIBC_TUNABLES", None)  # tests measure the memory of the commands they start
 
 signal.signal(signal.SIGINT, signal.default_int_handler)
 

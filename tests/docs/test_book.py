@@ -151,7 +151,7 @@ def test_useless_code_misses_a_goal(edit, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.nightly_cases("3: reorder a tuple", "5: spell out the comparison")
+@pytest.mark.nightly_cases(*(x[0] for x in book_edits.HARMLESS if not x[0].startswith("13")))
 @each_edit(book_edits.HARMLESS)
 def test_a_harmless_edit_passes_but_is_not_called_proved(edit, monkeypatch):
     monkeypatch.setattr("book_checker.GUIDED_STEPS", 10_000)

@@ -73,6 +73,7 @@ def test_a_reader_of_the_book_breaks_the_real_core(tab, site):
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_a_pass_in_the_book_says_what_was_tried(tab, site):
     tab.goto(f"{site}/book/13_paxos.html")
     press(tab, "Check")

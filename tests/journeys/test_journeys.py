@@ -71,7 +71,11 @@ def list_journeys():
     covered = set()
     for base, edit, command, is_broken in journeys:
         marks = [pytest.mark.slow, pytest.mark.nightly]
-        parts = {(edit, base.is_node_code)} if command == "check" else {(command, is_broken)}
+        parts = (
+            {edit if base.is_node_code else base.name}
+            if command == "check"
+            else {(command, is_broken)}
+        )
         is_long = command in ("ci", "prove", "sweep") and not is_broken
         is_long |= command in ("bound", "simulate") and is_broken
         if not (is_long or parts <= covered) and (command == "check" or base.is_node_code):
