@@ -69,7 +69,7 @@ class CallWorker:
         self._inputs: dict[int, Input] = {}
         self._kinds: dict[Hashable, int] = {}
         self._reply: Reply = [], []
-        self._asked = 0, 0
+        self._asked: tuple[int, int] = 0, 0
         self._take_observations = graph.checks.isolate_observations()
         self._decoder = msgpack.Decoder(Job)
         graph.handlers.intercept = self._record
@@ -108,7 +108,7 @@ class CallWorker:
             kind = self._kinds[key] = len(self._kinds)
             self._reply[0].append(outline)
         written = tuple([y[1] for x in found for y in x.writes])
-        self._reply[1].append((*self._asked, kind, written))
+        self._reply[1].append((self._asked[0], self._asked[1], kind, written))
         return found
 
 
