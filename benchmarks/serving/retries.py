@@ -1,7 +1,7 @@
-"""Retrying clients of `run` and `Replica`, as processes: under faults, and in a rolling upgrade.
+"""Retrying clients of `run`, `serve` and `Replica`, as processes under faults.
 
 python -m benchmarks.retries faults --runs 20
-python -m benchmarks.retries faults --baseline OLD     each run also upgrades from that checkout
+python -m benchmarks.retries faults --baseline OLD     `run` and `Replica` also upgrade from there
 python -m benchmarks.retries speed --baseline OLD      writes a second of `run`
 """
 
@@ -14,24 +14,28 @@ import subprocess
 import sys
 import tempfile
 import time
+from base64 import b64decode
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 from random import Random
 from statistics import median
+from threading import Event
 from typing import Any
 from unittest.mock import patch
 
 import click
 from msgspec import json
 
+from ballotproof.impl.host.cluster.client import RequestFailed
 from ballotproof.model_check.observed.history.linearize import Budget, Linearizable, linearize
 from ballotproof.model_check.observed.history.objects import KEY_VALUE
 from ballotproof.model_check.observed.history.operation import History
 from ballotproof.running import LocalCluster
 
-from .paxos import FaultRun, measure_writes_per_second
-from .servers import eventually, free_addresses
+from .paxos import FAULTS, FaultRun, measure_writes_per_second
+from .servers import Ours, eventually, free_addresses
 
 CORES = ("impl.raft", "impl.paxos.multi")
 NAMES = ("s1", "s2", "s3")
@@ -49,7 +53,7 @@ class UpgradeRun(FaultRun):
         if fault in NAMES:
             self.cluster.kill(fault)
             await asyncio.to_thread(self.cluster.start, fault)
-            while fault == NAMES[-1] and any(x._session is None for x in self.clients):
+            while fault == NAMES[-1] and any(x._caller.session is None for x in self.clients):
                 await self.wait_for_answers()
         else:
             await super().inject(fault)
@@ -134,20 +138,86 @@ def run_objects(folder: Path, seed: int, baseline: Path | None) -> Counter[str]:
     return seen
 
 
+class ServeRun:
+    """etcd's API has no request IDs, so a client retries elsewhere under a new key, while the
+    servers retry by themselves. A key's version counts how often its write has run."""
+
+    def __init__(self, cluster: Ours, seed: int) -> None:
+        self.cluster, self.chance, self.done = cluster, Random(seed), Event()
+        self.revisions: dict[bytes, str] = {}
+        self.unknown: set[bytes] = set()
+
+    def write(self, n: int) -> None:
+        clients, at, number = [self.cluster.client(x, 10) for x in range(3)], n, 0
+        while not self.done.wait(0.06):
+            number += 1
+            key = b"k %d %d" % (n, number)
+            try:
+                self.revisions[key] = clients[at].ask("kv/put", key=key)["header"]["revision"]
+                at = n
+            except RequestFailed:
+                self.unknown.add(key)
+                at = (at + 1) % 3
+
+    def wait_for_answers(self) -> None:
+        enough = len(self.revisions) + self.chance.randint(5, 20)
+        eventually(lambda: len(self.revisions) >= enough)
+
+    def inject(self, fault: str) -> None:
+        cluster = self.cluster
+        victim = self.chance.randrange(3) if fault == "kill one" else cluster.leader()
+        if fault == "pause the leader":
+            cluster.processes[victim].send_signal(signal.SIGSTOP)
+            time.sleep(0.6)
+            cluster.processes[victim].send_signal(signal.SIGCONT)
+            return
+        for act in (cluster.kill, cluster.start):
+            for n in range(3) if fault == "kill all" else [victim]:
+                act(n)
+
+    def is_intact(self, n: int) -> bool:
+        client = self.cluster.client(n)
+        kvs = eventually(lambda: client.ask("kv/range", key=b"k", range_end=b"l"))["kvs"]
+        found = {b64decode(x["key"]): x["mod_revision"] for x in kvs}
+        known = {key: x for key, x in found.items() if key not in self.unknown}
+        return known == self.revisions and all(x["version"] == "1" for x in kvs)
+
+
+def run_servers(folder: Path, seed: int) -> Counter[str]:
+    tables = "[raft]\nheartbeat_ms = 50\nelection_ms = 250\nsnapshot_entries = 16\nkeep_entries = 2"
+    with Ours(folder, tables=tables) as cluster, ThreadPoolExecutor(3) as threads:
+        run = ServeRun(cluster, seed)
+        writers = threads.map(run.write, range(3))
+        try:
+            for fault in (FAULTS[seed % len(FAULTS)], run.chance.choice(FAULTS)):
+                run.wait_for_answers()
+                run.inject(fault)
+            run.wait_for_answers()
+        finally:
+            run.done.set()
+        list(writers)
+        failed = not all(map(run.is_intact, range(3)))
+    return Counter(calls=len(run.revisions), unknown=len(run.unknown), failed=failed)
+
+
 @click.group(help=__doc__)
 def main() -> None: ...
 
 
 @main.command()
 @click.option("--first", default=0, show_default=True, help="The first seed.")
-@click.option("--runs", default=1, show_default=True, help="For each of the three programs.")
+@click.option("--runs", default=1, show_default=True, help="For each of the four programs.")
 @click.option("--baseline", type=CHECKOUT)
 def faults(first: int, runs: int, baseline: Path | None) -> None:
     for seed in range(first, first + runs):
-        for program in (*CORES, "Replica"):
+        for program in (*CORES, "serve", "Replica"):
             with tempfile.TemporaryDirectory() as folder:
-                given = Path(folder), seed, baseline
-                seen = run_registers(program, *given) if program in CORES else run_objects(*given)
+                if program in CORES:
+                    seen = run_registers(program, Path(folder), seed, baseline)
+                elif program == "serve":
+                    seen = run_servers(Path(folder), seed)
+                else:
+                    seen = run_objects(Path(folder), seed, baseline)
             if seen.pop("failed"):
                 raise click.ClickException(f"run {seed} of {program} fails")
             click.echo(f"run {seed} of {program} passes: {dict(seen)}")

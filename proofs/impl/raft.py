@@ -50,6 +50,7 @@ from msgspec.structs import astuple
 from ...spec.lang import Model, Proof
 from ...spec.lang.quorum import explicit
 from ._hosts.decisions import DECISIONS
+from ._hosts.run_decisions import RUN_DECISIONS
 from .raft_core.cluster import RaftCore
 from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints
@@ -111,5 +112,5 @@ PROOFS = [
     TURN_PROOF,
     SERVICE,
 ]
-_MORE_PROOFS = [DECISIONS]
+_MORE_PROOFS = [DECISIONS, RUN_DECISIONS]
 """The commands run these after ``PROOFS``, whose length programs rely on."""

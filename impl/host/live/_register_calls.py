@@ -9,35 +9,36 @@ from ...core import NodeId
 from ...raft.requests import Reason
 from ...raft.sessions import Closed, Opened
 from ..key_value_store import KeyValueStore, decode_command, encode_command
+from ._decisions import Route, choose_route, with_announcement
 from .wire import Answer, Call
 
 
 class SessionGate:
     """Keeps the commands of sessions out of the log until every server can apply them."""
 
-    def __init__(self, servers: int, app: KeyValueStore) -> None:
-        self.peers, self.app = servers - 1, app
-        self.able: dict[NodeId, bool] = {}
-        """What each peer's latest frame has said."""
+    def __init__(self, me: NodeId, servers: int, app: KeyValueStore) -> None:
+        self.unable, self.app = frozenset(range(servers)) - {me}, app
 
-    @property
-    def is_open(self) -> bool:
-        return self.app._has_sessions or sum(self.able.values()) == self.peers
+    def hear(self, peer: NodeId, knows_sessions: bool) -> None:
+        self.unable = with_announcement(self.unable, peer, knows_sessions)
 
     def encode_call(self, call: Call) -> bytes | Answer:
         """Return the command for a read or a write, or the answer if it needs none."""
         client, number = call.client, call.number
-        if call.opens:
-            return (
-                encode_command(client, number, OPEN, "", None) if self.is_open else Answer(number)
-            )
-        if call.session is None or (call.name == "read" and not self.is_open):
-            return encode_command(client, number, call.name, call.key, call.value)
-        if call.name == "read":
-            return encode_command(client, number, GET, call.key, None)
-        if not self.is_open:
-            return Answer(number, refused="it has not applied the start of this session")
-        return encode_command(client, number, PERFORM, call.key, (call.session, call.value))
+        is_read, names_session = call.name == "read", call.session is not None
+        match choose_route(call.opens, is_read, names_session, self.app._has_sessions, self.unable):
+            case Route.PERFORM:
+                return encode_command(client, number, PERFORM, call.key, (call.session, call.value))
+            case Route.GET:
+                return encode_command(client, number, GET, call.key, None)
+            case Route.OPEN:
+                return encode_command(client, number, OPEN, "", None)
+            case Route.PLAIN:
+                return encode_command(client, number, call.name, call.key, call.value)
+            case Route.NO_SESSION:
+                return Answer(number)
+            case Route.REFUSED:
+                return Answer(number, refused="it has not applied the start of this session")
 
 
 def redirect(call: Call, leader: NodeId | None) -> Answer:

@@ -21,6 +21,7 @@ from ..transport.frames import MalformedFrame, Refusal, encode_frame
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import Dialer
 from ..transport.streams import close_stream, open_streams
+from . import _decisions
 from .wire import NAME_LENGTH, VALUE_LENGTH, Answer, Call, read_frame
 
 __all__ = ["Client", "InvalidKeyOrValue", "NoAnswer"]
@@ -28,8 +29,6 @@ __all__ = ["Client", "InvalidKeyOrValue", "NoAnswer"]
 ATTEMPT_S = 2.0
 """How long one server may take before the client tries another."""
 PAUSE_S = 0.05
-_CALLS_BETWEEN_OPENS = 64
-"""While some server may be of 0.3.0, a client gets no session, and asks again this often."""
 
 
 class NoAnswer(Exception):
@@ -59,29 +58,34 @@ class Client:
         self.ways = [Dialer(address) for address in addresses]
         self.security, self.deadline_s = security, deadline_s
         self.name = secrets.randbits(62)
-        self.number = 0
+        self._caller = _decisions.Caller()
         self.target: NodeId = 0
         self.connection: tuple[StreamReader, StreamWriter] | None = None
         self.last = "nobody was asked"
         self.refusals = 0
-        self._session: int | None = None
-        self._opens_at = 0
-        self._unanswered = 0
-        """How many copies of calls were sent and not answered."""
+
+    @property
+    def number(self) -> int:
+        """The number of the latest call."""
+        return self._caller.number
+
+    @number.setter
+    def number(self, number: int) -> None:
+        self._caller = replace(self._caller, number=number)
 
     async def write(self, key: str, value: str) -> None:
         validate_key_or_value("name", key, NAME_LENGTH)
         validate_key_or_value("value", value, VALUE_LENGTH)
         async with self._within_deadline():
             while True:
-                if self._session is None and self.number >= self._opens_at:
+                if _decisions.wants_session(self._caller):
                     await self._open_session()
-                unanswered = self._unanswered
-                answer = await self._retry(self._number_call("write", key, value, self._session))
+                call = self._number_call("write", key, value, self._caller.session)
+                answer = await self._retry(call)
                 if answer.session != 0:
                     return
-                self._session, self._opens_at = None, 0
-                if self._unanswered > unanswered:  # in a new session it could run a second time
+                self._caller = _decisions.without_session(self._caller)
+                if not _decisions.may_repeat(self._caller):
                     raise NoAnswer("the write may have taken effect, but its session has expired")
 
     async def read(self, key: str) -> str | None:
@@ -90,13 +94,13 @@ class Client:
 
     async def _open_session(self) -> None:
         answer = await self._retry(replace(self._number_call("read", "", None, 0), opens=True))
-        self._session = answer.session if isinstance(answer.session, int) else None
-        self._opens_at = self.number + _CALLS_BETWEEN_OPENS
+        name = answer.session if isinstance(answer.session, int) else None
+        self._caller = _decisions.with_session(self._caller, name)
 
     def _number_call(
         self, name: Literal["read", "write"], key: str, value: str | None, session: int | None
     ) -> Call:
-        self.number += 1
+        self._caller = _decisions.with_call(self._caller)
         return Call(self.name, self.number, name, key, value, self.belonging.name, session)
 
     async def call_with_retries(self, call: Call) -> Answer:
@@ -194,14 +198,14 @@ class Client:
         self.belonging.require_same_cluster(
             format_server_name(self.target), None, get_peer_dns_names(writer)
         )
-        self._unanswered += 1
+        self._caller = _decisions.with_copy(self._caller)
         writer.write(encode_frame(call))
         await writer.drain()
         while True:
             match await read_frame(reader):
                 case Answer() as answer:
                     if answer.number == call.number:
-                        self._unanswered -= 1
+                        self._caller = _decisions.with_answer(self._caller)
                         return answer  # other answers belong to calls that timed out
                 case Refusal(why):
                     raise MalformedFrame(why)

@@ -27,6 +27,7 @@ from ...raft.step import step
 from ..key_value_store import KeyValueStore, decode_command
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import MalformedFrame
+from ._decisions import name_next_read
 from ._register_calls import SessionGate, make_answer, redirect
 from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command
 from .core_host import CoreHost, Environment, Reply
@@ -72,7 +73,7 @@ class Host(CoreHost[Server]):
         self.turn: turn.Turn
         self.naming: Term = 0
         self.app = KeyValueStore()
-        self._gate = SessionGate(servers, self.app)
+        self._gate = SessionGate(me, servers, self.app)
         self.writes: dict[tuple[int, int], Reply] = {}
         self.reads: dict[int, tuple[Call, Reply]] = {}
         self.read_names = 0
@@ -105,7 +106,7 @@ class Host(CoreHost[Server]):
     def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
         if isinstance(packet, Packet):
             self.answers_polls[sender] = packet.polls
-            self._gate.able[sender] = packet.sessions
+            self._gate.hear(sender, packet.sessions)
         super().receive(sender, packet)
 
     def drop_superseded(self, held: list[Any]) -> list[Any]:
@@ -142,7 +143,7 @@ class Host(CoreHost[Server]):
         """Handle a client's call. It is answered at most once; without an answer the client
         retries."""
         if call.name == "read" and not call.opens:
-            self.read_names += 1
+            self.read_names = name_next_read(self.read_names)
             self.reads[self.read_names] = (call, reply)
             self.step_core(Read(self.read_names, self.now_ticks))
         elif call.name not in ("read", "write"):

@@ -38,7 +38,7 @@ class MultiPaxosHost(CoreHost[core.Server]):
     def __init__(self, given: Environment, snapshot_entries: int) -> None:
         self.app, self.snapshot_entries = KeyValueStore(), snapshot_entries
         self.waiting: dict[tuple[int, int], Reply] = {}
-        self._gate = SessionGate(given.servers, self.app)
+        self._gate = SessionGate(given.me, given.servers, self.app)
         self.protocol = f"{NAME} on {given.servers} servers"
         super().__init__(given)
 
@@ -52,7 +52,7 @@ class MultiPaxosHost(CoreHost[core.Server]):
         return Envelope(self.journal.clock, self.protocol, msgpack.encode(message), sessions=True)
 
     def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
-        self._gate.able[sender] = packet.sessions
+        self._gate.hear(sender, packet.sessions)
         super().receive(sender, packet)
 
     def unpack(self, frame: Packet | Envelope) -> m.Message:

@@ -27,6 +27,7 @@ from msgspec.structs import replace
 
 from ....spec.lang import Const, Map, Set, action, fill, invariant, require, step_invariant
 from ....spec.lang.restriction import trust
+from .._restarts import may_lose_suffix
 from ..service.replicated_log import History, ReplicatedLog
 from ..service.sorts import Call
 from .instance import (
@@ -231,7 +232,8 @@ class RaftCore(ReplicatedLog):
         require(self.running is None and self.allows(config_of(x)))
         require(synced in range(s.commit, s.log.last_index + 1))
         is_whole = synced == s.log.last_index
-        require(is_whole or (self.leads(node) and s.log.term_at(synced + 1) == s.term))
+        is_own = is_whole or s.log.term_at(synced + 1) == s.term
+        require(is_whole or may_lose_suffix(self.leads(node), s.commit, synced, is_own))
         lost = s.log.last_index - synced
         self.disks[node] = replace(disk, log=disk.log.with_entries(disk.log.last_index - lost, ()))
         self.origins[node] = s.choices.origin

@@ -30,6 +30,7 @@ from ....impl.raft.server import Role
 from ....spec.lang import Const, Protocol, Set, action, invariant, require, step_invariant
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import trust
+from .._restarts import may_lose_suffix
 
 __all__ = ["Entry", "Log", "RaftHost", "Server", "Snapshot", "agree_up_to", "may_restart", "rules"]
 
@@ -314,9 +315,8 @@ def may_restart(s: Server, disk: Server) -> bool:
     """Whether the core's model lets a server in the state ``s`` restart from this disk."""
     synced = disk.log.last_index
     is_whole = synced == s.log.last_index
-    return only_lacks_own_entries(disk, s) and (
-        is_whole or (s.role is Role.LEADER and s.commit <= synced)
-    )
+    is_own = only_lacks_own_entries(disk, s)
+    return is_own if is_whole else may_lose_suffix(s.role is Role.LEADER, s.commit, synced, is_own)
 
 
 def only_lacks_own_entries(disk: Server, s: Server) -> bool:
