@@ -7,7 +7,7 @@ from enum import Enum
 from functools import cache
 from random import Random
 from types import NoneType, UnionType
-from typing import Any, Union, get_args, get_origin, get_type_hints
+from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
 
 from msgspec import UNSET, Struct, UnsetType
 
@@ -21,6 +21,8 @@ def draw(chance: Random, kind: Any, rules: Rules) -> Any:
     origin, parts = get_origin(kind), get_args(kind)
     if kind in rules:
         return rules[kind]()
+    if origin is Literal:
+        return chance.choice(parts)
     if origin in (Union, UnionType):
         return draw(chance, chance.choice(parts), rules)
     if origin is tuple and ... not in parts:

@@ -2,10 +2,13 @@
 elsewhere by a contract test."""
 
 import inspect
+import subprocess
+import sys
+from pathlib import Path
 from random import Random
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from msgspec import msgpack
 
@@ -20,8 +23,10 @@ from ballotproof.impl.cluster.state_machine import StateMachine
 from ballotproof.impl.embedded.errors import OutcomeUnknown
 from ballotproof.impl.embedded.service import PendingCall, _PendingTicket
 from ballotproof.impl.embedded.state_machine import ObjectStateMachine
+from ballotproof.impl.host.cluster.data_directory import persist_records
 from ballotproof.impl.host.cluster.node_host import NodeHost
 from ballotproof.impl.host.key_value_store import KeyValueStore
+from ballotproof.impl.host.live import _decisions as run_rules
 from ballotproof.impl.host.live._register_calls import SessionGate, make_answer
 from ballotproof.impl.host.live.client import Client
 from ballotproof.impl.host.live.core_host import CoreHost
@@ -33,14 +38,14 @@ from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.proofs.impl._hosts import contract_tests, decisions
-from ballotproof.proofs.impl.raft_core.contract_tests import median
+from ballotproof.proofs.impl._hosts import contract_tests, decisions, encodings, run_decisions
+from ballotproof.proofs.impl.raft_core.contract_tests import median, selections
 from ballotproof.spec.lang.instantiation import instantiate
 
 from .changed_files import edit
 
-SERVE, TICKETS, SYNC = contract_tests.HOST_TESTS
-MACHINES, REGISTERS = contract_tests.SERVICE_TESTS
+SERVE, TICKETS, SYNC, LEASES = contract_tests.HOST_TESTS
+ENCODINGS, TABLES, SNAPSHOTS, MACHINES, REGISTERS = contract_tests.SERVICE_TESTS
 
 
 @pytest.mark.slow
@@ -82,9 +87,37 @@ def test_a_wrong_decision_leaves_its_obligation_open(old, new, obligation, monke
     assert not result.status.holds
 
 
+@pytest.mark.slow
+def test_the_decisions_of_run_are_proved_with_both_cores():
+    for core in ("impl.raft", "impl.paxos.multi"):
+        assert run_decisions.RUN_DECISIONS in [x.proof for x in find_proofs(core)]
+    assert prove(run_decisions.RUN_DECISIONS, ProverSettings(), cache=False).code is ExitCode.HOLDS
+
+
+RUN_BUGS = {
+    "an answer counts for all copies": ("c.unanswered - 1", "0", "hear_answer/counts_true"),
+    "a new session restarts the numbers": ("opens_at=0)", "number=0)", "lose_session/counts_true"),
+    "a write leaves its session": ("else Route.REFUSED", "else Route.PLAIN", "route_call/defined"),
+    "names of reads wrap": ("last + 1", "last + 1 if last < 99999 else 1", "begin_read/defined"),
+}
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(("old", "new", "obligation"), RUN_BUGS.values(), ids=RUN_BUGS)
+def test_a_wrong_decision_of_run_is_not_proved(old, new, obligation, monkeypatch, tmp_path):
+    text = inspect.getsource(run_rules)
+    assert text.count(old) == 1
+    edit(run_rules, text.replace(old, new), tmp_path, monkeypatch)
+    conditions = generate_obligations(instantiate(run_decisions)[-1].RUN_DECISIONS)
+    (cell,) = conditions.select_obligations([obligation])
+    assert (
+        not Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell).status.holds
+    )
+
+
 EDITS = {
     "a snapshot keeps 64 clients": (
-        KeyValueStore.snapshot, "self.sessions.items())", "self.sessions.items())[:64]", MACHINES
+        KeyValueStore.snapshot, "self.sessions.items())", "self.sessions.items())[:64]", TABLES
     ),
     "a stall sets a timer from now": (
         Replica.extend_timers_after_stall, "after_stall(at,", "after_stall(self.home.now,", SERVE
@@ -130,11 +163,11 @@ EDITS = {
         PendingCall._make_ticket, "self.is_answered", "False", TICKETS
     ),
     "an unknown write is repeated in a new session": (
-        Client.write, "> unanswered:", "> unanswered + 1:", REGISTERS
+        Client.write, "not _decisions.may_repeat(self._caller)", "False", REGISTERS
     ),
     "a closed session acknowledges a write": (make_answer, ", session=0)", ")", REGISTERS),
     "a majority is enough for sessions": (
-        SessionGate.is_open.fget, "== self.peers", ">= self.peers // 2", REGISTERS
+        SessionGate.hear, "(self.unable,", "(frozenset(),", REGISTERS
     ),
     "a leader reads without a quorum": (
         Host.handle_client_call, "self.step_core(Read(self.read_names, self.now_ticks))",
@@ -172,24 +205,28 @@ EDITS = {
         _PendingTicket.start, "if set(self.ticket", "if False and set(self.ticket", TICKETS
     ),
     "a session has any owner": (
-        RegisterSessions.perform, "self.owners.get(session) != client", "False", MACHINES
+        RegisterSessions.perform, "self.owners.get(session) != client", "False", TABLES
     ),
     "a restore keeps the old table": (
         KeyValueStore.restore, "saved.opened", "self._opened if self.values else saved.opened",
-        MACHINES,
+        TABLES,
     ),
     "cached results lose their leases": (
         _responses._restore_values, "KeyValue(*x)", "KeyValue(*x[:5])", MACHINES
     ),
     "a client's numbers wrap": (
-        Client._number_call, "+= 1", "= self.number % 65535 + 1", REGISTERS
+        Client._number_call, "(self._caller)", "(self._caller); self.number %= 65535", REGISTERS
     ),
     "a write to Multi-Paxos is answered by another client's": (
         MultiPaxosHost.handle_core_output, ".pop(done[:2], None)",
         ".pop(next((k for k in self.waiting if k[1] == done[1]), None), None)", REGISTERS,
     ),
+    "a leader's snapshot is acknowledged before it is written": (
+        persist_records, "if enough is None", "if False", SYNC
+    ),
+    "a timer is early": (CoreHost.set_timer, "ticks * self", "0.9 * ticks * self", REGISTERS),
     "an upgrade repeats a write": (
-        StateMachine._apply_register_command, "number > state", "number >= state", MACHINES
+        StateMachine._apply_register_command, "number > state", "number >= state", TABLES
     ),
 }  # fmt: skip
 
@@ -205,6 +242,24 @@ def test_an_unsafe_edit_fails_a_contract_test(function, old, new, test, monkeypa
     monkeypatch.setattr(function, "__code__", vars(made["Edited"])[function.__name__].__code__)
     with pytest.raises((AssertionError, OutcomeUnknown)):
         list(map(test, map(Random, range(getattr(test, "seeds", 200)))))
+
+
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize(
+    "check", [*encodings.CHECKS, LEASES, TABLES, SNAPSHOTS, median, selections]
+)
+@settings(max_examples=20, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
+@given(chance=st.randoms(use_true_random=False))
+def test_a_contract_holds_when_hypothesis_makes_each_choice(check, chance):
+    check(chance)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_only_safe_mutants_pass_their_contracts():
+    command, here = [sys.executable, "-m", "tests.proofs.host_mutants"], Path(__file__).parent
+    passed = subprocess.check_output(command, cwd=here.parents[1], text=True).splitlines()
+    assert set(passed) <= set((here / "host_mutants.txt").read_text(encoding="utf-8").splitlines())
 
 
 NUMBERS = st.integers(-(1 << 63), (1 << 63) - 1)

@@ -8,6 +8,7 @@ copy of the application that is never encoded.
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from copy import deepcopy
 from functools import partial
 from random import Random
@@ -20,6 +21,7 @@ from ....impl.cluster import request_types_and_json as requests
 from ....impl.cluster.access import Permission
 from ....impl.cluster.commands import Command, Grant, Proposal, Revoke
 from ....impl.cluster.errors import RequestError, StaleRequestRetry
+from ....impl.cluster.spans import ALL
 from ....impl.cluster.state_machine import GroupMetadata, StateMachine
 from ....impl.embedded.consistency_audit import StartAudit
 from ....impl.embedded.replicated_class import ReplicatedClass
@@ -40,8 +42,6 @@ Batch = list[tuple[int | None, Command]]
 
 
 def check_machines(chance: Random) -> None:
-    check_whole_snapshots(chance)
-    check_registers(chance)
     check_batches(chance, lambda: StateMachine(0), draw_requests, save_store)
     definition = ReplicatedClass(Ledger)
     create = partial(ObjectStateMachine, definition, None, 0, 0, None)
@@ -75,6 +75,9 @@ def check_whole_snapshots(chance: Random) -> None:
     for data in (machine.snapshot(), machine.make_snapshot_encoder()()):
         assert machine.make_snapshot_loader(9, data)().state == state, "a snapshot loses state"
     assert msgpack.encode(machine.state) == before, "a snapshot changes the state"
+
+
+def check_register_snapshots(chance: Random) -> None:
     store, copy, count = KeyValueStore(), KeyValueStore(), chance.choice((0, 3, 3, 3, 20_000))
     for x in (store, copy):
         x.applied, x.values = draw(chance, tuple[int, dict[str, str]], {})
@@ -94,6 +97,8 @@ def check_registers(chance: Random) -> None:
     """``serve`` must read the same log in the same way."""
     table, store, upgraded = draw_table(chance, (b"\xc0",)), KeyValueStore(), StateMachine(0)
     store._opened = RegisterSessions(table, {x.name: x.name for x in table.open})
+    for data in (encode_command(1, 1, OPEN, "", None), encode_command(-1, 1, "write", "k", "name")):
+        upgraded.apply(data, StateMachine.execute_command)
     upgraded.state.clients = deepcopy(store._opened)
     value, numbers, lagging = None, dict[int, int](), KeyValueStore()
     for index in range(FIRST, FIRST + STEPS):
@@ -129,6 +134,29 @@ def check_registers(chance: Random) -> None:
         assert (found and found.value.decode()) == value, "`serve` reads another value"
 
 
+def check_old_clients(chance: Random) -> None:
+    """The calls of a client without a session arrive in any order, and any number of times."""
+    store, client = KeyValueStore(), draw(chance, int, {})
+    assert (store.applied, store.apply(1, None), store.applied) == (0, None, 1)
+    names = chance.choices(("read", "write", "cas"), k=STEPS)
+    value, highest, results = None, 0, dict[int, object]()
+    for index in range(2, STEPS):
+        n = min(max(1, highest + chance.randint(-2, 3)), STEPS - 1)
+        expected = chance.choice((value, "other"))
+        argument = (expected, str(n)) if names[n] == "cas" else str(n)
+        done = store.apply(index, encode_command(client, n, names[n], "k", argument))
+        if names[n] == "read":
+            results[n] = value
+        elif n > highest:
+            results[n] = expected == value if names[n] == "cas" else None
+            value = value if results[n] is False else str(n)
+        highest = max(highest, n)
+        if done is not None or n == highest:
+            assert done == (client, n, results[n]), "a client gets another outcome"
+        assert store.values.get("k") == value, "a write runs twice, or after a later call"
+    assert len(msgpack.decode(store.snapshot())) == 3, "0.3.0 cannot read a snapshot"
+
+
 def write_register(_: str | None, command: bytes) -> tuple[str | None, bytes]:
     return command.decode(), msgpack.encode(None)
 
@@ -153,6 +181,33 @@ def draw_requests(chance: Random) -> Batch:
     ]
     drawn = chance.choices(commands, k=chance.choice((0, 1, 3, 5)))
     return [(chance.choice((None, None, current, current + 1)), x) for x in drawn]
+
+
+def check_key_snapshots(chance: Random) -> None:
+    """A restored store has the history and leases of that moment, even if it was encoded later."""
+    machine = StateMachine(0)
+
+    def change() -> None:
+        for _ in range(chance.choice((2, 12))):
+            run_plainly(machine, [x for x in draw_requests(chance)[:5] if is_small(x)])
+            if chance.random() < 0.15:
+                with suppress(RequestError):
+                    machine.execute_command(requests.Compaction(machine.keys.revision - 1))
+
+    def is_small(command: object) -> bool:
+        return len(msgpack.encode(command)) < KEPT_BYTES
+
+    def observe(x: StateMachine) -> object:
+        keys = x.keys
+        leased = {lease: sorted(held) for lease, held in keys.leased.items() if held}
+        history = keys.revision, keys.compacted, keys.versions, keys.changes
+        return deepcopy((x.state, history, leased, keys.size, keys.get_range(ALL)))
+
+    change()
+    before, at_once, encode = observe(machine), machine.snapshot(), machine.make_snapshot_encoder()
+    change()
+    for data in (at_once, encode()):
+        assert observe(StateMachine(0, 1, data)) == before, "a snapshot changes the keys"
 
 
 def draw_calls(definition: ReplicatedClass[Ledger], chance: Random) -> Batch:

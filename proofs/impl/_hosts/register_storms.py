@@ -25,12 +25,15 @@ from ....impl.host.live.multi_paxos_host import MultiPaxosHost, multi_paxos_prog
 from ....impl.host.live.stored_state import FORM
 from ....impl.host.live.trace_file_writer import TraceFileWriter
 from ....impl.host.live.wire import Answer, Call, Envelope, Packet, decode_frame
+from ....impl.host.storage.failures import StorageFailure
 from ....impl.host.storage.in_memory_files import InMemoryFiles
 from ....impl.host.storage.kept import Kept
 from ....impl.host.transport.cluster_identity import ClusterIdentity
 from ....impl.host.transport.frames import encode_frame
 from ....impl.host.transport.security import TlsContexts
 from ....impl.raft.sessions import Sessions
+from .disks import fail_syncs, reopen_after_crash
+from .run_monitor import RunMonitor
 from .virtual_time import run_in_virtual_time
 
 SERVERS, CLIENTS, CALLS = 3, 4, 10
@@ -39,6 +42,8 @@ LENGTH_BYTES = 4
 
 
 def run_register_storms(chance: Random) -> None:
+    names = {Client([], TlsContexts(None, None)).name >> 32 for _ in range(9)}
+    assert len(names) > 6, "two clients may get the same name"
     for is_raft in (True, False):
         run_in_virtual_time(RegisterStorm(chance, is_raft).run)
 
@@ -73,7 +78,7 @@ class WiredClient(Client):
 
         def write(data: bytes) -> None:
             call = decode_frame(data[LENGTH_BYTES:])
-            storm.transmit(host.attempt, host.handle_client_call, call, reply)
+            storm.transmit(host.attempt, host.monitor.watch_call, call, reply)
 
         drain = partial(asyncio.sleep, 0)
         return reader, SimpleNamespace(write=write, drain=drain, get_extra_info=lambda _: None)
@@ -100,15 +105,20 @@ class RegisterStorm:
             def recover(self, durable: Any) -> Any:
                 self.chance = storm.chance
                 self.app = self._gate.app = WatchedStore(storm)
-                return super().recover(durable)
+                core, effects = super().recover(durable)
+                self.monitor = RunMonitor(self, core)
+                return core, effects
+
+            def step(self, core: Any, given: Any, /) -> Any:
+                self.monitor.check_step(given, result := super().step(core, given))
+                return result
 
         if old is None:
             disk = Kept.create(self.form, InMemoryFiles(), b"storm")
         else:
-            files = old.disk.store.files.durable_names
-            image = tuple((name, x.durable) for name, x in files.items())
+            disk = reopen_after_crash(old.disk)
             old.stop()
-            disk = Kept.open(self.form, InMemoryFiles(image), b"storm")
+        disk.snapshot_bytes = self.chance.choice((500, disk.snapshot_bytes))
         journal, cluster = TraceFileWriter(None, None, disk.state.stamp), ClusterIdentity("storm")
         send, fail = partial(self.send, n), self.errors.append
         given = Environment(n, SERVERS, disk, journal, send, fail, TICK_S, cluster, old is None)
@@ -125,9 +135,14 @@ class RegisterStorm:
         host = self.hosts[n]
         core, stored = host.core, host.disk.state.durable
         assert host.disk.store.is_synced, "a message leaves before the sync"
+        if self.chance.random() < 0.01:
+            assert reopen_after_crash(host.disk).state.durable == stored, "a crash loses a record"
+        host.monitor.check_message(
+            to, host.unpack(decode_frame(encode_frame(frame)[LENGTH_BYTES:]))
+        )
         if self.is_raft:
-            kept = (stored.term, stored.voted_for, stored.log.last_index)
-            assert kept == (core.term, core.voted_for, core.log.last_index), "a record is lost"
+            kept = (stored.term, stored.voted_for, stored.log)
+            assert kept == (core.term, core.voted_for, core.log), "a record is lost"
         else:
             assert stored == core.durable, "a record is lost"
         if self.is_mixed and n != 1:
@@ -169,6 +184,7 @@ class RegisterStorm:
             await asyncio.sleep(8)
             await self.lose_answer_and_session()
             await self.call_isolated_leader()
+            await self.break_disks()
         for host in self.hosts.values():
             host.stop()
         if self.errors:
@@ -184,6 +200,21 @@ class RegisterStorm:
             await WiredClient(self, CLIENTS + n).write("k", f"evicts {n}")
         with suppress(NoAnswer):
             await write
+
+    async def break_disks(self) -> None:
+        def stop(host: Any, error: Exception) -> None:
+            host.stopped = True
+            if not isinstance(error, StorageFailure):
+                self.errors.append(error)
+
+        client = WiredClient(self, 3 * CLIENTS)
+        await client.write("k", "stored")
+        for host in self.hosts.values():
+            fail_syncs(host.disk)
+            host.failed = partial(stop, host)
+        with suppress(NoAnswer):
+            await client.write("k", "not stored")
+        assert "not stored" not in self.written, "a write runs although no disk has it"
 
     async def call_isolated_leader(self) -> None:
         """Whether it has a successor or not, it must neither read nor write alone."""

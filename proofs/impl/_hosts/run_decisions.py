@@ -7,12 +7,19 @@ each read its own confirmation. A sync waits for a bounded number of steps, and 
 none.
 """
 
+# The module's instance exists only at run time, so type checkers cannot read its classes as types.
+# mypy: disable-error-code="name-defined, no-any-return, valid-type"
+# pyright: reportInvalidTypeForm=false
+
 from __future__ import annotations
 
-from ....impl.host.live import _decisions as rules
-from ....impl.host.live._decisions import Caller, Route
+from ....impl.host.live import _decisions
 from ....spec.lang import Const, Model, Proof, Protocol, Set, action, invariant, require
+from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import trust
+
+(rules,) = instantiate(_decisions)
+Caller, Route = rules.Caller, rules.Route
 
 
 class RunDecisions(Protocol):
@@ -21,7 +28,7 @@ class RunDecisions(Protocol):
     numbers = Const[frozenset[int]]()  # any set
     peers = Const[frozenset[int]]()
 
-    caller: Caller
+    caller: rules.Caller
     opened: Set[int]
     highest: int  # of the numbers that calls have had
     is_waiting: bool  # for the answer to a copy of the latest call

@@ -6,7 +6,7 @@ sessions, and snapshots that are loaded in the background.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from functools import partial
 from random import Random
 from typing import Any
@@ -15,7 +15,7 @@ from msgspec import msgpack
 
 from ....impl.cluster.commands import Proposal
 from ....impl.cluster.durable_state import DurableState
-from ....impl.cluster.messages import Letter, Note
+from ....impl.cluster.messages import Letter, TellIndex
 from ....impl.cluster.replica import SLOW_SNAPSHOT_BYTES
 from ....impl.cluster.settings import Limits, Tuning
 from ....impl.cluster.state_machine import EntryOutcome, StateMachine
@@ -65,6 +65,8 @@ class DutyMonitor(Tracer):
         self.suspended_until = 0
         self.cores: dict[int, Server] = {}
         self.due: dict[tuple[int, Timer], int] = {}
+        self.asked: dict[tuple[int, int], int] = {}
+        self.told: list[tuple[int, int, int]] = []
 
     def record_replica_start(
         self, group: int, now: int, founders: tuple[NodeId, ...], core: Server
@@ -75,15 +77,21 @@ class DutyMonitor(Tracer):
         allowed = (self.timeout - 2) * 0.8 * self.world.has_leases
         assert config.lease_ticks <= allowed, "a lease leaves no room for the drift of clocks"
 
+    def record_read_index_request(self, group: int, name: int) -> None:
+        self.moment += 1
+        self.asked[group, name] = self.moment
+
+    def record_read_index_reply(self, group: int, note: TellIndex) -> None:
+        self.told.append((group, self.asked[group, note.name], note.index))
+
+    def record_served_read(self, machine: StateMachine, came: int) -> None:
+        assert any(
+            group == machine.group and came < moment and index <= machine.index
+            for group, moment, index in reversed(self.told)
+        ), "a read uses no confirmation that was requested after it arrived"
+
     def record_step(
-        self,
-        group: int,
-        now: int,
-        given: Input,
-        core: Server,
-        effects: Effects,
-        early: Callable[[Note], bool],
-        askers: Mapping[int, tuple[NodeId, int]],
+        self, group: int, now: int, given: Input, core: Server, effects: Effects, *_: Any, **__: Any
     ) -> None:
         assert step(self.cores[group], given) == (core, effects), "a core changes outside `step`"
         self.cores[group], world = core, self.world
@@ -120,6 +128,7 @@ class ServeStorm(SimulatedCluster):
         self.has_leases = chance.random() < 0.8
         self.timeouts = [TIMEOUT_MS, TIMEOUT_MS, chance.choice((TIMEOUT_MS, 90))]
         self.owners: dict[tuple[int, int], int] = {}
+        self.origins: list[int] = []
         self.batches: dict[tuple[int, int, int], sessions.Perform] = {}
         self.writes: dict[bytes, SimulatedClientResponse] = {}
         self.acknowledged: list[bytes] = []
@@ -137,6 +146,11 @@ class ServeStorm(SimulatedCluster):
         server.node.tracer = monitor = DutyMonitor(self, n)
         for group, replica in server.node.replicas.items():
             monitor.record_replica_start(group, self.now, (), replica.core)
+            core, disk = replica.core, self.disks[n].groups.get(group) or Durable()
+            restored = Durable(core.term, core.voted_for, core.log, core.snapshot, core.counts)
+            assert restored == disk, "a core starts from another state than that of its disk"
+            assert all(abs(replica.origin - x) >> 32 for x in self.origins), "names are used again"
+            self.origins.append(replica.origin)
         server.node.slow_work.start_thread = lambda job: self.schedule_after(
             self.chance.randint(1, 60), partial(self._run_event_when_server_unpaused, server, job)
         )
