@@ -6,6 +6,7 @@ from random import Random
 
 from msgspec.structs import replace
 
+from ....impl.cluster._decisions import without_session
 from ....impl.embedded._tickets import decode_ticket, encode_ticket
 from ....impl.embedded.errors import (
     EncodingError,
@@ -53,6 +54,14 @@ def run_object_storm(chance: Random) -> None:
             for name in world.names:
                 reads.append((acknowledged, world.submit(name, Ledger.read)))
                 calls.append(world.submit(name, Ledger.add, len(calls)))
+    for name in world.names:  # some callers of a batch give up before it commits
+        world.settle()
+        world.run(0.5)
+        world.partition(name)
+        for timeout in (0.3, 9, 0.3, 9, 0.8):
+            world.timeout = timeout
+            calls.append(world.submit(name, Ledger.add, len(calls)))
+        world.run(0.6)
     world.settle()
     assert all(len(x.result()) >= n for n, x in reads if x.succeeded), "a read is stale"
     told, tickets = {}, [x.error.ticket for x in calls if isinstance(x.error, OutcomeUnknown)]
@@ -71,7 +80,7 @@ def run_object_storm(chance: Random) -> None:
     items = world.call(world.leader(), Ledger.read)
     assert len(set(items)) == len(items), "a command runs twice"
     assert told == {x: i for i, x in enumerate(items)}, "a caller is told another outcome"
-    for how in ("kept", "too large", "foreign", "acknowledged", "evicted"):
+    for how in ("kept", "held", "too large", "foreign", "acknowledged", "evicted"):
         check_unconfirmed_command(world, how)
 
 
@@ -82,6 +91,9 @@ def check_unconfirmed_command(world: Simulation[Ledger], how: str) -> None:
     services, world.timeout = world._cluster.services, 4 if how == "acknowledged" else 1
     withheld = vars(services[0].confirmation)
     withheld.update(may_answer=lambda: False, hold=lambda *_: None)
+    if how == "held":  # the command first waits for a session
+        replica = services[0].replica
+        replica._outbox = without_session(replica._outbox, replica._outbox.session)
     call = world.submit("s1", Ledger.add, -1, 70_000 * (how == "too large"))
     for _ in range(30 if how == "acknowledged" else 3):
         world.run(0.06)
@@ -101,6 +113,7 @@ def check_unconfirmed_command(world: Simulation[Ledger], how: str) -> None:
         told = type(error)
     expected = {
         "kept": tuple,
+        "held": tuple,
         "too large": EncodingError,
         "foreign": InvalidSettings,
         "evicted": OutcomeUnknown,

@@ -26,6 +26,7 @@ class RunMonitor:
         self.due: dict[object, float] = {}
         self.inputs: list[object] = []
         self.sent: list[Send[Any]] = []
+        self.reads: set[int] = set()
         self.confirmed: set[int] = set()
         self.rejected: set[bytes] = set()
         self.core: Any
@@ -43,6 +44,9 @@ class RunMonitor:
         if isinstance(given, TimerExpired):
             now = self.host.loop.time() + ROUNDING_S
             assert now >= self.due.pop(given.timer), "a timer fires early"
+        if isinstance(given, requests.Read):
+            assert given.name not in self.reads, "a read can use an earlier one's confirmation"
+            self.reads.add(given.name)
         self.inputs.append(given)
         self.note_result(*result)
 

@@ -197,13 +197,25 @@ class ServeStorm(SimulatedCluster):
             self.writes[key] = self.ask(n, "kv/put", {"key": key, "value": b"v"})
             self.writes[key].then = partial(self.note_response, key)
         for key in self.acknowledged[-1:]:
-            self.reads += [self.ask(n, "kv/range", {"key": key})]
+            self.read(n, key)
+
+    def read(self, n: NodeId, key: bytes) -> None:
+        """Look for a key that exists, with any form of linearizable request."""
+        exists = [{"key": key, "target": "VERSION", "result": "GREATER", "version": 0}]
+        ranges = [{"request_range": {"key": key, "serializable": x}} for x in (False, True)]
+        options = {"range_end": key + b"\0", "count_only": True, "keys_only": True, "limit": 1}
+        if self.chance.random() < 0.4:
+            txn = {"compare": exists, "success": ranges[: self.chance.randrange(3)]}
+            self.reads.append(self.ask(n, "kv/txn", txn))
+        else:
+            chosen = {name: x for name, x in options.items() if self.chance.random() < 0.25}
+            self.reads.append(self.ask(n, "kv/range", {"key": key, **chosen}))
 
     def note_response(self, key: bytes, response: SimulatedClientResponse) -> None:
         if response.status == 200:
             self.acknowledged.append(key)
             if self.chance.random() < 0.2:
-                self.reads += [self.ask(self.chance.choice(SERVERS), "kv/range", {"key": key})]
+                self.read(self.chance.choice(SERVERS), key)
 
     def maybe_fail(self, n: NodeId) -> None:
         chance, dice = self.chance, self.chance.random()
@@ -221,7 +233,9 @@ class ServeStorm(SimulatedCluster):
                 node.first.compact(keeps_entries=False)
 
     def check_outcomes(self) -> None:
-        assert all("kvs" in x.parts[0] for x in self.reads if x.status == 200), "a read is stale"
+        for read in (x for x in self.reads if x.status not in (0, 503)):
+            assert read.status == 200, f"a read fails, or its monitor does: {read.parts}"
+            assert read.parts[0].keys() & {"count", "succeeded"}, "a read is stale"
         for server in self.up.values():
             machines = [x.machine for x in server.node.replicas.values()]
             for key, response in self.writes.items():
