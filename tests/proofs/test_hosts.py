@@ -225,6 +225,11 @@ EDITS = {
         persist_records, "if enough is None", "if False", SYNC
     ),
     "a timer is early": (CoreHost.set_timer, "ticks * self", "0.9 * ticks * self", REGISTERS),
+    "a caller that gave up shifts the results": (
+        Replica._answer_batch, "flight.tasks, results, strict=True",
+        "[x for x in flight.tasks if not x.over], results", TICKETS,
+    ),
+    "comparisons skip the barrier": (kv.handle_txn, "reads == {True}", "all(reads)", SERVE),
     "an upgrade repeats a write": (
         StateMachine._apply_register_command, "number > state", "number >= state", TABLES
     ),
