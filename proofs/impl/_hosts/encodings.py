@@ -120,7 +120,8 @@ def check_commands(chance: Random) -> None:
 def draw_answer(chance: Random, depth: int) -> dict[str, Any]:
     fields = {"kvs": list[KeyValue], "prev_kvs": list[KeyValue], "prev_kv": KeyValue | None}
     name = chance.choice(list(fields))
-    answer = draw(chance, dict[str, int | bool], {}) | {name: draw(chance, fields[name], {})}
+    answer: dict[str, Any] = draw(chance, dict[str, int | bool], {})
+    answer[name] = draw(chance, fields[name], {})
     if depth:
         answer["responses"] = [{"response_txn": draw_answer(chance, depth - 1)} for _ in range(2)]
     return answer
@@ -152,7 +153,8 @@ def draw_value(chance: Random, depth: int) -> Any:
 
 def check_objects(chance: Random) -> None:
     """``repr`` also shows the types and the order, which a command can observe."""
-    codec, value, shared = Codec([Pair]), draw_value(chance, 3), chance.choice(([], [1], {}))
+    codec, value = Codec([Pair]), draw_value(chance, 3)
+    shared: Any = chance.choice(([], [1], {}))
     unknown: Any = tzinfo
     assert raises(EncodingError, codec.encode, time(tzinfo=unknown())), "a time zone is dropped"
     with suppress(ZoneInfoNotFoundError):

@@ -22,7 +22,7 @@ from ....impl.cluster.access import Permission
 from ....impl.cluster.commands import Command, Grant, Proposal, Revoke
 from ....impl.cluster.errors import RequestError, StaleRequestRetry
 from ....impl.cluster.spans import ALL
-from ....impl.cluster.state_machine import GroupMetadata, StateMachine
+from ....impl.cluster.state_machine import GroupMetadata, ServedRange, StateMachine
 from ....impl.embedded.consistency_audit import StartAudit
 from ....impl.embedded.replicated_class import ReplicatedClass
 from ....impl.embedded.service import validate_and_encode_call
@@ -42,7 +42,11 @@ Batch = list[tuple[int | None, Command]]
 
 
 def check_machines(chance: Random) -> None:
-    check_batches(chance, lambda: StateMachine(0), draw_requests, save_store)
+    store = StateMachine(0)
+    store.apply(encode_command(1, 1, "write", "k", "from `run`"), StateMachine.execute_command)
+    if chance.random() < 0.3:
+        store.state.held = [ServedRange((b"b", ALL[1]))]
+    check_batches(chance, partial(StateMachine, 0, 0, store.snapshot()), draw_requests, save_store)
     definition = ReplicatedClass(Ledger)
     create = partial(ObjectStateMachine, definition, None, 0, 0, None)
     check_batches(chance, create, partial(draw_calls, definition), save_object)
@@ -167,7 +171,7 @@ def draw_requests(chance: Random) -> Batch:
     value = chance.choice((b"", b"v", b"w" * 9000, b"x" * KEPT_BYTES))
     current, put = GroupMetadata().access.revision, requests.Put(key, value)
     if chance.random() < 0.3:
-        return [(current, put)] * chance.choice((1, 3, 70))
+        return [(current, put)] * chance.choice((0, 2, 69)) + [(current + chance.randrange(2), put)]
     read = {"request_range": {"key": "YQ==", "range_end": "eg=="}}
     swap = {"request_put": {"key": "YQ==", "prev_kv": True}}
     body = requests.encode_response({"success": [read, {"request_txn": {"success": [swap]}}]})
@@ -185,6 +189,7 @@ def draw_requests(chance: Random) -> Batch:
 
 def check_key_snapshots(chance: Random) -> None:
     """A restored store has the history and leases of that moment, even if it was encoded later."""
+    assert not StateMachine(1).state.held, "a new group serves keys"
     machine = StateMachine(0)
 
     def change() -> None:
@@ -201,7 +206,9 @@ def check_key_snapshots(chance: Random) -> None:
         keys = x.keys
         leased = {lease: sorted(held) for lease, held in keys.leased.items() if held}
         history = keys.revision, keys.compacted, keys.versions, keys.changes
-        return deepcopy((x.state, history, leased, keys.size, keys.get_range(ALL)))
+        ranges = [keys.get_range(ALL, n) for n in range(keys.compacted, keys.revision + 1)]
+        derived = leased, keys.size, keys.history_size, keys._count_changes
+        return deepcopy((x.state, history, ranges, derived))
 
     change()
     before, at_once, encode = observe(machine), machine.snapshot(), machine.make_snapshot_encoder()
@@ -246,7 +253,7 @@ def run_plainly(machine: StateMachine, batch: Batch) -> list[object]:
         try:
             is_stale = permitted not in (None, machine.state.access.revision)
             results.append(StaleRequestRetry() if is_stale else machine.execute_command(command))
-        except RequestError as error:
+        except (RequestError, StaleRequestRetry) as error:
             results.append(error)
     return results
 
@@ -277,6 +284,7 @@ def check_batches(
             kept = machine.get_cached_session_results(outcome)
             assert response, "a session keeps no response"
             assert describe(kept) == describe(results), "a session keeps other results"
+        assert response or not machine.get_cached_session_results(outcome), "results are invented"
         if chance.random() < 0.15:
             machine = machine.make_snapshot_loader(index, save(machine))()
         assert machine.index == index
