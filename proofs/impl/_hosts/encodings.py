@@ -24,7 +24,7 @@ from ....impl.embedded._tickets import Ticket, decode_ticket, encode_ticket
 from ....impl.embedded.codec import Codec
 from ....impl.embedded.errors import EncodingError, InvalidSettings
 from ....impl.host.cluster import data_directory, peers
-from ....impl.host.key_value_store import decode_command, encode_command
+from ....impl.host.key_value_store import Command, decode_command, encode_command
 from ....impl.host.live import stored_state
 from ....impl.host.live.multi_paxos_host import multi_paxos_program
 from ....impl.host.live.trace_file_writer import TimestampedTraceLines
@@ -111,9 +111,10 @@ def check_commands(chance: Random) -> None:
     assert decode_ticket(encode_ticket(ticket)) == ticket, "a ticket changes"
     mixed = encode_ticket(Ticket("other", (), None))[:4] + encode_ticket(ticket)[4:]
     assert raises(InvalidSettings, decode_ticket, mixed), "a damaged ticket is accepted"
-    head, half = draw(chance, tuple[int, int, str, str], {}), "v" * (VALUE_LENGTH // 2)
+    head: tuple[int, int, str, str] = draw(chance, tuple[int, int, str, str], {})
+    half = "v" * (VALUE_LENGTH // 2)
     for value in (None, "", half + "a" + half, half + "b" + half):  # decoding has a cache
-        command = (*head, value)
+        command: Command = (*head, value)
         assert decode_command(encode_command(*command)) == command, "a command changes"
 
 

@@ -171,7 +171,8 @@ def draw_requests(chance: Random) -> Batch:
     value = chance.choice((b"", b"v", b"w" * 9000, b"x" * KEPT_BYTES))
     current, put = GroupMetadata().access.revision, requests.Put(key, value)
     if chance.random() < 0.3:
-        return [(current, put)] * chance.choice((0, 2, 69)) + [(current + chance.randrange(2), put)]
+        revisions = [current] * chance.choice((0, 2, 69)) + [current + chance.randrange(2)]
+        return [(x, put) for x in revisions]
     read = {"request_range": {"key": "YQ==", "range_end": "eg=="}}
     swap = {"request_put": {"key": "YQ==", "prev_kv": True}}
     body = requests.encode_response({"success": [read, {"request_txn": {"success": [swap]}}]})
