@@ -52,6 +52,25 @@ class Slots(LogTheorem):
             any(j == i and u <= w for w, j in votes) for r, u, i in self.held if r == s and u < t
         )
 
+    def covers_from(self, s: Id, t: Term, votes: frozenset[tuple[Term, int]], n: int) -> bool:
+        """The same from slot n on."""
+        return self.has_promised(s, t) and all(
+            any(j == i and u <= w for w, j in votes)
+            for r, u, i in self.held
+            if r == s and u < t and i >= n
+        )
+
+    def is_free_from(self, t: Term, n: int) -> bool:
+        """An election quorum has no vote before ballot t from slot n on."""
+        return self.is_election_quorum(
+            frozenset(
+                s
+                for s in Id
+                if self.has_promised(s, t)
+                and all(i < n for r, u, i in self.held if r == s and u < t)
+            )
+        )
+
     def is_taken_over(self, s: Id, t: Term) -> bool:
         """Ballot t has a proposal for each slot in which this server has voted before."""
         return self.has_promised(s, t) and all(

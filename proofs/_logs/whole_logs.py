@@ -112,6 +112,10 @@ class WholeLogs(LogTheorem):
             and all(part[k - i] == self.led[t][k] for k in range(i, i + len(part)))
         )
 
+    def is_part(self, t: int, i: int, n: int, part: tuple[Entry, ...]) -> bool:
+        """They are all of its entries from there up to position n."""
+        return len(part) == max(0, n - i) and self.has_entries(t, i, part)
+
     def has_held(self, s: Id, t: int, n: int) -> bool:
         """A server has held the first n positions of term t."""
         return n <= 0 or (
@@ -418,6 +422,17 @@ class Elections(WholeLogs):
         return all(
             self.is_election_quorum(frozenset(s for s in Id if self.voted.get((s, t)) == c))
             for t, c in self.leader.items()
+        )
+
+    @invariant
+    def leaders_elected(self) -> bool:
+        """So it has for each server that leads now."""
+        return all(
+            self.is_election_quorum(
+                frozenset(s for s in Id if self.voted.get((s, self.term_of(c))) == c)
+            )
+            for c in Id
+            if self.is_leader(c)
         )
 
 

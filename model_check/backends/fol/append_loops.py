@@ -9,8 +9,9 @@ twice, with the length of the list as a symbol:
 After the first change, ``p`` stays past the end. So the loop keeps the list up to the first round
 that changes it, and appends the entries from that round on.
 
-A loop may also append only where ``p == len(log)``, and leave the list alone after a gap. It does
-the same if the first round has no gap, since no later one has; otherwise it does nothing.
+A loop may also append only where ``p == len(log)``, and after a gap leave the list alone or fail to
+read ``log[p]``. It does the same if the first round has no gap, since no later one has; otherwise
+it changes nothing.
 """
 
 from __future__ import annotations
@@ -88,10 +89,10 @@ def summarise_append_loop(s: n.Loop, log: Variable) -> Block | None:
         changes = n.If(n.Lt(position, n.Size(log)), (beyond, *others)[-1], TRUE, BOOL)
         if _Place.AFTER_GAP not in places:
             return _summary(s, log, position, entries.pop(), changes, beyond)
-        check = n.And((beyond, n.Not(others[0])))
+        has_no_gap = n.Le(substitute(position, i, s.domain.low), n.Size(log))
+        check = n.And((beyond, n.Or((has_no_gap, n.Not(others[0])))))
         *start, change = _summary(s, log, position, entries.pop(), changes, check)
         assert isinstance(change, n.Branch)
-        has_no_gap = n.Le(substitute(position, i, s.domain.low), n.Size(log))
         return *start, replace(change, test=n.And((change.test, has_no_gap)))
     return None
 
@@ -163,7 +164,8 @@ class _Round:
     def __init__(self, log: Variable, position: n.Expr, entries: set[n.Expr], at: _Place) -> None:
         self.log, self.position, self.entries = log, position, entries
         self.start = _Shape.WHOLE if at is _Place.INSIDE else _Shape.CUT
-        self.ends = (_Shape.CUT,) if at is _Place.AFTER_GAP else (_Shape.WHOLE, _Shape.EXTENDED)
+        self.has_gap = at is _Place.AFTER_GAP
+        self.ends = (_Shape.CUT,) if self.has_gap else (_Shape.WHOLE, _Shape.EXTENDED)
         past = n.Sub(position, SLACK)
         cut = {_Place.PAST_END: past, _Place.AFTER_GAP: n.Sub(past, ONE)}.get(at, position)
         self.lengths = {
@@ -196,6 +198,8 @@ class _Round:
         test = _known(self.value_of(s.test, shape, names))
         if test in (TRUE, FALSE):
             return self.run((s.then if test == TRUE else s.orelse) + rest, shape, names)
+        if self.has_gap and _always_reads_item(test, self.log):
+            return n.LetIn("failing test", test, FALSE, BOOL)
         then, orelse = (self.run(x + rest, shape, names) for x in (s.then, s.orelse))
         return n.If(test, then, orelse, BOOL)
 
@@ -238,7 +242,7 @@ class _Round:
                 return names.get(e, e)
             case n.Size(of) if of == self.log:
                 return self.lengths[shape]
-            case n.SeqItem(of, index) if of == self.log and shape is _Shape.WHOLE:
+            case n.SeqItem(of, index) if of == self.log and (shape is _Shape.WHOLE or self.has_gap):
                 if linear_form(n.Sub(value(index), self.position)):
                     raise _OtherLoopError
                 return replace(e, index=self.position)
@@ -274,6 +278,12 @@ class _Round:
         if not gap and (slope >= 0 if least >= 0 else slope <= 0):
             return TRUE if least >= 0 else FALSE
         return test
+
+
+def _always_reads_item(e: n.Expr, log: Variable) -> bool:
+    if isinstance(e, n.Not | n.Eq | n.Attr | n.TupleItem):
+        return any(_always_reads_item(x, log) for x in walk.children(e))
+    return isinstance(e, n.SeqItem) and e.of == log
 
 
 def _known(e: n.Expr) -> n.Expr:

@@ -7,20 +7,25 @@ perhaps in some mode, and perhaps with an element of one of its collections.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from enum import Enum
 from itertools import groupby
 from random import Random
-from typing import Any, NamedTuple, get_args, get_origin
+from typing import Any, Literal, NamedTuple, get_args, get_origin
 
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.stored_types import alternatives
 from .history import History
 from .places import Clause, Place, modes_of, parts_of, present
+from .runs import Step
 
 __all__ = ["Candidate", "Samples", "Scope", "Sieve", "Stage", "shifted"]
 
 MOST_STATES, STATES_PER_ROW = 2500, 3
+LEAST_MESSAGES = 100
+"""A rare class of messages gets further states, to be seen about this often."""
 
 
 @dataclass(frozen=True)
@@ -47,7 +52,7 @@ class Stage(NamedTuple):
 
 @dataclass(frozen=True)
 class Scope:
-    """The clauses of a comprehension. ``origin`` is node, message, link or output."""
+    """The clauses of a comprehension. ``origin`` is node, message, link, timer or output."""
 
     origin: str
     clauses: tuple[Clause, ...]
@@ -84,11 +89,17 @@ class Samples:
         self._scopes_of: dict[str, list[set[str]]] = {}
         runs, rng = self.subject.runs, Random(0)
         share = MOST_STATES / max(1, sum(len(x.steps) for x in runs))
+        sent = Counter(type(m) for run in runs for x in run.steps for *_, m in x.sends)
+
+        def is_kept(step: Step) -> bool:
+            kinds = filter(None, (step.handler.message, *(type(m) for *_, m in step.sends)))
+            return rng.random() < max([share, *(LEAST_MESSAGES / sent[x] for x in kinds)])
+
         for _, group in groupby(runs, lambda x: id(x.universe)):
             same = [*group]
             with same[0].universe:
-                states = (state for run in same for _, state in history.replay(run))
-                kept = [history.copy_of(x) for x in states if rng.random() < share]
+                states = (x for run in same for x in history.replay(run))
+                kept = [history.copy_of(x) for step, x in states if is_kept(step)]
             self.states.append((same[0].universe, sorted(kept, key=lambda _: rng.random())))
 
     def satisfy(self, fact: str) -> bool:
@@ -127,6 +138,23 @@ class Samples:
         every = Clause("for s, o in self.outputs", "output")
         for kind in alternatives(output) if output else ():
             yield Scope("output", (every, _instance_of("o", kind, whole)))
+
+    def add_timer_candidates(self) -> None:
+        """A handler may rely on a timer being set only in some mode of its node."""
+        subject = self.subject
+        seen = {k for run in subject.runs for x in run.steps for _, k in x.timers}
+        if subject.roles[1:] or len(seen) < 2 or not all(isinstance(x, Enum | str) for x in seen):
+            return
+        names = sorted(Enum.__str__(x) if isinstance(x, Enum) else repr(x) for x in seen)
+        every = Scope("timer", (Clause("for s, k in self.timers", "timer"),))
+        self.add(every, "mode", "known", f"k in ({', '.join(names)})")
+        modes = [*modes_of(subject.places_with_modes(), most=2)]
+        for name in names:
+            sieve = Sieve(
+                self, every.narrowed(Clause(f"if k == {name}", name)), [x.text for x in modes]
+            )
+            for x in modes:
+                sieve.keep_first("mode", x.word, x.text)
 
     def is_known(self, scope: Scope, claim: str) -> bool:
         """Return whether a claim is a candidate in this scope, or in a wider one."""
@@ -226,9 +254,10 @@ class Sieve:
                 self.keep_first("mode", x.word, f"{x.text} is None", f"{x.text} is not None")
             is_by_server = get_origin(x.type) is dict and get_args(x.type)[0] is subject.types.id
             if is_by_server and not scope.has_loop:
-                self.keep_first(
-                    "mode", f"{x.word}_total", f"all(r in {x.text} for r in {subject.id})"
-                )
+                total = f"all(r in {x.text} for r in {subject.id}"
+                self.keep_first("mode", f"{x.word}_total", f"{total})", f"{total} if r != s)")
+            if get_origin(x.type) is Literal:
+                self.keep_first("mode", f"{x.word}_known", f"{x.text} in {get_args(x.type)}")
 
     def distinct(self, family: str, places: Iterable[Place]) -> list[Place]:
         """Keep the equations between some places, and return one of each that are equal."""

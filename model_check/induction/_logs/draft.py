@@ -45,6 +45,7 @@ class Draft:
         """Add candidates, also those that ``dropped`` ones imply. Return whether any is new."""
         self._samples.doubt(dropped)
         self._enumerate(self._samples)
+        self._samples.add_timer_candidates()
         found, cluster = [*self._facts, *self._samples.candidates], self.history.subject.cluster
         taken = {*dir(cluster), *field_names(cluster)}
         self._clashes = taken & {*self.history.members, *(x.name for x in found)}

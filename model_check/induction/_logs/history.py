@@ -127,7 +127,7 @@ class History:
         for step in run.steps:
             before, state.nodes[step.node] = state.nodes[step.node], step.state
             old = [sent[~int(rng.random() ** 3 * len(sent))] for _ in sent[:OLD_MESSAGES]]
-            state.sent, state.outputs = [*step.sends, *old], step.outputs
+            state.sent, state.outputs, state.timers = [*step.sends, *old], step.outputs, step.timers
             sent += step.sends
             for _, _, message in step.sends:
                 state.on_send(message)
@@ -139,7 +139,7 @@ class History:
         """Update the ghost fields, and note which handlers need to."""
         for name, update in self._updates.items():
             s, old = step.node, vars(state)[name].copy()
-            count = state.commit_of(s) if name == "decided" else 0
+            count = state.commit_of(s) if "old_commit" in self.meaning.records[name] else 0
             if not (count and state.is_committed(state.term_of(s), count)):
                 update(state, s, step.sender, 0)
             if vars(state)[name] != old:

@@ -78,6 +78,8 @@ def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator
         bound = [Place(key, arguments[0], "key"), Place(value, arguments[1], "value")]
     elif origin in (set, frozenset, Set):
         head, bound = f"for {key} in {text}", [Place(key, arguments[0], "member")]
+        if arguments[0] == whole and get_origin(whole) is tuple:  # or a slot and a node
+            bound = [*parts_of(bound[0])]
     elif (element := element_of(kind)) is not None:
         head = f"for {key} in range(len({text}))"
         bound = [Place(key, int, "position"), Place(f"{text}[{key}]", element, "entry")]

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, get_args
 
 from ....spec.lang.errors import SpecError
-from ....spec.lang.model import Model
+from ....spec.lang.model import Model, constants_of
 from ....spec.lang.values import TotalOrder
 from ...nodes.local_graph import NotLocal
 from ...rounds.instances import Growth, is_admissible, why_not_sampled
@@ -36,7 +36,7 @@ class Handler(NamedTuple):
 
 
 class Step(NamedTuple):
-    """A node takes an input, and then has this ``state`` and all these ``outputs``."""
+    """A node takes an input, and then has this ``state`` and all these ``outputs`` and ``timers``."""
 
     handler: Handler
     node: Any
@@ -45,6 +45,7 @@ class Step(NamedTuple):
     state: Any
     sends: tuple[Envelope, ...]
     outputs: tuple[tuple[Any, Any], ...]
+    timers: tuple[tuple[Any, Any], ...]
 
 
 class Run(NamedTuple):
@@ -86,10 +87,21 @@ def _instance(growth: Growth, nodes: int) -> Model | None:
         return None
     roles = {x: max(model.sizes[x], 2) if growth.roles[1:] else nodes for x in growth.roles}
     model = replace(model, sizes={**model.sizes, **values, **roles})
-    # A threshold of one would show no node that waits for a second reply.
-    more = {k: x + max(0, nodes - 3) for k, x in growth.parameters.items() if type(x) is int}
-    raised = replace(model, constants={**model.constants, **more})
+    raised = replace(model, constants={**model.constants, **dict(_parameters_for(growth, nodes))})
     return next(filter(is_admissible, (raised, model)), None)
+
+
+def _parameters_for(growth: Growth, nodes: int) -> Iterator[tuple[str, Any]]:
+    """A threshold of one shows no node that waits for a second reply, and two voters none that
+    lags. So a set of most nodes gets at least three, and a set of few the remaining one."""
+    model, every = growth.written, {*range(1, nodes + 1)}
+    for name, value in growth.parameters.items():
+        kind = constants_of(model.protocol)[name].annotation()
+        if type(value) is int:
+            yield name, value + max(0, nodes - 3)
+        elif isinstance(value, set | frozenset) and get_args(kind) == (*growth.roles,):
+            few = {nodes} if nodes > 3 else set[int]()
+            yield name, every - few if 2 * len(value) >= growth.count_nodes(model) else few
 
 
 def _sample(model: Model, work: int, count: int) -> list[Run]:
@@ -112,8 +124,8 @@ def _sample(model: Model, work: int, count: int) -> list[Run]:
             elif label.argument >= 0:
                 given = graph.values.copy(label.argument)
             state = graph.nodes.copy(graph.states[step.target])
-            outputs = tuple(graph.whole_field("outputs", [step.target]))
-            return Step(handler, node, sender, given, state, (*map(envelope, step.sends),), outputs)
+            rows = (tuple(graph.whole_field(x, [step.target])) for x in ("outputs", "timers"))
+            return Step(handler, node, sender, given, state, (*map(envelope, step.sends),), *rows)
 
         initial = dict(graph.build_cluster(graph.initial, ()).nodes.items())
         trails = search.continue_rare_runs(count)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from itertools import combinations, permutations, product
-from typing import Any
+from typing import Any, get_args, get_origin
 
-from ....spec.lang.node import durable_fields
-from .candidates import Samples, Scope, Sieve, Stage
+from ....spec.lang.node import durable_fields, node_types
+from ....spec.lang.stored_types import alternatives
+from .candidates import Samples, Scope, Sieve, Stage, shifted
 from .places import Clause, Place, loops_over, modes_of, present
 from .slot_guess import ONLY_SLOT, list_tables, parts_of_ballot
 
@@ -27,11 +28,13 @@ SLOT_STAGES = {
     "one_proposal_per_slot": Stage([f"{LED} slots"], is_fact=True),
     "votes_cover_held": Stage([LED], is_fact=True),
     "ack": Stage([f"{LED} ack"]),
-    "cover": Stage([BASIC, COVERS]),
+    "link": Stage([f"{BASIC} link"]),
+    "quorum": Stage([BASIC]),
+    "cover": Stage([BASIC, COVERS, f"{COVERS} link"]),
     "highest": Stage([""]),
     "taken": Stage([BASIC, COVERS, f"{BASIC} cover highest'"]),
     "leaders_take_over": Stage(
-        [LED, f"{LED} slots taken", COVERS, f"{COVERS} one_proposal_per_slot"], is_fact=True
+        [LED, f"{LED} slots taken", COVERS, f"{COVERS} quorum one_proposal_per_slot"], is_fact=True
     ),
     "chosen_held": Stage([""], is_derived=True),
     "drops_excused": Stage(["leaders_take_over"], is_derived=True),
@@ -58,19 +61,64 @@ def add_slot_candidates(samples: Samples) -> None:
         sieve = Sieve(samples, scope, [x.text for x in scope.places if x.type in keys])
         if not sieve.is_empty:
             _sift(samples, sieve)
+    if samples.has_doubts and keys[1] is int:
+        for scope in samples.message_scopes(keys[0]):
+            for end in scope.clauses[0].places:
+                _sift_links(samples, scope, end)
+
+
+def _list_places(samples: Samples, role: Any, s: str) -> tuple[list[Place], list[Place]]:
+    """Return the ballots that a node can make of its rounds, and its parts."""
+    subject, ballot = samples.subject, samples.history.meaning.term
+    own = (
+        subject.places_with_modes(ballot, s)
+        if role is subject.node
+        else subject.places(ballot, s, role)
+    )
+    name = ballot.__name__ if isinstance(ballot, type) else ""
+    proposes = parts_of_ballot("", ballot)[1].type is node_types(role).id
+    rounds = [x for x in own if proposes and x.type is int and x.word in durable_fields(role)]
+    mine = [Place(f"{name}({x.text}, {s})", ballot, x.word) for x in rounds]
+    every = Scope("node", (Clause(f"for {s} in {node_types(role).id.__name__}", ""),))
+    used = f"for w, _, _ in self.led if {parts_of_ballot('w', ballot)[1].text} == {s}"
+    return [
+        x for x in mine if Sieve(samples, every, [x.text]).always(f"all(w <= {x.text} {used})")
+    ], own
+
+
+def _sift_links(samples: Samples, scope: Scope, end: Place) -> None:
+    """A proposer may ask only about the slots from some number on, which it remembers."""
+    subject, ballot = samples.subject, samples.history.meaning.term
+    mine, own = _list_places(samples, subject.roles[subject.sorts.index(end.type)], end.text)
+    mine += [x for x in own if ballot in alternatives(x.type)]
+    terms = [x for x in scope.places if x.type == ballot]
+    loops = [y for x in scope.places for y in loops_over(x, ballot)]
+    numbers = [x for x in own if x.type is int]
+    for t, u, mode in product(terms[:1], mine, [None, *modes_of(own)]):
+        linked = scope.narrowed(Clause(f"if {t.text} == {u.text}", end.word)).where(mode)
+        sieve = Sieve(samples, linked, [x.text for x in numbers])
+        for n in () if sieve.is_empty else numbers:
+            for i in (x for x in scope.places if x.type is int and end.text == "a"):
+                sieve.keep_first("link", n.word, *(f"{i.text} <= {shifted(n, d)}" for d in (0, 1)))
+            for votes in _list_votes(loops, (ballot, int)) if end.text == "b" else ():
+                _sift_cover(sieve, f"a, {t.text}, {votes}", [n])
+
+
+def _sift_cover(sieve: Sieve, arguments: str, numbers: list[Place]) -> None:
+    if not sieve.keep_first("cover", "covers", f"self.covers({arguments})"):
+        for n in numbers:
+            claims = (f"self.covers_from({arguments}, {shifted(n, d)})" for d in (0, 1))
+            sieve.keep_first("cover", f"covers_from_{n.word}", *claims)
 
 
 def _list_scopes(samples: Samples) -> Iterator[Scope]:
     subject, ballot = samples.subject, samples.history.meaning.term
-    name, nodes, has_rounds = ballot.__name__ if isinstance(ballot, type) else "", [], False
+    nodes, has_rounds = list[Scope](), False
     for role, sort in zip(subject.roles, subject.sorts, strict=True):
-        own, durable = subject.places(ballot, role=role), durable_fields(role)
-        proposes = parts_of_ballot("", ballot)[1].type is sort
-        rounds = [x for x in own if proposes and x.type is int and x.word in durable]
-        mine = [Place(f"{name}({x.text}, s)", ballot, x.word) for x in rounds]
+        mine, own = _list_places(samples, role, "s")
         places = (Place("s", sort, "node"), *mine, *own)
         nodes.append(Scope("node", (Clause(f"for s in {sort.__name__}", "node", places),)))
-        has_rounds |= bool(rounds)
+        has_rounds |= bool(mine)
     promise = samples.history.meaning.expressions["has_promised"]
     for scope in (*nodes, *samples.message_scopes(ballot), *samples.output_scopes(ballot)):
         # A proposer with a round of its own needs no lemma about its acceptor's promise.
@@ -113,6 +161,7 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
         for x in declared
         for y in list_tables(x, meaning.term, "cdef", is_single=meaning.is_single)
     ]
+    starts = [x for x in slots if x.type is int and samples.has_doubts and not meaning.is_single]
     for t, r in product(terms, nodes):
         owner = parts_of_ballot(t.text, t.type)[1].text
         owns = r.type is proposer.type and (
@@ -127,7 +176,7 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
                 keep("ack", "held", f"({r.text}, {t.text}, {i.text}) in self.held")
             if r.text not in ("s", "a") or not scope.has_loop:
                 for votes in _list_votes(loops, kinds[:2]):
-                    keep("cover", "covers", f"self.covers({r.text}, {t.text}, {votes})")
+                    _sift_cover(sieve, f"{r.text}, {t.text}, {votes}", starts)
     if scope.origin == "node" and not scope.has_loop and nodes[0].type is proposer.type:
         for votes in _list_votes(
             [x for x in loops if ".items()" not in x.text and "(0,)" not in x.text], kinds[:2]
@@ -136,7 +185,19 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
             best = f"max((u for u, j in {votes} if j == i), default=w)"
             keep("highest", "has_highest", f"all(w <= {best} for w, i in {votes})")
         listed = [(x, y) for x in loops for y in x.places if y.type is meaning.position]
-        _sift_proposer(sieve, proposer.text, terms, [x for x in slots if x.type is int], listed)
+        has_quorum = samples.has_doubts and _sift_quorums(sieve, samples.subject.types.id)
+        numbers = [x for x in slots if x.type is int]
+        _sift_proposer(sieve, proposer.text, terms, numbers, listed, has_quorum=has_quorum)
+
+
+def _sift_quorums(sieve: Sieve, acceptor: Any) -> bool:
+    """A leader that takes over each slot only when it gets there keeps its promises."""
+    found = False
+    for text, kind, word in sieve.scope.places:
+        if get_origin(kind) in (set, frozenset, dict) and get_args(kind)[0] is acceptor:
+            servers = f"frozenset(r for r in {acceptor.__name__} if r in {text})"
+            found |= sieve.keep_first("quorum", word, f"self.is_election_quorum({servers})")
+    return found
 
 
 def _list_votes(loops: list[Clause], kinds: tuple[Any, Any]) -> Iterator[str]:
@@ -151,6 +212,8 @@ def _sift_proposer(
     terms: list[Place],
     slots: list[Place],
     listed: list[tuple[Clause, Place]],
+    *,
+    has_quorum: bool,
 ) -> None:
     """A proposer knows which ballots and slots it has used, and that the others are free."""
     keep = sieve.keep_first
@@ -161,7 +224,8 @@ def _sift_proposer(
         if keep("ballots", f"{word}_unused", f"all(w < {t} {own})"):
             continue
         keep("ballots", f"{word}_highest", f"all(w <= {t} {own})")
-        if keep("taken", "taken_over", f"self.has_taken_over({t})"):
+        free = (f"self.is_free_from({t}, {shifted(i, d)})" for i in slots for d in (0, 1))
+        if keep("taken", "taken_over", f"self.has_taken_over({t})", *free) or has_quorum:
             used = f"for w, j, _ in self.led if w == {t}"
             for i in slots:
                 keep(

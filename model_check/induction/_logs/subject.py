@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import ast
+import builtins
 import inspect
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from types import FunctionType
-from typing import Any
+from typing import Any, Literal, get_args
 
 from ....spec.lang import Set, action, invariant
 from ....spec.lang.callees import names_in
@@ -15,7 +17,7 @@ from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of, roles_of
 from ....spec.lang.nodes.extensions import extensions_of, with_extensions
-from ....spec.lang.source import method_ast
+from ....spec.lang.source import method_ast, written_hints_of
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import SubsetOf
 from ..inference.compile_subclasses import protocol_types_by_name
@@ -45,6 +47,17 @@ class Subject:
     def places(self, whole: Any = None, variable: str = "s", role: Any = None) -> list[Place]:
         """Return the parts of a node."""
         return [*parts_of(Place(f"self.nodes[{variable}]", role or self.node, ""), whole)][1:]
+
+    def places_with_modes(self, whole: Any = None, variable: str = "s") -> list[Place]:
+        """The same, where a string has the type of its sampled values."""
+        places = self.places(whole, variable)
+        return [x._replace(type=self._strings[x.word]) if x.type is str else x for x in places]
+
+    @cached_property
+    def _strings(self) -> dict[str, Any]:
+        literal: Any = Literal
+        columns = {x.word: self.column(x.text) for x in self.places() if x.type is str}
+        return {k: literal[*sorted(set[str]().union(*x))] for k, x in columns.items()}
 
     def compile(self, parameters: str, text: str) -> Any:
         """Make a function of an expression that was generated from types."""
@@ -95,7 +108,8 @@ class Subject:
         users: dict[str, set[str]] = {}
         for name, method in methods.items():
             is_helper = method.__annotations__.get("return") in (bool, "bool")
-            for test in self._quorum_tests_in(method):
+            whole = self._as_quorum_test(method) if is_helper else None
+            for test in [whole] if whole else self._quorum_tests_in(method):
                 callers = {k for k in methods if name in calls[k]}
                 users.setdefault(test, set()).update(callers if is_helper else {name})
         tests = sorted(filter(users.get, users), key=lambda x: not users[x] <= electing)
@@ -116,6 +130,23 @@ class Subject:
             and read <= {*constants_of(self.cluster)}
             and names <= {"self", "len", self.id}
         )
+
+    def _as_quorum_test(self, method: FunctionType) -> str | None:
+        """Return what a predicate says of a set of servers, if it reads only constants."""
+        tree, hints = method_ast(method), written_hints_of(method)
+        match tree.args.args, [x for x in tree.body if not isinstance(x, ast.Expr)]:
+            case [_, ast.arg(name)], [ast.Return(ast.expr() as test)]:
+                parts = [*ast.walk(test)]
+            case _:
+                return None
+        names = [x for x in parts if isinstance(x, ast.Name)]
+        known = {name, "self", *self.scope, *vars(builtins)}
+        known.update(x.id for x in names if isinstance(x.ctx, ast.Store))
+        read = {x.attr for x in parts if isinstance(x, ast.Attribute)} - {*dir(frozenset)}
+        is_closed = read <= {*constants_of(self.cluster)} and all(x.id in known for x in names)
+        if is_closed and get_args(hints.get(name)) == (self.types.id,):
+            return re.sub(rf"(?<![\w.]){name}\b", "servers", ast.unparse(test))
+        return None
 
     def _quorum_tests_in(self, method: FunctionType) -> Iterator[str]:
         subsets = [x.__name__ for x in sorts_of(self.cluster) if issubclass(x, SubsetOf)]

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
-from itertools import combinations, product
+from itertools import chain, combinations, product
 from types import NoneType
 from typing import Any, NamedTuple
 
@@ -72,10 +72,13 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
         entry=entry,
     )
     meaning = _with(meaning, commit_of=_guess_commit(subject, meaning, column))
-    if meaning.expressions["commit_of"] == "0":
-        meaning = replace(
-            meaning, records={**meaning.records, "decided": "self.record_quorums(node)"}
-        )
+    announced = replace(
+        meaning, records={**meaning.records, "decided": "self.record_quorums(node)"}
+    )
+    if meaning.expressions["commit_of"] == "0" or (
+        not _do_leaders_decide(subject, meaning) and _do_leaders_decide(subject, announced)
+    ):
+        meaning = announced
     return max(_list_elections(subject, meaning), key=lambda x: _count_entitled(subject, x))
 
 
@@ -113,7 +116,7 @@ def _list_guesses(subject: Subject, column: Callable[[str], Column]) -> Iterator
             *((x.text, True) for x in parts if x.type is int),
         ]
         for stamp, is_in_entries in stamps:
-            tests = [x.text for x in modes_of(places, most=3)]
+            tests = [x.text for x in modes_of(subject.places_with_modes(), most=3)]
             if not is_in_entries and stamp != term:
                 tests.append(f"{stamp} == {term}")
             tests += [f"{x} == s" for x in _list_owners(subject, term) + _list_node_fields(subject)]
@@ -133,7 +136,8 @@ def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
 
 
 def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> tuple[int, ...]:
-    """Count the runs with entries that a guess fits. Then prefer high terms, and early leaders."""
+    """Count the runs with entries that a guess fits. Then prefer high terms, leaders whose logs
+    have their own stamp, and early leaders."""
     stamp, fitting, leading = guess.stamp, 0, 0
     if guess.is_in_entries:
         stamp = f"max(({stamp} for entry in {guess.log.text}[-1:]), default=0)"
@@ -143,7 +147,13 @@ def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> 
             fitting, leading = fitting + 1, leading + steps
         elif i >= TRIAL_RUNS and not fitting:
             break
-    return fitting, sum(map(sum, column(guess.term))), leading
+    is_stamped = guess.is_in_entries or (fitting > 0 and _are_leaders_stamped(guess, column))
+    return fitting, sum(map(sum, column(guess.term))), is_stamped, leading
+
+
+def _are_leaders_stamped(guess: _Guess, column: Callable[[str], Column]) -> bool:
+    columns = (chain(*column(x)) for x in (guess.term, guess.stamp, *guess.tests))
+    return all(term == stamp for term, stamp, *tests in zip(*columns, strict=True) if all(tests))
 
 
 def _count_leading_steps(columns: Sequence[Sequence[Any]]) -> int:
@@ -179,11 +189,24 @@ def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Co
                 fitting -= 10
         return fitting, sum(map(sum, column(text)))
 
-    places = subject.places()
+    places = [x for x in subject.places() if x.text != meaning.expressions["log_of"]]
     numbers = [x.text for x in places if x.type is int]
     numbers = [f"{x} + 1" if subject.initially(x)[0] == -1 else x for x in numbers]
     numbers += [f"len({x.text})" for x in places if element_of(x.type) is not None]
     return max(subject.declared("commit_of", "s") or ["0", *numbers], key=score)
+
+
+def _do_leaders_decide(subject: Subject, meaning: Meaning) -> bool:
+    """Whether the history has each decision before a follower commits it."""
+    history = History(subject, meaning)
+    for run in subject.runs[::3]:
+        known = 0
+        with run.universe:
+            for step, state in history.replay(run):
+                if state.commit_of(step.node) > known and not state.is_leader(step.node):
+                    return False
+                known = max((i + 1 for _, i in state.decided), default=0)
+    return True
 
 
 def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:

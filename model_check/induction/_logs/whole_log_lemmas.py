@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import cached_property
 from itertools import combinations, permutations, product
 from typing import Any
 
@@ -42,7 +43,7 @@ class _Enumerator:
         """Return the modes of a node, with that of a leader first."""
         leads = self._meaning.expressions["is_leader"]
         modes = [Place("self.is_leader(s)", bool, "leader")]
-        modes += [x for x in modes_of(self._subject.places()) if x.text != leads]
+        modes += [x for x in modes_of(self._subject.places_with_modes()) if x.text != leads]
         if not self._has_entry_terms:
             for order, word in (("==", "current"), ("<", "stale")):
                 modes.append(Place(f"self.stamp_of(s) {order} self.term_of(s)", bool, word))
@@ -59,7 +60,7 @@ class _Enumerator:
     def list_scopes(self) -> Iterator[Scope]:
         """Yield each scope after the wider ones."""
         meant = self._meaning.expressions.values()
-        own = [x for x in self._subject.places() if x.text not in meant]
+        own = [x for x in self._subject.places_with_modes() if x.text not in meant]
         places = (Place("s", self._id, "node"), *self._meant("s"), *own)
         node = Scope("node", (Clause(f"for s in {self._subject.id}", "node", places),))
         options = [None, *filter(None, map(present, own))]
@@ -81,14 +82,16 @@ class _Enumerator:
                     same = f"if {terms[0].text} == self.term_of({end})"
                     link = Clause(same, "from" if end == "a" else "to", self._meant(end)[1:])
                     linked = Scope("link", scope.where(flag).clauses, scope.message).narrowed(link)
-                    yield from map(linked.where, modes_of(self._subject.places(variable=end)))
+                    its = self._subject.places_with_modes(variable=end)
+                    yield from map(linked.where, modes_of(its))
 
     # ---------------------------------------------------------------------------------- claims
     def sift(self, scope: Scope) -> None:
         places, entry = scope.places, self._meaning.entry
         logs = [x for x in places if element_of(x.type) == entry]
         numbers = [x for x in places if x.type is int]
-        lengths = [Place(f"len({x.text})", int, f"{x.word}_length") for x in logs]
+        sequences = [x for x in places if element_of(x.type) is not None]
+        lengths = [Place(f"len({x.text})", int, f"{x.word}_length") for x in sequences]
         sieve = Sieve(self._samples, scope, [x.text for x in (*numbers, *lengths)])
         if sieve.is_empty:
             return
@@ -96,13 +99,19 @@ class _Enumerator:
         terms = [x for x, kind in zip(numbers, kinds, strict=True) if kind[0]]
         indices = [*lengths, *(x for x, kind in zip(numbers, kinds, strict=True) if kind[1])]
         nodes = [x for x in places if x.type is self._id]
+        if self._samples.has_doubts and not (self._has_entry_terms or scope.has_loop):
+            self._sift_suffixes(sieve, terms, indices, logs)
         if scope.origin == "link":
             self._sift_link(sieve, terms[:-1], indices, logs[:-1])
             return
         if scope.origin == "output":
+            for t in terms:
+                sieve.keep_first("leadership", "leads", f"self.leader.get({t.text}) == s")
             self._sift_commits(sieve, [*self._meant("s")[:1]], indices, logs)
             return
         for log in _without_meant(logs):
+            if scope.has_loop and log not in scope.clauses[-1].places:
+                continue
             self._sift_sequence(sieve, log, terms, indices)
         terms, indices = sieve.distinct("term", terms), sieve.distinct("index", indices)
         if any(x.text == "if self.is_leader(s)" for x in scope.clauses):
@@ -126,8 +135,21 @@ class _Enumerator:
         if key not in self._kinds:
             is_term = sieve.always(f"{x.text} <= self.highest_term")
             is_index = sieve.always(f"{x.text} <= self.longest_log + 1")
+            if is_term and sieve.scope.message and x.text in self._term_fields:
+                is_index = False
             self._kinds[key] = is_term and not is_index, is_index
         return self._kinds[key]
+
+    @cached_property
+    def _term_fields(self) -> set[str]:
+        """The fields that are too large for an index in some class of messages. In a rare class,
+        the samples may not show that."""
+        found = set[str]()
+        for scope in self._samples.message_scopes():
+            numbers = [x.text for x in scope.places if x.type is int]
+            sieve = Sieve(self._samples, scope, numbers)
+            found.update(x for x in numbers if not sieve.always(f"{x} <= self.longest_log + 1"))
+        return found
 
     def _sift_link(
         self, sieve: Sieve, terms: list[Place], indices: list[Place], logs: list[Place]
@@ -158,6 +180,20 @@ class _Enumerator:
                     )
                     keep("cover", "covers", f"{worse} or self.covers(a, {t}, {p}, {n})")
                     keep("cover", "worse", f"self.covers(a, {t}, {p} + 1, 0)")
+
+    def _sift_suffixes(
+        self, sieve: Sieve, terms: list[Place], indices: list[Place], logs: list[Place]
+    ) -> None:
+        """A candidate is told the stamp and the length of a log, and only the part that it lacks."""
+        end = next((x.text[-2] for x in terms if x.text.startswith("self.stamp_of(")), "a")
+        _, stamp, log, commit = (x.text for x in self._meant(end))
+        stored = ([x for x in xs if "(" not in x.text] for xs in (terms, indices, logs))
+        for p, n, part in product(*stored) if end != "a" else ():
+            for order, starts in ((">", [commit]), ("==", [commit, f"len({log})"])):
+                other = f"not {p.text} {order} {stamp}"
+                claims = (f"self.is_part({p.text}, {i}, {n.text}, {part.text})" for i in starts)
+                if not sieve.always(other):
+                    sieve.keep_first("entries", part.word, *(f"{other} or {x}" for x in claims))
 
     def _sift_terms(self, sieve: Sieve, terms: list[Place], nodes: list[Place]) -> None:
         keep = sieve.keep_first
@@ -286,7 +322,9 @@ class _Enumerator:
             [x for x in nodes if x.text != "b"], permutations(terms, 2), indices
         ):
             is_fact = r.text == "s" and not _without_meant([p, n])
-            if not is_fact and sieve.always(f"{p.text} <= {t.text}"):
+            if is_fact or (r.text == "s" and sieve.scope.has_loop):
+                continue
+            if all(sieve.always(f"{u.text} <= {t.text}") for u in terms):
                 claims = (
                     f"self.covers({r.text}, {t.text}, {p.text}, {shifted(n, d)})" for d in (0, 1)
                 )
@@ -307,12 +345,12 @@ class _Enumerator:
                 for log in logs:
                     claims = (f"self.is_committed_prefix({t.text}, {log.text}, {n})" for n in ends)
                     keep("commit", f"{log.word}_committed", *claims)
-            for j in (shifted(i, -1), i.text) if is_output else ():
-                for part, x in product(
-                    parts_of(Place(f"self.led[u][{j}]", entry, "")), sieve.scope.places
-                ):
-                    same = f"self.reaches(u, k + 1) and {part.text} == {x.text}"
-                    claim = f"any(0 <= {j} <= k and {same} for u, k in self.decided)"
+            is_applied = is_output or (sieve.scope.origin == "node" and i.text == "k")
+            for j in (shifted(i, -1), i.text) if is_applied else ():
+                parts = parts_of(Place(f"self.led[u][{j}]", entry, ""))
+                for part, x in product(parts, sieve.scope.places):
+                    same = f"self.reaches(u, d + 1) and {part.text} == {x.text}"
+                    claim = f"any(0 <= {j} <= d and {same} for u, d in self.decided)"
                     if (
                         part.type | None == x.type | None
                         and keep("commit", "committed", claim)

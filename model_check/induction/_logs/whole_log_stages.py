@@ -36,8 +36,14 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
         "votes_remembered": Stage([VOTES]),
         "vote": Stage([VOTES]),
         "leaders_entitled": Stage([f"{VOTES} {LEADER}"], is_fact=True),
+        "leaders_elected": Stage([VOTES]),
         "one_leader_per_term": Stage(
-            [f"{VOTES} {LEADER} leaders_entitled"], is_fact=True, needs_laws=True
+            [
+                f"{VOTES} {LEADER} leaders_entitled",
+                "mode terms_have_leaders leaders_elected' leaders_entitled'",
+            ],
+            is_fact=True,
+            needs_laws=True,
         ),
         "leadership": Stage([elected]),
         "leaders_only_append": Stage([elected, f"{elected} {copies}"], is_fact=True),

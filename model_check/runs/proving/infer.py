@@ -51,7 +51,13 @@ from ...induction.inference.search import (
 from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
-from ...induction.solving.prover import FIRST_SHARE, RESOURCES, ProofStatus, ProverSettings
+from ...induction.solving.prover import (
+    FIRST_SHARE,
+    RESOURCES,
+    ObligationResult,
+    ProofStatus,
+    ProverSettings,
+)
 from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
 from ...induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
 from ...induction.vacuity_witnesses import (
@@ -370,6 +376,7 @@ class _InferenceRun:
         if found.false:
             return self.build_inference_result(source, self.build_empty_proof_result(found))
         has_lemmas, is_nearly_proved = self.start.inherited or self.optional or self.authors, False
+        open_ones: Sequence[ObligationResult] = ()
         if has_lemmas:
             source = replace(
                 source, hard=hints_with_own_invariants(self.start, self.conditions, dropped)
@@ -379,12 +386,13 @@ class _InferenceRun:
             self.proved = proved_hypotheses(result.conditions, result.results)
             names = (x.name.partition("/") for x in reversed(result.unproved))
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
-            is_nearly_proved = len(result.unproved) <= max(FEW_OPEN, len(result.results) // 20)
+            open_ones = result.unproved
+            is_nearly_proved = len(open_ones) <= max(FEW_OPEN, len(result.results) // 20)
         is_node_code = is_cluster(self.start.proof.of)
         # A handler is a large step, whose hardest obligations need more than the quick pass.
         may_suffice = self.start.inherited and is_node_code and is_nearly_proved
         brief = replace(self.settings, largest_share=4 * FIRST_SHARE)
-        if may_suffice and not self.prove(source, brief).unproved:
+        if may_suffice and self.proves_each(source, brief, [x.name for x in open_ones]):
             return self.build_incomplete_result("")
         if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
             return settled
@@ -393,6 +401,16 @@ class _InferenceRun:
         if self.start.inherited and (violation := self.refuter.continue_swarm_search(FIRST_TURNS)):
             return self.build_refuted_result(violation)
         return None
+
+    def proves_each(self, source: ProofSource, settings: ProverSettings, hard: list[str]) -> bool:
+        """Return whether a proof holds, but give up at the first ``hard`` obligation that fails."""
+        whole = self.last
+        try:
+            if any(self.prove(source, settings, [x]).unproved for x in hard):
+                return False
+        finally:
+            self.last = whole  # a part must never be the answer
+        return not self.prove(source, settings).unproved
 
     def report_phase_and_time_left(self, text: str) -> float:
         """Report a phase, and return the seconds that are left. **Errors** TimeoutError."""

@@ -9,6 +9,9 @@ import textwrap
 import pytest
 
 from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.spec.lang.errors import Unsupported
 
 from ....agree import two_engines
@@ -51,6 +54,9 @@ CASES = [
     for entries in ((), (1,), (2, 2), (1, 2))
 ]
 EACH = "for i, e in enumerate(r.entries, start=r.start):\n"
+FAILS_AFTER_GAP = (
+    EACH + " if i == len(self.log) or self.log[i] != e:\n  self.log = self.log[:i] + [e]"
+)
 OTHER = "self.best = {0: 1, 1: 2}\nother = {1: r.start + 1, 2: 0}\n"
 
 READ = {
@@ -72,6 +78,7 @@ READ = {
     "delete, then append the next": EACH
     + " if i < len(self.log) and self.log[i] != e:\n  del self.log[i:]\n"
     " if i == len(self.log):\n  self.log.append(e)",
+    "no gap expected": "if r.start <= len(self.log):\n" + textwrap.indent(FAILS_AFTER_GAP, " "),
     "append all, and output": "for e in r.entries:\n self.log.append(e)\n self.output(e)",
     "apply": "while self.done < len(self.log):\n self.done += 1\n"
     " self.output(self.log[self.done - 1])",
@@ -126,6 +133,21 @@ def compare(loop):
 @pytest.mark.parametrize("loop", READ.values(), ids=READ)
 def test_the_formulas_agree_with_running(loop):
     assert compare(loop) == len(CASES)
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("gap", [0, 1])
+def test_a_read_after_a_gap_remains_an_error(gap):
+    loop = f"if 0 <= r.start <= len(self.log) + {gap}:\n" + textwrap.indent(FAILS_AFTER_GAP, " ")
+    source = FRAME.format(
+        loop=textwrap.indent(loop, " " * 8), cases="{Case((1,), 1, (2,)), Case((), 1, (2,))}"
+    )
+    claim = "    @invariant\n    def idle(self) -> bool:\n        return not self.sent\nMODELS"
+    with two_engines.loaded(source.replace("MODELS", claim)) as (model,):
+        conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
+        own = [x for x in conditions.obligations if x.action_name == "request"]
+        results = Prover(conditions, ProverSettings(resources=200_000)).prove(own)
+    assert all(x.status.holds for x in results.values()) == (gap == 0)
 
 
 @pytest.mark.sampled(5)
