@@ -61,8 +61,8 @@ class Scope:
     def narrowed(self, *clauses: Clause | None) -> Scope:
         return replace(self, clauses=(*self.clauses, *filter(None, clauses)))
 
-    def where(self, test: Place | None) -> Scope:
-        return self.narrowed(test and Clause(f"if {test.text}", test.word))
+    def where(self, *tests: Place | None) -> Scope:
+        return self.narrowed(*(x and Clause(f"if {x.text}", x.word) for x in tests))
 
     @property
     def has_loop(self) -> bool:
@@ -256,6 +256,9 @@ class Sieve:
             if is_by_server and not scope.has_loop:
                 total = f"all(r in {x.text} for r in {subject.id}"
                 self.keep_first("mode", f"{x.word}_total", f"{total})", f"{total} if r != s)")
+            if get_origin(x.type) is dict and f" in {x.text}." not in scope.clauses[-1].text:
+                if Place("k", get_args(x.type)[0], "key") in scope.places and not is_by_server:
+                    self.keep_first("mode", f"in_{x.word}", f"k in {x.text}")
             if get_origin(x.type) is Literal:
                 self.keep_first("mode", f"{x.word}_known", f"{x.text} in {get_args(x.type)}")
 

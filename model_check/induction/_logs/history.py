@@ -168,7 +168,7 @@ class History:
                 if classes := sorted(x.message.__name__ for x in handlers if x.message):
                     body += [f"if isinstance(message, {' | '.join(classes)}):", f"    {call}"]
                 elif handlers:
-                    body.append(call.replace("sender", "node"))
+                    body.append(re.sub(r"(?<![\w.])sender\b", "node", call))
             if body and self.subject.roles[1:]:
                 body = [f"if isinstance(node, {self.subject.id}):", *(f"    {x}" for x in body)]
             if body:

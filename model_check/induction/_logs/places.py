@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import fields, is_dataclass
 from enum import Enum
-from itertools import combinations
+from itertools import combinations, product
 from types import NoneType
 from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
 
@@ -13,7 +13,16 @@ from ....spec.lang.source import valid_hints_and_errors
 from ....spec.lang.stored_types import alternatives, is_named_tuple, union_of
 from ....spec.lang.values import Map, Set
 
-__all__ = ["Clause", "Place", "element_of", "loops_over", "modes_of", "parts_of", "present"]
+__all__ = [
+    "Clause",
+    "Place",
+    "element_of",
+    "loops_over",
+    "mode_pairs_of",
+    "modes_of",
+    "parts_of",
+    "present",
+]
 
 
 class Place(NamedTuple):
@@ -107,3 +116,9 @@ def modes_of(places: Sequence[Place], most: int = 1) -> Iterator[Place]:
         for count in range(2, min(most + 1, len(members))):
             for some in combinations(members, count):
                 yield Place(f"{text} in ({', '.join(some)})", bool, word)
+
+
+def mode_pairs_of(places: Sequence[Place]) -> Iterator[tuple[Place, Place]]:
+    """Yield the tests of two different flags or enumerations, such as a role and a phase."""
+    for a, b in combinations(places, 2):
+        yield from product(modes_of([a]), modes_of([b]))

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple, get_args
 
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import Model, constants_of
+from ....spec.lang.quorum import majority
 from ....spec.lang.values import TotalOrder
 from ...nodes.local_graph import NotLocal
 from ...rounds.instances import Growth, is_admissible, why_not_sampled
@@ -88,7 +89,9 @@ def _instance(growth: Growth, nodes: int) -> Model | None:
     roles = {x: max(model.sizes[x], 2) if growth.roles[1:] else nodes for x in growth.roles}
     model = replace(model, sizes={**model.sizes, **values, **roles})
     raised = replace(model, constants={**model.constants, **dict(_parameters_for(growth, nodes))})
-    return next(filter(is_admissible, (raised, model)), None)
+    # Unanimous elections are rare, and the written quorums may not fit this size.
+    usual = replace(raised, quorums=dict.fromkeys(model.quorums, majority))
+    return next(filter(is_admissible, (usual if nodes % 2 else raised, raised, model)), None)
 
 
 def _parameters_for(growth: Growth, nodes: int) -> Iterator[tuple[str, Any]]:

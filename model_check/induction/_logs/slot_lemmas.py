@@ -41,7 +41,7 @@ SLOT_STAGES = {
     "no_first_drop": Stage(["chosen_held drops_excused"], is_derived=True, needs_laws=True),
     "chosen_kept": Stage(["no_first_drop"], is_derived=True),
     "commit": Stage(["commit", f"{LED} ack", f"{LED} ack commit one_proposal_per_slot"]),
-    "defined": Stage([BASIC, f"{LED} slots ack"]),
+    "defined": Stage([BASIC, f"{LED} slots ack", f"{LED} one_proposal_per_slot"]),
     "goal": Stage(["commit chosen_kept one_proposal_per_slot", LED], is_derived=True),
 }
 
@@ -70,11 +70,7 @@ def add_slot_candidates(samples: Samples) -> None:
 def _list_places(samples: Samples, role: Any, s: str) -> tuple[list[Place], list[Place]]:
     """Return the ballots that a node can make of its rounds, and its parts."""
     subject, ballot = samples.subject, samples.history.meaning.term
-    own = (
-        subject.places_with_modes(ballot, s)
-        if role is subject.node
-        else subject.places(ballot, s, role)
-    )
+    own = subject.places_with_modes(ballot, s, role)
     name = ballot.__name__ if isinstance(ballot, type) else ""
     proposes = parts_of_ballot("", ballot)[1].type is node_types(role).id
     rounds = [x for x in own if proposes and x.type is int and x.word in durable_fields(role)]
@@ -138,7 +134,9 @@ def _list_scopes(samples: Samples) -> Iterator[Scope]:
 def _sift(samples: Samples, sieve: Sieve) -> None:
     meaning, scope, keep = samples.history.meaning, sieve.scope, sieve.keep_first
     kinds = meaning.term, meaning.position, meaning.entry
-    terms, slots, values = ([x for x in scope.places if x.type == k] for k in kinds)
+    terms, slots, values = (
+        [x for x in scope.places if x.type in (k, *alternatives(k))] for k in kinds
+    )
     if meaning.is_single:
         slots = [ONLY_SLOT]
     nodes = [x for x in scope.places if x.type in samples.subject.sorts]

@@ -48,16 +48,26 @@ class Subject:
         """Return the parts of a node."""
         return [*parts_of(Place(f"self.nodes[{variable}]", role or self.node, ""), whole)][1:]
 
-    def places_with_modes(self, whole: Any = None, variable: str = "s") -> list[Place]:
+    def places_with_modes(
+        self, whole: Any = None, variable: str = "s", role: Any = None
+    ) -> list[Place]:
         """The same, where a string has the type of its sampled values."""
-        places = self.places(whole, variable)
-        return [x._replace(type=self._strings[x.word]) if x.type is str else x for x in places]
+        role = role or self.node
+        return [
+            x._replace(type=self._strings.get((role, x.word), str)) if x.type is str else x
+            for x in self.places(whole, variable, role)
+        ]
 
     @cached_property
-    def _strings(self) -> dict[str, Any]:
+    def _strings(self) -> dict[tuple[Any, str], Any]:
         literal: Any = Literal
-        columns = {x.word: self.column(x.text) for x in self.places() if x.type is str}
-        return {k: literal[*sorted(set[str]().union(*x))] for k, x in columns.items()}
+        found = {}
+        for role, sort in zip(self.roles, self.sorts, strict=True):
+            nodes = [x.state for run in self.runs for x in run.steps if type(x.node) is sort]
+            for text, kind, word in parts_of(Place("node", role, "")):
+                if kind is str and nodes:
+                    found[role, word] = literal[*sorted({*map(self.compile("node", text), nodes)})]
+        return found
 
     def compile(self, parameters: str, text: str) -> Any:
         """Make a function of an expression that was generated from types."""
@@ -113,7 +123,8 @@ class Subject:
                 callers = {k for k in methods if name in calls[k]}
                 users.setdefault(test, set()).update(callers if is_helper else {name})
         tests = sorted(filter(users.get, users), key=lambda x: not users[x] <= electing)
-        tests = tests or [self._majority]
+        # A leader that waits for f replies counts itself too.
+        tests = [x for x in tests if f"{x} + 1" not in tests] or [self._majority]
         guessed = {"is_election_quorum": tests[0], "is_commit_quorum": tests[-1]}
         return {k: (self.declared(k, "servers") or [x])[0] for k, x in guessed.items()}
 
@@ -156,10 +167,10 @@ class Subject:
                     yield f"any(all(s in servers for s in q) for q in {name})"
                 case ast.Compare(
                     ast.Call(ast.Name("len" | "sum")),
-                    [ast.Gt() | ast.GtE() as order],
+                    [order],
                     [bound],
                 ) if self._is_threshold(bound):
-                    sign = ">" if isinstance(order, ast.Gt) else ">="
+                    sign = ">" if isinstance(order, ast.Gt | ast.LtE) else ">="
                     yield f"len(servers) {sign} {ast.unparse(bound)}"
                 case ast.Compare() if f"len({self.id})" in ast.unparse(node):
                     yield self._majority

@@ -79,7 +79,12 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
         not _do_leaders_decide(subject, meaning) and _do_leaders_decide(subject, announced)
     ):
         meaning = announced
-    return max(_list_elections(subject, meaning), key=lambda x: _count_entitled(subject, x))
+    counts = []
+    for election in _list_elections(subject, meaning):
+        counts.append((_count_unentitled(subject, election), election))
+        if not counts[-1][0]:
+            break
+    return min(counts, key=lambda x: x[0])[1]
 
 
 def _with(meaning: Meaning, *templates: str, **expressions: str) -> Meaning:
@@ -137,7 +142,7 @@ def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
 
 def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> tuple[int, ...]:
     """Count the runs with entries that a guess fits. Then prefer high terms, leaders whose logs
-    have their own stamp, and early leaders."""
+    have their own stamp, few tests, and early leaders."""
     stamp, fitting, leading = guess.stamp, 0, 0
     if guess.is_in_entries:
         stamp = f"max(({stamp} for entry in {guess.log.text}[-1:]), default=0)"
@@ -148,7 +153,7 @@ def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> 
         elif i >= TRIAL_RUNS and not fitting:
             break
     is_stamped = guess.is_in_entries or (fitting > 0 and _are_leaders_stamped(guess, column))
-    return fitting, sum(map(sum, column(guess.term))), is_stamped, leading
+    return fitting, sum(map(sum, column(guess.term))), is_stamped, -len(guess.tests), leading
 
 
 def _are_leaders_stamped(guess: _Guess, column: Callable[[str], Column]) -> bool:
@@ -178,8 +183,6 @@ def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Co
 
     def score(text: str) -> tuple[int, int]:
         fitting = 0
-        if text != "0" and not _only_rises(subject, column(text), until="restart"):
-            fitting = -len(logs) // 4
         for counts, own in zip(column(text), logs, strict=True):
             pairs = [*zip(counts, own, strict=True)]
             longest = max((x[:n] for n, x in pairs), key=len, default=())
@@ -187,6 +190,8 @@ def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Co
                 fitting += 1
             elif longest:
                 fitting -= 10
+        if not _only_rises(subject, column(text), until="restart"):
+            fitting //= 2
         return fitting, sum(map(sum, column(text)))
 
     places = [x for x in subject.places() if x.text != meaning.expressions["log_of"]]
@@ -225,13 +230,17 @@ def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:
     for mark in subject.declared("has_voted", "s") or marks:
         marked = _with(meaning, "MarkedVotes", has_voted=mark)
         yield with_votes("sender if self.has_voted(node) else None", marked)
+    for mode in modes_of(
+        subject.places_with_modes(variable="node")
+    ):  # a message may start its term
+        yield with_votes(f"node if {mode.text} else sender", _with(meaning, "Elections"))
 
 
-def _count_entitled(subject: Subject, meaning: Meaning) -> int:
+def _count_unentitled(subject: Subject, meaning: Meaning) -> int:
     history, count = History(subject, meaning), 0
     facts = [x for x in ("leaders_entitled", "votes_remembered") if x in history.members]
     for run in subject.runs[::3]:
         with run.universe:
-            if all(getattr(state, x)() for _, state in history.replay(run) for x in facts):
+            if not all(getattr(state, x)() for _, state in history.replay(run) for x in facts):
                 count += 1
     return count

@@ -10,7 +10,16 @@ from typing import Any
 
 from ....spec.lang.stored_types import alternatives, nested_types
 from .candidates import Samples, Scope, Sieve, shifted
-from .places import Clause, Place, element_of, loops_over, modes_of, parts_of, present
+from .places import (
+    Clause,
+    Place,
+    element_of,
+    loops_over,
+    mode_pairs_of,
+    modes_of,
+    parts_of,
+    present,
+)
 
 __all__ = ["add_whole_log_candidates"]
 
@@ -51,7 +60,12 @@ class _Enumerator:
 
     def _loops(self, places: list[Place]) -> list[Clause]:
         others = (x for x in places if element_of(x.type) != self._meaning.entry)
-        return [y for x in others for y in loops_over(x)]
+        loops = [y for x in others for y in loops_over(x)]
+        flagged = ((x, y) for x in loops for y in x.places if y.type is bool)
+        return [*loops, *(x._replace(text=f"{x.text} if {y.text}") for x, y in flagged)]
+
+    def _pairs(self, places: list[Place]) -> list[tuple[Place, Place]]:
+        return [*mode_pairs_of(places)] if self._samples.has_doubts else []
 
     def _is_report(self, scope: Scope) -> bool:
         """Whether a message has no entries, and so may only say where its sender's log ends."""
@@ -69,21 +83,26 @@ class _Enumerator:
             # What a former leader has left in a collection is seldom refuted by a sample.
             for mode in (leading, None, *others) if loop else (None, leading, *others):
                 yield node.where(mode).narrowed(option, loop)
+            yield from (node.where(*x).narrowed(option, loop) for x in self._pairs(own))
         for scope in (*self._samples.message_scopes(), *self._samples.output_scopes()):
-            modes: list[Place | None] = [*modes_of(scope.places)] or [None]
+            modes: list[tuple[Place, ...]] = [(x,) for x in modes_of(scope.places)] or [()]
+            modes += mode_pairs_of(scope.places)
             options = [*filter(None, map(present, scope.places))]
-            for mode, option in product(modes, [None, *options]):
-                yield scope.where(mode).narrowed(option)
+            for flags, option in product(modes, [None, *options]):
+                yield scope.where(*flags).narrowed(option)
             terms = [x for x in scope.places if self._kinds.get((scope.message, x.text), [0])[0]]
             if scope.origin == "message" and terms:
                 for a, b in combinations(terms[:3], 2) if self._is_report(scope) else ():
                     yield scope.where(Place(f"{a.text} == {b.text}", bool, "current"))
-                for flag, end in product(modes, "ab"):
+                for flags, end in product(modes, "ab"):
                     same = f"if {terms[0].text} == self.term_of({end})"
                     link = Clause(same, "from" if end == "a" else "to", self._meant(end)[1:])
-                    linked = Scope("link", scope.where(flag).clauses, scope.message).narrowed(link)
+                    linked = Scope("link", scope.where(*flags).clauses, scope.message).narrowed(
+                        link
+                    )
                     its = self._subject.places_with_modes(variable=end)
                     yield from map(linked.where, modes_of(its))
+                    yield from (linked.where(*x) for x in self._pairs(its))
 
     # ---------------------------------------------------------------------------------- claims
     def sift(self, scope: Scope) -> None:
@@ -94,6 +113,8 @@ class _Enumerator:
         lengths = [Place(f"len({x.text})", int, f"{x.word}_length") for x in sequences]
         sieve = Sieve(self._samples, scope, [x.text for x in (*numbers, *lengths)])
         if sieve.is_empty:
+            if scope.origin == "message":
+                sieve.keep_first("mode", "never_sent", "False")
             return
         kinds = [self._kind_of(sieve, x) for x in numbers]
         terms = [x for x, kind in zip(numbers, kinds, strict=True) if kind[0]]
@@ -133,7 +154,7 @@ class _Enumerator:
         if x.text.startswith(("self.term_of(", "self.stamp_of(", "self.commit_of(")):
             return x.word != "commit", x.word == "commit"
         if key not in self._kinds:
-            is_term = sieve.always(f"{x.text} <= self.highest_term")
+            is_term = sieve.always(f"{x.text} <= self.highest_term + 1")  # as in a pre-vote
             is_index = sieve.always(f"{x.text} <= self.longest_log + 1")
             if is_term and sieve.scope.message and x.text in self._term_fields:
                 is_index = False
@@ -235,7 +256,8 @@ class _Enumerator:
                 keep("index", f"{x.word}_least", *(f"{x.text} >= {d}" for d in (1, 0, -1)))
         for x, y in permutations(indices, 2):
             is_fact = (x.text, y.text) == ("self.commit_of(s)", "len(self.log_of(s))")
-            if sieve.scope.origin == "node" and not is_fact and y.text.startswith("len("):
+            is_bound = sieve.scope.message or y.text.startswith("len(")
+            if is_bound and not is_fact and not y.text.startswith(f"{x.text} + "):
                 keep(
                     "index",
                     f"{x.word}_within",
@@ -253,6 +275,8 @@ class _Enumerator:
         last = Place(f"self.last_term_in({log})", int, "last_term")
         starts = [shifted(i, d) for i in indices if i != length for d in (0, -1, 1)]
         is_found = sieve.always(f"len({log}) == 0")
+        if sieve.scope.message:
+            keep("index", f"{place.word}_single", f"len({log}) == 0", f"len({log}) <= 1")
         for t in () if is_found else (*terms, last):
             if t is last and (is_found or not self._has_entry_terms):
                 return
@@ -298,7 +322,8 @@ class _Enumerator:
             for u in terms[1:] if self._has_entry_terms else ():
                 if not any(u.text.startswith(f"{e.text}.") for e in entries):
                     claims = (f"{j} < 0 or self.has_term({t}, {j}, {u.text})" for t, j in at)
-                    keep("entries", f"{u.word}_matches", *claims)
+                    if keep("entries", f"{u.word}_matches", *claims):
+                        keep("index", f"{u.word}_first", f"{i.text} > 0 or {u.text} == 0")
 
     def _sift_reports(
         self, sieve: Sieve, terms: list[Place], indices: list[Place], nodes: list[Place]

@@ -83,6 +83,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
                 f"{BASIC} leaders_have_terms held_led",
                 f"{covers} leadership held_led logs_are_copies entries log_terms_reached",
                 f"{covers} leadership held_led length entries commits_agree",
+                f"{covers} leadership held_led length entries commits_agree logs_are_copies",
             ],
             is_fact=True,
         ),

@@ -53,7 +53,17 @@ def few_runs(monkeypatch):
 
 @pytest.mark.sampled(1, "viewstamped")
 @pytest.mark.parametrize(
-    "name", ["viewstamped", "raft_flexible", "raft_batches", "zab", "paxos_complex"]
+    "name",
+    [
+        "viewstamped",
+        "raft_flexible",
+        "raft_batches",
+        "zab",
+        "paxos_complex",
+        "raft_learners",
+        "raft_tla",
+        "omni_paxos",
+    ],
 )
 def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
     expected = {
@@ -65,6 +75,11 @@ def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
         "raft_batches": {"term_of_entry(entry)": "entry.term"},  # its node has a Const
         "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
         "paxos_complex": {"votes_of(s)": "frozenset((k.b, k.s, k.c) for k in accepted)"},
+        "raft_learners": {
+            "is_commit_quorum(servers)": "2 * len(self.voters & servers) > len(self.voters)"
+        },
+        "raft_tla": {"commit_of(s)": "commitIndex"},  # it may fall
+        "omni_paxos": {"is_leader(s)": "state == 'accept'"},
     }[name]
     guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
     assert {x: guess[x].replace("self.nodes[s].", "") for x in expected} == expected
@@ -132,6 +147,12 @@ OTHERS = [
     "sequence_paxos",
     "viewstamped",
     "zab",
+    "fpaxos",
+    "paxos_builders",
+    "raft_kleppmann",
+    "raft_tla",
+    "vr_revisited",
+    "zab_junqueira",
 ]
 
 
