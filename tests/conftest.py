@@ -138,6 +138,12 @@ def pytest_collection_finish(session):
     gc.freeze()  # modules and tests stay to the end
 
 
+def pytest_runtest_logreport(report):
+    """A long run names a failure at once, since a time limit may cut off its summary."""
+    if report.failed and hasattr(report, "node"):  # it comes from a worker
+        sys.stderr.write(f"\nfailed: {report.nodeid}\n")
+
+
 def pytest_sessionfinish():
     """pytest collects garbage five more times to find unclosed files, for some seconds each."""
     gc.collect()

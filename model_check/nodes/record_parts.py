@@ -322,7 +322,8 @@ def _can_split(cls: Any) -> bool:
 
 def _find_shapes_of_subclasses(cls: type) -> None:
     """A shape lists the slots of all bases, so it must be cached before those are replaced."""
-    for subclass in type.__subclasses__(cls):
+    subclasses: list[type] = type.__subclasses__(cls)
+    for subclass in subclasses:
         shape_of(subclass)
         _find_shapes_of_subclasses(subclass)
 

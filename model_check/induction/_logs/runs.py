@@ -37,7 +37,7 @@ class Handler(NamedTuple):
 
 
 class Step(NamedTuple):
-    """A node takes an input, and then has this ``state`` and all these ``outputs`` and ``timers``."""
+    """A node takes an input, and then has this ``state``, and these ``outputs`` and ``timers``."""
 
     handler: Handler
     node: Any

@@ -205,7 +205,7 @@ class _Enumerator:
     def _sift_suffixes(
         self, sieve: Sieve, terms: list[Place], indices: list[Place], logs: list[Place]
     ) -> None:
-        """A candidate is told the stamp and the length of a log, and only the part that it lacks."""
+        """A candidate is told the stamp and length of a log, and only the part that it lacks."""
         end = next((x.text[-2] for x in terms if x.text.startswith("self.stamp_of(")), "a")
         _, stamp, log, commit = (x.text for x in self._meant(end))
         stored = ([x for x in xs if "(" not in x.text] for xs in (terms, indices, logs))
