@@ -354,6 +354,10 @@ class _InferenceRun:
             return self.build_refuted_result(
                 violation
             )  # sooner than the solver gives up on a large proof
+        is_node_code = is_cluster(self.start.proof.of)
+        is_long = is_node_code and self.start.inherited and self.conditions.uses_sequences
+        if is_long and (violation := self.refuter.check_models_briefly()):
+            return self.build_refuted_result(violation)
         dropped = list(self.unused)
         while True:
             self.report_phase_and_time_left("searching the instances")
@@ -388,7 +392,6 @@ class _InferenceRun:
             self.unpreserved = dict(reversed({claim: action for action, _, claim in names}.items()))
             open_ones = result.unproved
             is_nearly_proved = len(open_ones) <= max(FEW_OPEN, len(result.results) // 20)
-        is_node_code = is_cluster(self.start.proof.of)
         # A handler is a large step, whose hardest obligations need more than the quick pass.
         may_suffice = self.start.inherited and is_node_code and is_nearly_proved
         brief = replace(self.settings, largest_share=4 * FIRST_SHARE)

@@ -11,7 +11,7 @@ from functools import cached_property
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from ....spec.lang.errors import SpecError
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.nodes.description import is_cluster
@@ -32,6 +32,7 @@ __all__ = ["Refuter", "refute_written_proof"]
 
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
+BRIEF_WORK = 1_500_000
 WRITTEN_TURNS = 3
 SHARDS_PER_TURN = 1.5
 """Two turns then sample three, four and five nodes."""
@@ -100,13 +101,22 @@ class Refuter:
 
         return schedule_swarm_searches(self._models, self._goals, restarts=self._restarts)
 
-    def model_check(self, models: Sequence[Model]) -> InvariantViolation | None:
+    def check_models_briefly(self) -> InvariantViolation | None:
+        """Give the models of node code a few seconds each, before a proof that takes minutes."""
+        with suppress(SpecError, Unsupported):
+            return self.model_check(self._models, BRIEF_WORK)
+        return None
+
+    def model_check(
+        self, models: Sequence[Model], most_work: int | None = None
+    ) -> InvariantViolation | None:
         """Model-check some models, which finds a deep violation that walks may miss."""
         states = CHECKED_STATES
         for model in sorted(models, key=lambda m: m.slow) if self._goals else ():
             seconds = self._begin_phase(f"checking the model `{model.name}`")
             model = replace(model, properties=self._goals, expect=None, deadlock=False, fairness=())  # noqa: PLW2901
-            verdict = check(model, limits=Limits(states=states, seconds=seconds), reduces=True)
+            limits = Limits(states=states, seconds=seconds)
+            verdict = check(model, limits=limits, reduces=True, most_work=most_work)
             if violation := _violation_of(verdict, model):
                 return violation
             if (states := states - verdict.evidence.states) <= 0:

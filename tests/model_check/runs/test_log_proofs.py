@@ -12,6 +12,7 @@ from ballotproof.model_check.induction._logs import runs
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+from ballotproof.model_check.runs.proving import infer
 from ballotproof.model_check.runs.proving._log_proofs import (
     attempt_log_proof,
     describe_guess,
@@ -137,6 +138,17 @@ def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
         prover = Prover(conditions, ProverSettings(resources=1_600_000))
         verdicts.append(prover.prove(conditions.select_obligations([obligation]))[obligation])
     assert [x.status.holds for x in verdicts] == [True, False]
+
+
+@pytest.mark.costly
+def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monkeypatch, tmp_path):
+    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
+    monkeypatch.setattr(infer, "find_non_vacuity_witnesses", None)
+    old = "class NoOpNode(Raft):\n"
+    new = f"{old}    def is_election_quorum(self, servers):\n        return True\n"
+    run = command("prove", copy("raft_noop", tmp_path, old, new))
+    assert run.exit_code == 12, run.output
+    assert "instance `small`" in run.stdout
 
 
 OTHERS = [
