@@ -156,7 +156,7 @@ class Subject:
         read = {x.attr for x in parts if isinstance(x, ast.Attribute)} - {*dir(frozenset)}
         is_closed = read <= {*constants_of(self.cluster)} and all(x.id in known for x in names)
         if is_closed and get_args(hints.get(name)) == (self.types.id,):
-            return re.sub(rf"(?<![\w.]){name}\b", "servers", ast.unparse(test))
+            return re.sub(rf"(?<![\w.]){name}\b", "servers", _unparse(test))
         return None
 
     def _quorum_tests_in(self, method: FunctionType) -> Iterator[str]:
@@ -176,6 +176,14 @@ class Subject:
                     yield self._majority
                 case _:
                     pass
+
+
+def _unparse(tree: ast.expr) -> str:
+    """Leave out the second pair of parentheses around a generator."""
+    text = ast.unparse(tree)
+    for inner in (ast.unparse(x) for x in ast.walk(tree) if isinstance(x, ast.GeneratorExp)):
+        text = text.replace(f"({inner})", inner)
+    return text
 
 
 def _is_language(method: FunctionType) -> bool:

@@ -62,7 +62,6 @@ def few_runs(monkeypatch):
         "zab",
         "paxos_complex",
         "raft_learners",
-        "raft_tla",
         "omni_paxos",
     ],
 )
@@ -71,7 +70,7 @@ def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
         "viewstamped": {"term_of(s)": "view", "stamp_of(s)": "last_normal"},
         "raft_flexible": {
             "vote_of(s)": "voted_for",
-            "is_commit_quorum(servers)": "any(all(s in servers for s in q) for q in WriteQuorum)",
+            "is_commit_quorum(servers)": "any(all(s in servers for s in w) for w in WriteQuorum)",
         },
         "raft_batches": {"term_of_entry(entry)": "entry.term"},  # its node has a Const
         "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
@@ -79,11 +78,17 @@ def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
         "raft_learners": {
             "is_commit_quorum(servers)": "2 * len(self.voters & servers) > len(self.voters)"
         },
-        "raft_tla": {"commit_of(s)": "commitIndex"},  # it may fall
         "omni_paxos": {"is_leader(s)": "state == 'accept'"},
     }[name]
     guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
     assert {x: guess[x].replace("self.nodes[s].", "") for x in expected} == expected
+
+
+@pytest.mark.costly
+def test_a_commit_index_may_fall(tmp_path):
+    """This protocol takes many steps to commit, so it needs all runs."""
+    guess = describe_guess(guess_history(start_of(copy("raft_tla", tmp_path)))).meaning
+    assert guess["commit_of(s)"] == "self.nodes[s].commitIndex"
 
 
 def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
