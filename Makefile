@@ -101,9 +101,9 @@ types: mypy pyright  ## mypy --strict and pyright, on the source (over a minute)
 mypy: $(READY_DEV)
 	$(BIN)/mypy
 
-# Beside the stages of CI, it takes the time in which they wait or leave a core idle.
+# Not under `nice`: basedpyright exits with 3 if listing the files takes it over ten seconds.
 pyright: $(READY_DEV)
-	nice -n 19 $(BIN)/basedpyright
+	$(BIN)/basedpyright
 
 conform: $(READY)  ## validate the implementations against their specifications, three ways (ten minutes)
 	$(BIN)/ballotproof impl conform
@@ -182,11 +182,9 @@ ci: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=3355443
 UNSAMPLED := TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_the_survey
 
 ci: lint player  ## all that CI runs: also pyright, `make survey`, every case and the slow tests
-	$(MAKE) --no-print-directory pyright & idle=$$!; \
-	$(MAKE) --no-print-directory --jobs 2 --output-sync docs mypy survey && \
-	$(MAKE) --no-print-directory pytest $(UNSAMPLED) && \
-	$(MAKE) --no-print-directory test-long ; \
-	status=$$?; wait $$idle && exit $$status
+	$(MAKE) --no-print-directory --jobs 2 --output-sync pyright docs mypy survey
+	$(MAKE) --no-print-directory pytest $(UNSAMPLED)
+	$(MAKE) --no-print-directory test-long
 
 # The same as four jobs for separate machines. One of them has time for `make check` too.
 ci-static: lint player mypy pyright
