@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ...spec.lang.model import Model
@@ -15,7 +16,7 @@ from ..explore.search import StopReason
 from .confirmation import ConfirmedRun
 from .instances import safety_names
 
-__all__ = ["evidence_of_sampling", "verdict_of_run"]
+__all__ = ["evidence_of_sampling", "verdict_of_run", "without_constraints"]
 
 
 def evidence_of_sampling(model: Model, remarks: ReportOnlyDetails, seconds: float) -> Evidence:
@@ -35,6 +36,12 @@ def evidence_of_sampling(model: Model, remarks: ReportOnlyDetails, seconds: floa
     )
 
 
+def without_constraints(evidence: Evidence, exceeded: Sequence[str]) -> Evidence:
+    """A run is not within the constraints that it exceeds."""
+    kept = tuple(x for x in evidence.bounds.constraints if x not in exceeded)
+    return replace(evidence, bounds=replace(evidence.bounds, constraints=kept))
+
+
 def verdict_of_run(run: ConfirmedRun, seconds: float, *, is_translated: bool) -> Verdict:
     """The counts are those of this one run. **Errors** RuntimeErrorWithTrace if it ends in one."""
     if run.error is not None:
@@ -42,7 +49,7 @@ def verdict_of_run(run: ConfirmedRun, seconds: float, *, is_translated: bool) ->
     notes = tuple(f"the run goes beyond the constraint {x}" for x in run.exceeded)
     remarks = ReportOnlyDetails(qualifier="one run", notes=notes, is_translated=is_translated)
     steps = len(run.behaviour.steps)
-    evidence = evidence_of_sampling(run.model, remarks, seconds)
+    evidence = without_constraints(evidence_of_sampling(run.model, remarks, seconds), run.exceeded)
     evidence = replace(evidence, states=steps + 1, transitions=steps, cross_checked=steps + 1)
     if run.violation is None:
         return Unknown(replace(evidence, walks=1), StopReason.SAMPLED)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Literal
 
@@ -26,6 +26,7 @@ from ..answers.verdict import Holds, ImportTimeoutError, Unknown, Verdict, Viola
 from ..checking.check import SearchOrder, check, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
+from ..explore._cpu_limit import CpuLimit
 from ..explore.search import Report, StopReason
 from ..explore.system import UnusedCodeWarning
 from ..support.time_limit import Deadline
@@ -40,13 +41,16 @@ from .variant_checks.unaltered_variants import group_by_variant
 
 if TYPE_CHECKING:
     from ..discovery.discover import FoundModel
+    from ..rounds.campaign import Campaign
     from .auxiliary import GuaranteeStatus
 
 __all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model", "options_of_search"]
 
 Method = Literal["check", "bound", "simulate"]
 
-UNFINISHED = UnusedCodeWarning("the time limit ended the test of the change", advice="raise --time")
+UNFINISHED = UnusedCodeWarning(
+    "the time limit ended the checks beyond the models", advice="raise --time"
+)
 
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
@@ -58,6 +62,7 @@ def check_one_model(
     """Check a model on its own, with all warnings. The first model of a variant's file stands for
     its larger instances too. **Errors** those of the specification."""
     run = ModelRun("check", options)
+    run._stands_for_file = True
     result = run.check_model(found, report)
     result = next(iter(run.check_variants(with_listed_models=True)), result)
     if result.error is not None:
@@ -93,6 +98,8 @@ class ModelRun:
         self.results: list[ModelResult] = []
         self.variant_remarks: list[str] = []  # for the summary of several models
         self._unsafe: dict[type, GuaranteeStatus] = {}
+        self._stands_for_file = False
+        self._campaigns: list[Campaign] = []
         self._walks = simulation_settings_from_options(options)
 
     def check_model(
@@ -119,7 +126,11 @@ class ModelRun:
             from .variant_checks.variants import VariantCheck  # noqa: PLC0415  # only for a variant
 
             variant = VariantCheck(
-                results, self.options, self.deadline, stands_for_file=with_listed_models
+                results,
+                self.options,
+                self.deadline,
+                stands_for_file=with_listed_models,
+                campaigns=self._campaigns,
             )
             try:
                 with self.deadline.enforce():
@@ -199,7 +210,14 @@ class ModelRun:
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
             with self._using_cluster(target, found.model):
-                same_as, verdict = known or (None, self._search(found.model, deadline, report))
+                if known or is_overridden or isinstance(found, DiscoveredTlaModel):
+                    same_as, verdict = known or (None, self._search(found.model, deadline, report))
+                elif isinstance(
+                    got := self._search_or_sample(found, deadline, report), ModelResult
+                ):
+                    return got
+                else:
+                    same_as, verdict = None, got
         except ImportTimeoutError:
             same_as = None
             verdict = verdict_of_import_timeout(found.model.name, options.steps, start_s)
@@ -228,6 +246,37 @@ class ModelRun:
         result = ModelResult(found, outcome)
         result.same_as = same_as
         return result
+
+    def _search_or_sample(
+        self, found: FoundModel, deadline: Deadline, report: Report | None
+    ) -> Verdict | ModelResult:
+        """Return the verdict of a written model. If it is the user's node code and its search is
+        long, a sampled run that fails is returned instead."""
+        model, options = found.model, self.options
+        is_own = not model.protocol.__module__.startswith("ballotproof.")
+        if not (self.method == "check" and is_own and is_cluster(model.protocol)):
+            return self._search(model, deadline, report)
+        from .variant_checks import _long_searches as long  # noqa: PLC0415  # only for node code
+
+        listed = long.list_models_of_class(found)
+        quick = [x for x in listed if not x.model.slow] or listed
+        is_whole = found in quick and (self._stands_for_file or self.count >= len(quick))
+        if not (is_whole and long.may_sample_first(model, options, deadline)):
+            return self._search(model, deadline, report)
+        limit = CpuLimit(long.LONG_S, report)
+        verdict = self._search(model, deadline, limit)
+        if not limit.is_reached or isinstance(verdict, Violated):
+            return verdict
+        from .variant_checks.node_growth import NodeGrowth  # noqa: PLC0415  # likewise
+
+        is_translated = verdict.evidence.remarks.is_translated
+        growth = NodeGrowth(
+            listed, (), options, is_translated=is_translated, campaigns=self._campaigns
+        )
+        with suppress(TimeoutError), deadline.enforce():
+            if failure := growth.sample():
+                return failure
+        return self._search(model, deadline, report)
 
     def _using_cluster(self, target: str, model: AnyModel) -> AbstractContextManager[None]:
         if options_of_search(model, self.options).cluster == self.options.cluster:

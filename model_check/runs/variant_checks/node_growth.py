@@ -25,7 +25,7 @@ from ...rounds.confirmation import confirm
 from ...rounds.instances import Growth, overrides_between, safety_names, why_not_sampled
 from ...rounds.scripts import parse_script
 from ...rounds.simulator import LIMITS, Reading
-from ...rounds.verdicts import verdict_of_run
+from ...rounds.verdicts import verdict_of_run, without_constraints
 from ...support.resources import Resources, count_processors
 from ...support.shell import join_words
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
@@ -42,7 +42,8 @@ SHARD_BYTES = 256 << 20
 
 
 class NodeGrowth:
-    """Looks beyond some models that hold. ``others`` are the slow models of their classes."""
+    """Looks beyond some models that hold. ``others`` are the slow models of their classes.
+    ``campaigns`` collects the finished samplings of a command, so that none is repeated."""
 
     def __init__(
         self,
@@ -51,16 +52,21 @@ class NodeGrowth:
         options: Options,
         *,
         is_translated: bool,
+        campaigns: list[Campaign] | None = None,
     ) -> None:
         self._models, self._options, self._effort = models, options, effort_from_options(options)
         self._origins = choose_origins([*models, *others])
         written = [x.model for x in self._origins]
-        self._campaign = Campaign(written, is_translated=is_translated, seed=options.seed or 0)
+        self._finished = [] if campaigns is None else campaigns
+        same = (x for x in self._finished if [y.written for y in x.growths] == written)
+        self._campaign = next(same, None) or Campaign(
+            written, is_translated=is_translated, seed=options.seed or 0
+        )
         self._complete = [x.model for x in models]
 
     def run(self) -> ModelResult | None:
         """Return the result of a larger instance that fails, if one is found."""
-        return self._sample() or self._search_completely()
+        return self.sample() or self._search_completely()
 
     @property
     def has_sampled(self) -> bool:
@@ -95,9 +101,13 @@ class NodeGrowth:
             jobs = max(1, min(jobs, options.memory_bytes // SHARD_BYTES - 1))
         return partial(spread_over_processes, jobs)
 
-    def _sample(self) -> ModelResult | None:
+    def sample(self) -> ModelResult | None:
+        """Return the result of a sampled run that fails, if one is found."""
         start_s, campaign = time.monotonic(), self._campaign
-        sampling = campaign.run(self._effort, self._choose_spread())
+        if campaign not in self._finished:
+            campaign.run(self._effort, self._choose_spread())
+            self._finished.append(campaign)
+        sampling = campaign.sampling
         if (run := sampling.failure) is None:
             return None
         report = partial(
@@ -180,7 +190,8 @@ class NodeGrowth:
             )
             return ModelResult(found, None, failure)
         remarks = replace(failure.evidence.remarks, notes=(*failure.evidence.remarks.notes, *notes))
-        verdict = failure.with_evidence(replace(failure.evidence, remarks=remarks))
+        evidence = without_constraints(replace(failure.evidence, remarks=remarks), exceeded)
+        verdict = failure.with_evidence(evidence)
         return ModelResult(found, outcome_of(verdict, None))
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import is_dataclass, replace
-from functools import cache
+from functools import cache, partial
 from operator import itemgetter
 from typing import Any
 
@@ -30,6 +30,7 @@ from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
+from ...explore._cpu_limit import CpuLimit
 from ...explore.search import Limits
 from ...explore.system import UnusedCodeWarning
 from ...support.time_limit import Deadline
@@ -38,7 +39,7 @@ __all__ = ["ProgressCheck", "progress_models_of"]
 
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
-for this long."""
+for this much CPU time."""
 
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 
@@ -199,10 +200,11 @@ class ProgressCheck:
         return None
 
     def _check(self, model: Model) -> Verdict:
-        limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_S))
+        limits = Limits(states=MOST_STATES, seconds=self._deadline.left_s)
+        search = partial(check, model, limits=limits, report=CpuLimit(MOST_S))
         try:
-            return raise_if_interrupted(check(model, engine=Engine.INTERPRET, limits=limits))
+            return raise_if_interrupted(search(engine=Engine.INTERPRET))
         except SpecError as error:  # node code that only the tables can run
             if isinstance(error, RuntimeErrorWithTrace) or not is_cluster(model.protocol):
                 raise
-            return raise_if_interrupted(check(model, limits=limits))
+            return raise_if_interrupted(search())

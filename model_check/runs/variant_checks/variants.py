@@ -11,6 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
@@ -43,6 +44,9 @@ from .unaltered_variant_warning import (
 )
 from .unaltered_variants import LARGER_INSTANCE, is_same_variant
 
+if TYPE_CHECKING:
+    from ...rounds.campaign import Campaign
+
 __all__ = ["VariantCheck", "instances_of_other_classes"]
 
 COMPARISON_S = 10.0
@@ -65,9 +69,10 @@ class VariantCheck:
         deadline: Deadline,
         *,
         stands_for_file: bool,
+        campaigns: list[Campaign] | None = None,
     ) -> None:
         self._results, self._options, self._deadline = results, options, deadline
-        self._stands_for_file = stands_for_file
+        self._stands_for_file, self._campaigns = stands_for_file, campaigns
         self._models = [x.found for x in results if isinstance(x.found, FoundModel)]
         self._verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
         self._wants_progress = False
@@ -99,7 +104,13 @@ class VariantCheck:
             from .node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
 
             others = [f for f in every if f.model not in models]
-            growth = NodeGrowth(self._models, others, self._options, is_translated=is_translated)
+            growth = NodeGrowth(
+                self._models,
+                others,
+                self._options,
+                is_translated=is_translated,
+                campaigns=self._campaigns,
+            )
             if result := growth.run():
                 return result
             self.lines += growth.describe_coverage()

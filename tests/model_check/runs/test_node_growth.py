@@ -8,6 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.rounds.campaign import Campaign
+from ballotproof.model_check.runs.variant_checks import _long_searches
 
 TEXT = """
 import random
@@ -186,3 +188,37 @@ def test_a_pass_says_if_nothing_was_sampled(run):
     assert (code, "sampled: nothing, since the cluster has the field `ghost`" in out) == (0, True)
     code, out = run("check FILE --network bag:2", SAFE, small)
     assert (code, "sampled: nothing, since --network" in out) == (0, True)
+
+
+ENDLESS = (
+    ("# node", "asked: Durable[int] = 0"),
+    ("self.broadcast(Ask())", "self.asked += 1; self.broadcast(Ask())"),
+)
+
+
+@pytest.mark.parametrize("command", ["check FILE", "ci FILE --jobs 1"])
+def test_a_search_that_never_ends_does_not_hide_a_bug(run, monkeypatch, command):
+    monkeypatch.setattr(_long_searches, "LONG_S", 0)
+    code, out = run(command, *ENDLESS)
+    assert code == 12, out
+    assert "Id=4" in out
+
+
+def test_a_long_search_is_completed_after_one_sampling(run, monkeypatch):
+    def counts(out):
+        return re.findall(r"[\d,]+ (?:states,|orbits,|runs)|searched completely.*", out)
+
+    _, expected = run("check FILE", SAFE)
+    calls, sample = [], Campaign.run
+    monkeypatch.setattr(Campaign, "run", lambda *given: calls.append(sample(*given)))
+    monkeypatch.setattr(_long_searches, "LONG_S", 0)
+    code, out = run("check FILE", SAFE)
+    assert (code, len(calls), counts(out)) == (0, 1, counts(expected))
+    assert len(counts(out)) >= 3
+    assert run("check FILE --no-grow")[0] == run("check FILE --size Id=3")[0] == 0
+
+
+def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):
+    _, out = run("check FILE", ("# cluster", "@constraint" + FEW))
+    assert "more than few allows" in out
+    assert "within few" not in out + run(printed_command(out))[1]
