@@ -112,10 +112,6 @@ class WholeLogs(LogTheorem):
             and all(part[k - i] == self.led[t][k] for k in range(i, i + len(part)))
         )
 
-    def is_part(self, t: int, i: int, n: int, part: tuple[Entry, ...]) -> bool:
-        """They are all of its entries from there up to position n."""
-        return len(part) == max(0, n - i) and self.has_entries(t, i, part)
-
     def has_held(self, s: Id, t: int, n: int) -> bool:
         """A server has held the first n positions of term t."""
         return n <= 0 or (

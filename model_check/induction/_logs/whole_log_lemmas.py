@@ -120,8 +120,6 @@ class _Enumerator:
         terms = [x for x, kind in zip(numbers, kinds, strict=True) if kind[0]]
         indices = [*lengths, *(x for x, kind in zip(numbers, kinds, strict=True) if kind[1])]
         nodes = [x for x in places if x.type is self._id]
-        if self._samples.has_doubts and not (self._has_entry_terms or scope.has_loop):
-            self._sift_suffixes(sieve, terms, indices, logs)
         if scope.origin == "link":
             self._sift_link(sieve, terms[:-1], indices, logs[:-1])
             return
@@ -201,20 +199,6 @@ class _Enumerator:
                     )
                     keep("cover", "covers", f"{worse} or self.covers(a, {t}, {p}, {n})")
                     keep("cover", "worse", f"self.covers(a, {t}, {p} + 1, 0)")
-
-    def _sift_suffixes(
-        self, sieve: Sieve, terms: list[Place], indices: list[Place], logs: list[Place]
-    ) -> None:
-        """A candidate is told the stamp and length of a log, and only the part that it lacks."""
-        end = next((x.text[-2] for x in terms if x.text.startswith("self.stamp_of(")), "a")
-        _, stamp, log, commit = (x.text for x in self._meant(end))
-        stored = ([x for x in xs if "(" not in x.text] for xs in (terms, indices, logs))
-        for p, n, part in product(*stored) if end != "a" else ():
-            for order, starts in ((">", [commit]), ("==", [commit, f"len({log})"])):
-                other = f"not {p.text} {order} {stamp}"
-                claims = (f"self.is_part({p.text}, {i}, {n.text}, {part.text})" for i in starts)
-                if not sieve.always(other):
-                    sieve.keep_first("entries", part.word, *(f"{other} or {x}" for x in claims))
 
     def _sift_terms(self, sieve: Sieve, terms: list[Place], nodes: list[Place]) -> None:
         keep = sieve.keep_first
