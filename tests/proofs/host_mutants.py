@@ -27,7 +27,12 @@ CODE = {
     contracts.leases_rest_on_promises: [LeaseGuard],
     contracts.encodings_lose_nothing: [
         *(_responses, _tickets, Format, peers.encode_message_frames),
-        *(key_value_store.decode_command, codec.Codec.encode, codec.Codec.decode),
+        key_value_store.decode_command,
+    ],
+    contracts.objects_lose_nothing: [
+        *(codec.ValueEncoder, codec._NanEncoder, codec._ValueDecoder, codec._split_flag),
+        *(codec.Codec.encode_attributes, codec.Codec.decode_attributes),
+        *(codec.Codec.encode, codec.Codec.decode),
         *(codec.encode_scalar_tuple, codec._encode_time, codec._decode_time),
     ],
     contracts.messages_wait_for_the_sync: [

@@ -38,7 +38,13 @@ from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.proofs.impl._hosts import contract_tests, decisions, encodings, run_decisions
+from ballotproof.proofs.impl._hosts import (
+    contract_tests,
+    decisions,
+    encodings,
+    object_encodings,
+    run_decisions,
+)
 from ballotproof.proofs.impl.raft_core.contract_tests import median, selections
 from ballotproof.spec.lang.instantiation import instantiate
 
@@ -251,7 +257,8 @@ def test_an_unsafe_edit_fails_a_contract_test(function, old, new, test, monkeypa
 
 @pytest.mark.sampled(3)
 @pytest.mark.parametrize(
-    "check", [*encodings.CHECKS, LEASES, TABLES, SNAPSHOTS, median, selections]
+    "check",
+    [*encodings.CHECKS, *object_encodings.CHECKS, LEASES, TABLES, SNAPSHOTS, median, selections],
 )
 @settings(max_examples=20, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 @given(chance=st.randoms(use_true_random=False))

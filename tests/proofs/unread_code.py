@@ -102,10 +102,12 @@ def mutants_of(function):
 @contextmanager
 def running(function, file, tree):
     """Let the loaded function run the changed code, for a limited time."""
-    module = compile(ast.fix_missing_locations(ast.Module([tree], [])), file, "exec")
+    module = ast.parse("class Owner: ...")  # gives super() its cell
+    module.body[0].body = [tree]
+    owner = compile(ast.fix_missing_locations(module), file, "exec").co_consts[0]
     original = function.__code__
     (function.__code__,) = (
-        x for x in module.co_consts if type(x) is CodeType and x.co_name == tree.name
+        x for x in owner.co_consts if type(x) is CodeType and x.co_name == tree.name
     )
     try:
         yield

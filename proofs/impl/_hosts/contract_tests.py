@@ -70,6 +70,14 @@ def encodings_lose_nothing(chance: Random) -> None:
         check(chance)
 
 
+@seeds(100)
+def objects_lose_nothing(chance: Random) -> None:
+    from .object_encodings import CHECKS
+
+    for check in CHECKS:
+        check(chance)
+
+
 def leases_rest_on_promises(chance: Random) -> None:
     from .promises import check_lease_guard
 
@@ -84,6 +92,7 @@ HOST_TESTS = (
 )
 SERVICE_TESTS = (
     encodings_lose_nothing,
+    objects_lose_nothing,
     registers_are_the_service,
     snapshots_are_whole,
     machines_are_the_service,

@@ -2,18 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter, OrderedDict, defaultdict, deque
-from contextlib import suppress
-from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
-from decimal import Decimal
-from fractions import Fraction
 from random import Random
 from typing import Any
 from unittest.mock import patch
-from uuid import UUID
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from msgspec import Struct, msgpack
+from msgspec import msgpack
 
 from ....impl.cluster import _responses
 from ....impl.cluster.durable_state import AtomicDiskUpdate, DurableState
@@ -21,8 +14,7 @@ from ....impl.cluster.errors import GrpcCode, RequestError, StaleRequestRetry
 from ....impl.cluster.messages import Letter
 from ....impl.cluster.request_types_and_json import KeyValue
 from ....impl.embedded._tickets import Ticket, decode_ticket, encode_ticket
-from ....impl.embedded.codec import Codec
-from ....impl.embedded.errors import EncodingError, InvalidSettings
+from ....impl.embedded.errors import InvalidSettings
 from ....impl.host.cluster import data_directory, peers
 from ....impl.host.key_value_store import Command, decode_command, encode_command
 from ....impl.host.live import stored_state
@@ -38,17 +30,6 @@ from ..raft_core.contract_tests import raises
 from .machines import KEPT_BYTES, describe
 
 PAXOS_FORM = multi_paxos_program(3).form
-SCALARS = (
-    None, True, False, 0, 1, -1, 1 << 63, -(1 << 70), 0.1, 1.0, -0.0, 1e300, "", " é\n", b"\0", 2j,
-    Decimal("1.10"), Fraction(-1, 3), UUID(int=5), date(2020, 2, 29), timedelta(-1, 2, 3),
-    datetime(2020, 1, 2, 3, 4, 5, 6, UTC), time(1, 2, 3, 4, timezone(timedelta(hours=-2)), fold=1),
-    time(5), time(6, tzinfo=timezone(timedelta(hours=1), "named")),
-)  # fmt: skip
-
-
-class Pair(Struct):
-    left: Any
-    right: Any = 1
 
 
 def make_rules(chance: Random) -> Rules:
@@ -138,34 +119,4 @@ def check_results(chance: Random) -> None:
     assert _responses.decode_results(large) == [], "a session keeps too much"
 
 
-def draw_value(chance: Random, depth: int) -> Any:
-    if depth == 0:
-        return chance.choice(SCALARS)
-    items = [draw_value(chance, chance.randrange(depth)) for _ in range(chance.randrange(4))]
-    table = {chance.choice(SCALARS): x for x in items}
-    return chance.choice(
-        (
-            *(items, tuple(items), deque(items, chance.choice((None, 0, 5))), bytearray(b"a")),
-            *(table, OrderedDict(table), defaultdict(list, table), Counter(b=0, a=-1)),
-            *({1, 2}, frozenset([*table][:1]), Pair(items, chance.choice(SCALARS))),
-        )
-    )
-
-
-def check_objects(chance: Random) -> None:
-    """``repr`` also shows the types and the order, which a command can observe."""
-    codec, value = Codec([Pair]), draw_value(chance, 3)
-    shared: Any = chance.choice(([], [1], {}))
-    unknown: Any = tzinfo
-    assert raises(EncodingError, codec.encode, time(tzinfo=unknown())), "a time zone is dropped"
-    with suppress(ZoneInfoNotFoundError):
-        value = chance.choice((value, [value, time(tzinfo=ZoneInfo("Europe/Paris"))]))
-    for x in (value, (value,), tuple(chance.choices(SCALARS, k=2))):
-        assert repr(codec.decode(codec.encode(x))) == repr(x), "a value changes"
-    state: dict[str, Any] = {"a": [shared, shared, shared.copy()], "b": shared, "c": value}
-    copy = codec.decode_attributes(codec.encode_attributes(state))
-    assert repr(copy) == repr(state), "an object changes"
-    assert [x is copy["b"] for x in copy["a"]] == [True, True, False], "other values are shared"
-
-
-CHECKS = (check_stores, check_frames, check_commands, check_results, check_objects)
+CHECKS = (check_stores, check_frames, check_commands, check_results)
