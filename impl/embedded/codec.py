@@ -457,7 +457,7 @@ class ValueEncoder:
             "record",
             name,
             values,
-            {n: self.encode_value(getattr(x, n), depth) for n in others},
+            {n: self.encode_value(present[n], depth) for n in others},
         ]
 
     def _encode_items(self, items: Iterable[Any], depth: int) -> list[Any]:
