@@ -271,8 +271,10 @@ class _RefutationProducer:
         ]
         if own.by_reads:
             others = [replace(own, shallow=not own.shallow), replace(own, integers="all")]
-        little = min(self.resources, 5 * max(work, FIRST_TRY_RESOURCES))
-        for limit, first in ((little, 0), (self.resources, SEEDS)):
+        # Recording a proof takes more work, so one that was near the limit may exceed it.
+        most = max(self.resources, 4 * min(work, self.resources))
+        little = min(most, 5 * max(work, FIRST_TRY_RESOURCES))
+        for limit, first in ((little, 0), (most, SEEDS)):
             for seed in range(first, first + SEEDS):
                 yield own, limit, seed, False
             for style in dict.fromkeys((self.style, *others)):
