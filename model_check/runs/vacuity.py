@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.evidence import Evidence
 from ..discovery.discover import SPEC, FoundProof
@@ -27,6 +28,7 @@ from ..frontend.diagnostics.unused_code_warnings import (
     warn_of_cross_step_aliases,
     warn_of_unused_parts,
 )
+from ..ir.walk import fields_read
 from ..support.time_limit import Deadline
 from .misspelt_strings import warn_of_misspelt_strings
 from .tautologies import warn_of_tautologies
@@ -69,10 +71,25 @@ def _warn_of_vacuous_proof(result: ProofResult) -> Iterator[UnusedCodeWarning]:
     for action in conditions.spec.actions if proof.instances else ():
         if action.name in result.witnesses.dead:
             yield UnusedCodeWarning(f"{action.name} was never enabled", action.span)
+    yield from _warn_of_lost_outputs(conditions)
     if proof.of in IMPORTED_FROM:
         return  # its text is generated, and its type invariant is meant to be a tautology
     yield from _warn_of_vacuous_properties(conditions)
     yield from warn_of_bounded_counters(conditions)
+
+
+def _warn_of_lost_outputs(conditions: VerificationConditions) -> Iterator[UnusedCodeWarning]:
+    """Unlike ``check``, a proof has no crash between a handler's write and its outputs."""
+    protocol = conditions.proof.of
+    restarts = is_cluster(protocol) and any(x.name == "restart" for x in conditions.spec.actions)
+    if restarts and getattr(protocol, "loses_outputs", True):
+        for goal in (x.goal for x in conditions.rankings if "outputs" in fields_read(x.goal.body)):
+            yield UnusedCodeWarning(
+                f"{goal.name} is proved only if no crash loses an output",
+                goal.span,
+                "`ballotproof check` tries such crashes; to assume that there are none, "
+                "write `loses_outputs = False` in the cluster",
+            )
 
 
 def warn_of_vacuous_properties(

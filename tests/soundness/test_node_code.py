@@ -193,3 +193,17 @@ def test_liveness_does_not_count_an_output_that_a_crash_loses(write, engine, fai
     assert ("run as plain Python" in repeated.output) == (engine == "tables")
     recorded = check_with("    @eventually", "    loses_outputs = False\n\n    @eventually")
     assert recorded.exit_code == 0, recorded.output
+
+
+def test_a_proof_of_liveness_does_not_silently_count_such_an_output(write):
+    def run_both(*edit):
+        file = write("output_once_proved", *edit)
+        proved = CliRunner().invoke(main, ["prove", file, "--strict", "--jobs=1"])
+        return check(file).exit_code, proved.exit_code, "no crash loses" in proved.output
+
+    assert run_both() == (13, 15, True)
+    assert run_both("    @eventually", "    loses_outputs = False\n    @eventually") == (
+        0,
+        0,
+        False,
+    )
