@@ -82,8 +82,6 @@ def list_journeys():
             covered |= parts
             marks = [pytest.mark.costly]
         name = f"{command}-{base.name}-{edit}-{'bug' if is_broken else 'harmless'}"
-        if name == "prove-nodes.raft-extended_record-harmless":
-            marks.append(pytest.mark.xfail(reason="receive/led_extends exceeds the resource limit"))
         yield pytest.param(base, edit, command, is_broken, id=name, marks=marks)
 
 
