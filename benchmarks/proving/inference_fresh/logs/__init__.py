@@ -1,4 +1,4 @@
 """Replicated logs and variants of the node bases, written by a language model from the manual.
 
-The local lemmas were adapted to these files, so a rate of success needs new ones.
+The local lemmas were adapted to these files, except to those named ``unseen_*``.
 """
