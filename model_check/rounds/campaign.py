@@ -34,7 +34,7 @@ PLAN = (
 """The nodes and the work of each shard. Short ones come first, since they find most bugs. Six and
 seven nodes get little, since their runs are slow and few bugs need them."""
 WORK = 100_000
-"""The unit of the plan: about a quarter of a second."""
+"""The unit of the plan: up to half a second."""
 LEAST_WORK = 20_000
 """A shorter shard is not worth new tables, unless it is the first of its size."""
 

@@ -36,7 +36,7 @@ from .unaltered_variants import LARGER_INSTANCE
 __all__ = ["NodeGrowth", "replay_run"]
 
 COMPLETE_SEARCHES, COMPLETE_WORK = 3, 1_500_000
-"""How many larger instances get a complete search, and the work of each: about a second."""
+"""How many larger instances get a complete search, and the work of each: a few seconds."""
 SHARD_BYTES = 256 << 20
 """More than the tables of one process of the search by rounds take."""
 
