@@ -51,9 +51,8 @@ TWINS = (
 
 def check(*arguments: str, threads: int = 1) -> Took:
     with tempfile.TemporaryDirectory() as cache:
-        return ours(
-            "check", *arguments, f"--threads={threads}", variables={"BALLOTPROOF_CACHE": cache}
-        )
+        options = "--no-grow", f"--threads={threads}"
+        return ours("check", *arguments, *options, variables={"BALLOTPROOF_CACHE": cache})
 
 
 def count_states(took: Took) -> int:
