@@ -267,11 +267,11 @@ class ModelRun:
         verdict = self._search(model, deadline, limit)
         if not limit.is_reached or isinstance(verdict, Violated):
             return verdict
+        from ..sweep.sampled_runs import is_translated  # noqa: PLC0415  # likewise
         from .variant_checks.node_growth import NodeGrowth  # noqa: PLC0415  # likewise
 
-        is_translated = verdict.evidence.remarks.is_translated
         growth = NodeGrowth(
-            listed, (), options, is_translated=is_translated, campaigns=self._campaigns
+            listed, (), options, is_translated=is_translated(model), campaigns=self._campaigns
         )
         with suppress(TimeoutError), deadline.enforce():
             if failure := growth.sample():

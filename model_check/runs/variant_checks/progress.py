@@ -40,6 +40,8 @@ __all__ = ["ProgressCheck", "progress_models_of"]
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
 for this much CPU time."""
+MOST_WALL_S = 300.0
+"""This ends a handler that loops for ever, during which no progress is reported."""
 
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 
@@ -200,7 +202,7 @@ class ProgressCheck:
         return None
 
     def _check(self, model: Model) -> Verdict:
-        limits = Limits(states=MOST_STATES, seconds=self._deadline.left_s)
+        limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))
         search = partial(check, model, limits=limits, report=CpuLimit(MOST_S))
         try:
             return raise_if_interrupted(search(engine=Engine.INTERPRET))
