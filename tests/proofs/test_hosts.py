@@ -51,7 +51,7 @@ from ballotproof.spec.lang.instantiation import instantiate
 from .changed_files import edit
 
 SERVE, TICKETS, SYNC, LEASES = contract_tests.HOST_TESTS
-ENCODINGS, TABLES, SNAPSHOTS, MACHINES, REGISTERS = contract_tests.SERVICE_TESTS
+ENCODINGS, OBJECTS, TABLES, SNAPSHOTS, MACHINES, REGISTERS = contract_tests.SERVICE_TESTS
 
 
 @pytest.mark.slow
