@@ -1,8 +1,8 @@
 """Find in running code the mistakes and vacuous premises that the front end finds by its types.
 
 The files of the node classes and of the cluster are recompiled with a probe at each condition,
-comparison and conclusion. A probe is *settled*, and no longer called, once it has seen its
-expression make sense.
+comparison, conclusion and catch-all. A probe is *settled*, and no longer called, once it has seen
+its expression make sense.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import ast
 import copy
 import dataclasses
 import inspect
+import sys
 from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from difflib import get_close_matches
@@ -64,6 +65,7 @@ class Probes:
         self.settled: set[int] = set()
         self._clashes: dict[int, tuple[Any, Any]] = {}
         self._texts: dict[int, set[str]] = {}
+        self._swallowed: dict[int, str] = {}
         self._unions = [
             {
                 _family(type(y) if get_origin(x) is Literal else get_origin(y) or y)
@@ -109,6 +111,14 @@ class Probes:
             self._compare(site, left, right)
         return left in right
 
+    def lookup(self, site: int, owner: Any, method: str, key: Any, *more: Any) -> Any:
+        """These methods take a missing key silently, as ``in`` does."""
+        if isinstance(owner, COLLECTIONS):
+            self._compare(site, key, owner)
+        else:
+            self.settled.add(site)
+        return getattr(owner, method)(key, *more)
+
     def is_instance(self, site: int, value: Any, cls: Any) -> bool:
         """An entry of ``outputs`` or ``sent`` is easily taken for its value."""
         parts = list[Any](value) if type(value) is tuple else []
@@ -122,6 +132,13 @@ class Probes:
     def subject(self, site: int, value: Any, *cases: Any) -> Any:
         self._compare(site, value, cases)
         return value
+
+    def catches(self, site: int) -> None:
+        """Note an exception that a catch-all has received, if only a wrong name explains it."""
+        error = sys.exception()
+        is_missing = isinstance(error, AttributeError) and error.obj is not None
+        if is_missing or type(error) is NameError:
+            self._swallowed.setdefault(site, f"{type(error).__name__}: {error}")
 
     def _compare(self, site: int, left: Any, others: Collection[Any]) -> None:
         for right in others:
@@ -150,11 +167,13 @@ class Probes:
 
     def take_observations(self, settled: frozenset[int]) -> tuple[object, ...]:
         """Return and forget all that has been seen, except that these sites are settled."""
-        if len(self.settled) == len(settled) and not (self._clashes or self._texts):
+        has_doubts = self._clashes or self._texts or self._swallowed
+        if len(self.settled) == len(settled) and not has_doubts:
             return ()
         texts = frozenset((site, x) for site, each in self._texts.items() for x in each)
-        seen = frozenset(self.settled - settled), frozenset(self._clashes), texts
-        self.settled, self._clashes, self._texts = set(settled), {}, {}
+        doubted = frozenset([*self._clashes, *self._swallowed])
+        seen = frozenset(self.settled - settled), doubted, texts
+        self.settled, self._clashes, self._texts, self._swallowed = set(settled), {}, {}, {}
         return seen
 
     # ------------------------------------------------------------------------ after the search
@@ -163,7 +182,7 @@ class Probes:
         for site in sorted(self._clashes.keys() - self.settled - self._texts.keys()):
             left, right = (type(x).__name__ for x in self._clashes[site])
             at, node = span_in(*_sites[site]), _sites[site][1]
-            if isinstance(node, ast.Compare) and isinstance(node.ops[0], ast.In | ast.NotIn):
+            if _is_search(node):
                 return Diagnostic.NEVER_MEMBER.error(
                     at, element=left, collection=f"a collection of {right}"
                 )
@@ -182,6 +201,12 @@ class Probes:
                 message = f"{text!r} is tested for, but no state ever has this string"
                 advice = f"did you mean {seen[close[0]]!r}?"
                 yield UnusedCodeWarning(message, span_in(*_sites[site]), advice, urgent=True)
+
+    def warn_of_swallowed_mistakes(self) -> Iterator[UnusedCodeWarning]:
+        for site, said in sorted(self._swallowed.items()):
+            advice = "correct that name, or catch only the exceptions that you expect"
+            place = span_in(*_sites[site])
+            yield UnusedCodeWarning(f"this hides {said}", place, advice, urgent=True)
 
     def is_vacuous(self, cluster: type, name: str, around: tuple[str, ...] = ()) -> bool:
         """Whether a method has premises, and no call has got past any of them."""
@@ -229,6 +254,14 @@ def _is_confused(one: Any, other: Any) -> bool:
     return type(one) is other
 
 
+def _is_search(node: ast.expr) -> bool:
+    match node:
+        case ast.Compare(_, [ast.In() | ast.NotIn()]) | ast.Call(ast.Attribute()) | ast.Subscript():
+            return True
+        case _:
+            return False
+
+
 def _literal_of(site: int) -> str:
     match _sites[site][1]:
         case ast.Compare(ast.Constant(str(text))) | ast.Compare(_, _, [ast.Constant(str(text))]):
@@ -256,6 +289,18 @@ def _member(*names: str) -> ast.expr:
     for name in names:
         found = ast.Attribute(found, name, ast.Load())
     return found
+
+
+def _is_catch_all(caught: ast.expr | None) -> bool:
+    match caught:
+        case None | ast.Name("Exception" | "BaseException"):
+            return True
+        case ast.Tuple(parts) | ast.Call(
+            ast.Name("suppress") | ast.Attribute(_, "suppress"), parts
+        ):
+            return any(map(_is_catch_all, parts))
+        case _:
+            return False
 
 
 def _is_return_of(statement: ast.AST, value: object) -> bool:
@@ -323,6 +368,11 @@ class AddProbes(ast.NodeTransformer):
                 node.value = self._probe_condition(unused)
             case ast.Call(ast.Name("isinstance"), [value, cls], []):
                 return self._probe(node, "is_instance", value, cls)
+            case ast.Call(ast.Attribute(owner, "count" | "get" | "discard" as name), given, []):
+                if given and not any(isinstance(x, ast.Starred) for x in given):
+                    return self._probe(node, "lookup", owner, ast.Constant(name), *given)
+            case ast.Subscript(ast.Call(ast.Name("Counter")) as owner, key, ast.Load()):
+                return self._probe(node, "lookup", owner, ast.Constant("__getitem__"), key)
             case ast.Compare(_, _, [ast.Constant(None)]):
                 pass
             case ast.Compare(left, [operator], [right]) if type(operator) in COMPARISONS:
@@ -333,9 +383,19 @@ class AddProbes(ast.NodeTransformer):
                 values = [x.value for x in patterns if isinstance(x, ast.MatchValue)]
                 if len(values) == len(patterns):
                     node.subject = self._probe(subject, "subject", subject, *values)
+            case ast.ExceptHandler(caught, _, body) if _is_catch_all(caught):
+                body.insert(0, self._probe_catch(caught or node))
+            case ast.With([*_, ast.withitem(last)], body) if _is_catch_all(last):
+                handler = ast.ExceptHandler(None, None, [self._probe_catch(last), ast.Raise()])
+                node.body = [ast.copy_location(ast.Try(body, [handler], [], []), node)]
             case _:
                 pass
         return node
+
+    def _probe_catch(self, node: ast.expr | ast.ExceptHandler) -> ast.stmt:
+        site = self._add_site(ast.copy_location(ast.Constant(None), node))
+        call = ast.Call(_member("catches"), [ast.Constant(site)], [])
+        return ast.copy_location(ast.Expr(call), node)
 
     # The premises are those of `passes.premise`.
     def _mark_block(self, body: list[ast.stmt], *, is_guarded: bool) -> None:

@@ -332,9 +332,23 @@ def _refuse_uncalled_handlers(cls: type[Any]) -> None:
     for name in dir(cls):
         if name.startswith("on_") and name not in (*HANDLERS, *called):
             if callable(getattr(cls, name)) and not _may_be_called_back(cls, name, called):
-                (near,) = get_close_matches(name, HANDLERS, 1, 0)
-                advice = f"rename it to {near}, or call it from a handler"
+                advice = f"rename it to {_guess_handler(cls, name)}, or call it from a handler"
                 raise _error(cls, f"has {name}(), which nothing calls", advice, name)
+
+
+def _guess_handler(cls: type[Any], name: str) -> str:
+    """Return the inherited method with the closest name, preferring those with as many
+    parameters."""
+    inherited = {x: getattr(y, x) for y in cls.__bases__ for x in dir(y) if x.startswith("on_")}
+    inherited.pop(name, None)
+
+    def count_parameters(method: Any) -> int | None:
+        return getattr(getattr(method, "__code__", None), "co_argcount", None)
+
+    count = count_parameters(getattr(cls, name))
+    fitting = [x for x, method in inherited.items() if count_parameters(method) == count]
+    close = get_close_matches(name, inherited, 1, 0.8)
+    return (close or get_close_matches(name, fitting or inherited, 1, 0))[0]
 
 
 def _may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:

@@ -68,6 +68,32 @@ CASES = {
     "never_replies": (15, "no call Take returns"),
     "time_stops": (15, "time cannot advance past the timer 'watch'"),
     "init_not_run": (0, "the nodes begin as init() leaves them"),
+    "swallowed_typo": (15, "this hides AttributeError: 'Peer' object has no attribute 'sned'"),
+    "mixin_last": (15, "Eager.on_accept() never runs in MyNode"),
+    "counts_a_string": (65, "str is never an element of a collection of Role"),
+}
+CATCH = """try:
+                self.voted = True
+                self.sned(sender, Grant())
+            except Exception:
+                logging.getLogger(__name__).debug("could not answer")"""
+SUPPRESS = """import contextlib
+            with contextlib.suppress(KeyError, Exception):
+                self.sned(sender, Grant())"""
+ROLES = '[self.nodes[n].role for n in Id].count("leader")'
+EDITS = {
+    "suppress": ("swallowed_typo", (CATCH, SUPPRESS), 15, "this hides AttributeError"),
+    "bare except": ("swallowed_typo", ("except Exception", "except"), 15, "this hides Attr"),
+    "expected": ("swallowed_typo", ("except Exception", "except AttributeError"), 0, "holds"),
+    "other error": ("swallowed_typo", ("sned(sender, Grant())", "voted / 0"), 0, "holds"),
+    "mixin first": ("mixin_last", ("(Paxos, Eager)", "(Eager, Paxos)"), 12, "agreement"),
+    "member": ("counts_a_string", ('count("leader")', "count(Role.LEADER)"), 12, "one_leader"),
+    "get": (
+        "counts_a_string",
+        (ROLES, '{self.nodes[n].role: 2 for n in Id}.get("leader".lower(), 0)'),
+        65,
+        "str is never an element",
+    ),
 }
 
 
@@ -75,6 +101,14 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_the_verdict_is_right(write, case):
     result, (code, said) = check(write(case)), CASES[case]
+    assert (result.exit_code, said in result.output) == (code, True), result.output
+
+
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize("name", EDITS)
+def test_the_verdict_is_right_after_an_edit(write, name):
+    case, edit, code, said = EDITS[name]
+    result = check(write(case, *edit))
     assert (result.exit_code, said in result.output) == (code, True), result.output
 
 

@@ -90,6 +90,7 @@ def review_search(
         warnings += [
             x for x in probes.warn_of_misspelt_strings() if x.place and x.place.line not in places
         ]
+    warnings += probes.warn_of_swallowed_mistakes()
     warnings += _warn_of_mistyped_durable_fields(graph)
     if len(sandbox.readings_ms) == 1:
         message = "the handlers read the clock, but it never advances"

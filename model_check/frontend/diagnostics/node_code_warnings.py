@@ -7,14 +7,16 @@ import builtins
 import random
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from inspect import unwrap
+from inspect import isfunction, unwrap
 from random import Random
 from typing import Any, cast
 
 from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.errors import SpecError
+from ....spec.lang.node import Node
 from ....spec.lang.nodes.description import roles_of
-from ....spec.lang.source import class_ast, span_in, tree_of
+from ....spec.lang.nodes.life_cycle import is_user_module
+from ....spec.lang.source import class_ast, span_in, span_of, tree_of
 from ...explore.system import UnusedCodeWarning
 
 __all__ = ["warn_of_node_code"]
@@ -43,6 +45,32 @@ def warn_of_node_code(protocol: type[Any]) -> Iterator[UnusedCodeWarning]:
         with suppress(SpecError):  # it has no source text
             yield from _warn_of_values_of_one_process(file, names, used)
     yield from _warn_of_lists_as_conditions(*class_ast(protocol))
+    for role in roles:
+        yield from _warn_of_hidden_methods(role, used)
+
+
+def _warn_of_hidden_methods(role: type[Any], used: set[str]) -> Iterator[UnusedCodeWarning]:
+    """Warn of a method of a mixin or a variant that never runs, since a node class which does not
+    extend it comes first among the bases."""
+    overrides: dict[str, type[Any]] = {}  # the first of each name that does not call `super`
+    for cls in role.__mro__:
+        is_own = is_user_module(cls.__module__) and not getattr(cls, "_is_protocol", False)
+        for name, method in vars(cls).items():
+            if name.startswith("__") or not isfunction(method := unwrap(method)):
+                continue
+            if (first := overrides.get(name)) is None:
+                if "super" not in names_in(method.__code__):
+                    overrides[name] = cls
+            elif is_own and issubclass(first, Node) and not issubclass(first, cls):
+                if cls.__name__ not in used and not hasattr(method, "__isabstractmethod__"):
+                    hidden, hiding = cls.__name__, first.__name__
+                    yield UnusedCodeWarning(
+                        f"{hidden}.{name}() never runs in {role.__name__}, which takes that "
+                        f"method from {hiding}",
+                        span_of(method),
+                        f"list {hidden} before {hiding}, or define {name}() in {role.__name__}",
+                        urgent=True,
+                    )
 
 
 def _warn_of_values_of_one_process(

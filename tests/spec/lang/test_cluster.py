@@ -89,6 +89,7 @@ def test_the_model_has_exactly_the_faults_of_the_contract(node, claim, holds):
         ("def __init__(self): pass", "", "use field defaults"),
         ("def on_message(self, m: int): pass", "", "wrong parameters"),
         ("def on_mesage(self, sender: Id, m: int): pass", "", "rename it to on_message"),
+        ("def on_receive(self, sender: Id, m: int): pass", "", "rename it to on_message"),
         ("def on_timeout(self, t): pass", "", "no type"),
         ("def on_request(self, r: int): pass", "", "def requests"),
         ("k: list[list[int]] = [[]] * 2", "", "gives k a default that cannot"),
