@@ -171,6 +171,10 @@ EDITS = {
     "an unknown write is repeated in a new session": (
         Client.write, "not _decisions.may_repeat(self._caller)", "False", REGISTERS
     ),
+    "a closed connection forgets its copies": (
+        Client.close, "self.connection = None",
+        "self.connection, self._caller = None, replace(self._caller, unanswered=0)", REGISTERS,
+    ),
     "a closed session acknowledges a write": (make_answer, ", session=0)", ")", REGISTERS),
     "a majority is enough for sessions": (
         SessionGate.hear, "(self.unable,", "(frozenset(),", REGISTERS

@@ -7,6 +7,7 @@ there are clients, and in some runs two servers at first announce none, as 0.3.0
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from contextlib import suppress
 from functools import partial
 from random import Random
@@ -67,8 +68,21 @@ class WiredClient(Client):
     def __init__(self, storm: RegisterStorm, name: int) -> None:
         super().__init__([Address("unused.invalid", 1)] * SERVERS, TlsContexts(None, None), 12)
         self.storm, self.name, self.loses_answer = storm, name, False
+        self.unanswered = Counter[int]()
+        """The copies of each call, counted apart from the client's own count."""
+
+    async def send_call(self, call: Call) -> Answer:
+        assert self._caller.unanswered == self.unanswered[call.number], "a copy is miscounted"
+        self.unanswered[call.number] += 1
+        answer = await super().send_call(call)
+        self.unanswered[call.number] -= 1
+        return answer
 
     async def connect(self) -> Any:
+        self.connection = self.connection or self._open_wire()
+        return self.connection
+
+    def _open_wire(self) -> Any:
         reader, storm, host = asyncio.StreamReader(), self.storm, self.storm.hosts[self.target]
 
         def reply(answer: Answer) -> None:
@@ -80,8 +94,9 @@ class WiredClient(Client):
             call = decode_frame(data[LENGTH_BYTES:])
             storm.transmit(host.attempt, host.monitor.watch_call, call, reply)
 
-        drain = partial(asyncio.sleep, 0)
-        return reader, SimpleNamespace(write=write, drain=drain, get_extra_info=lambda _: None)
+        writer = SimpleNamespace(write=write, close=lambda: None, get_extra_info=lambda _: None)
+        writer.drain = writer.wait_closed = partial(asyncio.sleep, 0)
+        return reader, writer
 
 
 class RegisterStorm:
