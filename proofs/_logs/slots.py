@@ -94,6 +94,10 @@ class Slots(LogTheorem):
     def is_chosen(self, i: Position, v: Entry) -> bool:
         return any(j == i and x == v and self.is_held_by_quorum(u, i) for u, j, x in self.led)
 
+    def is_decided(self, t: Term, i: Position) -> bool:
+        """What ballot t has proposed for this slot is chosen."""
+        return any(u == t and j == i and self.is_held_by_quorum(u, i) for u, j, _ in self.led)
+
     @invariant
     def one_proposal_per_slot(self) -> bool:
         """A ballot has one value for each slot."""

@@ -4,7 +4,8 @@ As with :mod:`.read_triggers`, a variable is instantiated where the formula's se
 read. But the Skolem constant for a term must not instantiate every index. So an integer is tagged
 with the *position* at which it occurs: a function, and the number of the argument. A variable that
 nothing reads is instantiated with the tags of its own positions, and with its bounds. With
-``integers="all"``, every variable is.
+``integers="all"``, the last resort, every variable is, other sorts have positions too, and reads
+are used even where they may loop.
 
 Nothing is added but patterns, and atoms that are true of everything.
 
@@ -76,7 +77,9 @@ class PositionTriggers(ReadTriggers):
         if f.patterns or (own and all(x.name.endswith(".<=") for x in applied)):
             x, *others = f.binders
             needs_tag = self._is_generative(f) and x.sort != t.INT and not others
-            given = [(*p, mention_tag(x)) for p in f.patterns] if needs_tag else f.patterns
+            tags = [t.apply_function(g, (x,)) for g, y in self._positions_in(f) if y is x]
+            tagged = [(*p, y) for p in f.patterns for y in (mention_tag(x), *tags)]
+            given = tagged if needs_tag else f.patterns
             return t.requantify(f, t.TRUE, body, given)
         patterns, seeds = self._choose_patterns(f, own)
         seeds = self._visit(seeds, None, False)
@@ -93,18 +96,18 @@ class PositionTriggers(ReadTriggers):
 
     def _choose_patterns(self, f: Term, own: Sequence[Term]) -> tuple[list[Pattern], Term]:
         """Return the patterns of a universal quantifier, and the tags of its first instances."""
-        subsets = self._signature.subsets
-        usable = () if self._is_generative(f) else own
+        subsets, has_all = self._signature.subsets, self._signature.style.integers == "all"
+        usable = () if self._is_generative(f) and not has_all else own
         reads = dict.fromkeys(y for x in usable for y in self._readable(x, f))
         choices, seeds = list[list[Term]](), list[Term]()
         for x in f.binders:
             found = [y for y in reads if x in y.args and x.sort not in subsets]
+            tags = [t.apply_function(g, (x,)) for g, y in self._positions_in(f) if y is x]
             if x.sort != t.INT:
-                choices.append([*found, mention_tag(x)])
+                choices.append([*found, mention_tag(x), *([] if found else tags)])
                 continue
             first = [t.add(y, t.int_literal(-1)) for y in self._minima_below(x, f)]
-            if not found or self._signature.style.integers == "all":
-                tags = [t.apply_function(g, (x,)) for g, y in self._positions_in(f) if y is x]
+            if not found or has_all:
                 found += tags or [mention_tag(x)]
                 first += _bounds_of(x, f)
             if first:
@@ -122,13 +125,14 @@ class PositionTriggers(ReadTriggers):
                 yield low
 
     def _positions_in(self, f: Term) -> list[tuple[Function, Term]]:
-        """Return each integer argument in a formula, with the tag of its position."""
+        """Return the arguments in a formula that have positions, each with its tag."""
+        has_all = self._signature.style.integers == "all"
         found = (
-            (Function(f"mentioned.at.{i}.{read.name}", (t.INT,), t.BOOL), x)
+            (Function(f"mentioned.at.{i}.{read.name}", (x.sort,), t.BOOL), x)
             for read in map(self._as_lookup, _applications_in(f.args[0]))
             if read.function not in self._extrema
             for i, x in enumerate(read.args)
-            if x.sort == t.INT
+            if x.sort == t.INT or (has_all and x in f.binders)
         )
         return [*dict.fromkeys(found)]
 

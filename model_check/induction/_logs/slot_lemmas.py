@@ -40,7 +40,15 @@ SLOT_STAGES = {
     "drops_excused": Stage(["leaders_take_over"], is_derived=True),
     "no_first_drop": Stage(["chosen_held drops_excused"], is_derived=True, needs_laws=True),
     "chosen_kept": Stage(["no_first_drop"], is_derived=True),
-    "commit": Stage(["commit", f"{LED} ack", f"{LED} ack commit one_proposal_per_slot"]),
+    "decided": Stage(["decided", f"{LED} ack decided"]),
+    "commit": Stage(
+        [
+            "commit",
+            f"{LED} ack",
+            f"{LED} ack commit one_proposal_per_slot",
+            "entries held_recorded decided commit chosen_kept one_proposal_per_slot",
+        ]
+    ),
     "defined": Stage([BASIC, f"{LED} slots ack", f"{LED} one_proposal_per_slot"]),
     "goal": Stage(["commit chosen_kept one_proposal_per_slot", LED], is_derived=True),
 }
@@ -145,6 +153,8 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
         keep("commit", "chosen", f"self.is_chosen({i.text}, {v.text})")
     if scope.origin == "output":
         return
+    for t, i in product(terms, slots) if scope.origin != "node" else ():
+        keep("decided", f"{t.word}_chosen", f"self.is_decided({t.text}, {i.text})")
     sieve.keep_modes()
     terms = sieve.distinct("term", terms)
     for t, u in permutations(terms, 2):

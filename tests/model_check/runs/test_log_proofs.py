@@ -159,6 +159,7 @@ def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monk
 OTHERS = [
     "multi_paxos",
     "paxos_all_learn",
+    "paxos_decided",
     "raft_batched",
     "raft_flexible",
     "sequence_paxos",
