@@ -287,15 +287,19 @@ class Runner:
             for x in parts(slot, after[slot])
         )
 
-    def _flood(self) -> list[int]:
-        """Give a node its old messages that would change it, and return its answers."""
+    def _flood(self, node: int) -> list[int]:
+        """Give a node its old messages that would change it, and return its answers. It may get
+        only a stretch of them, since the later ones tend to repair what the earlier ones do."""
         messages, answers = self._graph.messages, list[int]()
-        node = self._actor if self._random() < 0.5 else self._pick(self._nodes)
-        for message in [x for x in dict.fromkeys(self.sent) if messages[x].to == node][-24:]:
+        inbox = [x for x in dict.fromkeys(self.sent) if messages[x].to == node][-24:]
+        if self._random() < 0.5:
+            first, last = sorted([self._pick(range(len(inbox) + 1)) for _ in range(2)])
+            inbox = inbox[first : last + 1]
+        for message in inbox:
             steps = self._simulator.steps(self.locals[node], message)
             if steps and steps[0].target != steps[0].source:
                 answers += self._take(node, message)
-                if node != self._actor and self._random() < 0.4:
+                if node != self._actor and self._random() < 0.2:
                     break
         return answers
 
@@ -381,12 +385,30 @@ class Runner:
 
     def play_round(self) -> None:
         """Play one round, and judge the state after it. **Errors** Failure."""
-        random, messages, take = self._random, self._graph.messages, self._take
-        count = len(self.trail)
-        flying, noise = self._begin_round(), self._habits.noise
+        count, known = len(self.trail), len(self.sent)
+        flying = self._begin_round()
         if self._has_asked and self._was_request:
             self._turn = 1 - self._turn
         self._has_asked = False
+        is_repeated = bool(flying) and len(self.sent) > known > self.sent.index(flying[0])
+        self._travel(flying)
+        if is_repeated and self._was_request:  # as if a ballot is used again: old answers may fit
+            self._travel(self._flood(self._actor))
+        elif self._random() < self._habits.floods:
+            answers = self._flood(self._pick([*[self._actor] * len(self._nodes), *self._nodes]))
+            if self._random() < 0.5:
+                self._travel(answers)
+            else:
+                self._hold(answers)
+        if len(self.trail) > count and (
+            name := self._simulator.judge_state(self.locals, self.sent)
+        ):
+            raise Failure(name)
+
+    def _travel(self, flying: Sequence[int]) -> None:
+        """Deliver some messages and their answers within the group, for some hops."""
+        random, messages, take = self._random, self._graph.messages, self._take
+        noise = self._habits.noise
         for hop in range(self._pick(self._habits.hops)):
             if not flying:
                 break
@@ -408,12 +430,6 @@ class Runner:
                 self._held.append(held)
             flying = [*dict.fromkeys(answers)]
         self._hold(flying)
-        if random() < self._habits.floods:
-            self._hold(self._flood())
-        if len(self.trail) > count and (
-            name := self._simulator.judge_state(self.locals, self.sent)
-        ):
-            raise Failure(name)
 
     def deliver(self, message: int) -> None:
         """Play a round of one message. **Errors** Failure."""

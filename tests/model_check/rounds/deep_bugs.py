@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from ballotproof import Cluster
+from ballotproof import Cluster, record
 from ballotproof.spec.nodes import abd, lease, paxos, raft
 
 
@@ -76,6 +76,25 @@ class AdoptsLastReport(paxos.Paxos):
         super().on_promise(sender, m)
 
 
+@record
+class Nack:
+    promised: paxos.Ballot
+
+
+class BelievesOldNack(paxos.Paxos):
+    """A late refusal lowers the round, and the promises of a used ballot then count again."""
+
+    def on_message(self, sender: paxos.Id, message: paxos.Message | Nack) -> None:
+        match message:
+            case Nack(promised):
+                self.round = promised.round
+                self.wanted = self.proposed = None
+            case paxos.Prepare(ballot) if self.promised is not None and ballot < self.promised:
+                self.send(sender, Nack(self.promised))
+            case _:
+                super().on_message(sender, message)
+
+
 class ReadsInOnePhase(abd.Abd):
     def write_back(self) -> None:
         self.reply(self.latest.value)
@@ -114,6 +133,9 @@ class StaleReply(raft.RaftCluster, Cluster[BelievesOldReply]): ...
 class LastReport(paxos.PaxosCluster, Cluster[AdoptsLastReport]): ...
 
 
+class ReusedBallot(paxos.PaxosCluster, Cluster[BelievesOldNack]): ...
+
+
 class NoWriteBack(abd.AbdCluster, Cluster[ReadsInOnePhase]): ...
 
 
@@ -124,7 +146,7 @@ MODELS = [
     replace(base.MODELS[1], name=cluster.__name__, protocol=cluster, expect=None)
     for base, clusters in {
         raft: [Figure8, Longer, Truncating, Eager, Counting, StaleMatch, StaleReply],
-        paxos: [LastReport],
+        paxos: [LastReport, ReusedBallot],
         abd: [NoWriteBack],
         lease: [ShortPromise],
     }.items()

@@ -36,6 +36,7 @@ DEEPEST = [pytest.mark.slow, pytest.mark.nightly]
         ("Figure8", "state_machine_safety", 3),
         ("Counting", None, 4),
         ("LastReport", "agreement", 3),
+        pytest.param("ReusedBallot", "agreement", 3, marks=DEEPEST),
         ("NoWriteBack", "linearizable", 3),
         ("ShortPromise", "one_holder", 3),
         pytest.param("StaleMatch", "state_machine_safety", 4, marks=DEEPEST),
