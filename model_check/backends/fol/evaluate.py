@@ -675,6 +675,14 @@ class SymbolicEvaluator:
         listed, index = self._computed_list(e.of, env), n.Var("sorted index", INT)
         if listed is None:
             return None
+        is_last = e.index == n.Sub(n.Size(e.of), n.Literal(1, INT))
+        if is_last or e.index == n.Literal(0, INT):
+            if (end := lists.item_at_end(listed[0], is_last=is_last)) is not None:
+                if self.collecting:
+                    is_filled = n.Lt(n.Literal(0, INT), n.Size(e.of), span=e.span)
+                    self.add_definedness_obligation(self.evaluate_formula(is_filled, env), e)
+                self._list_elements(e.of, env)  # to collect definedness obligations
+                return self.wrap_to_skip_obligations(self.evaluate)(end, listed[1])
         of_order = lists.match_list_of_order(listed[0])
         found = of_order[0].body if of_order else lists.order_statistic(listed[0], index)
         if found is None:

@@ -1,7 +1,8 @@
 """Rewrite the uses of a computed list that do not depend on its order.
 
 A filtered or sorted list has no first-order term for its element at an index. But its length is a
-count, and a quantifier or ``max`` needs only the set of its elements.
+count, and a quantifier or ``max`` needs only the set of its elements. The ends of a filtered
+list are at the least and the greatest position that pass the filter.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ __all__ = [
     "elements_of",
     "is_computed",
     "is_mapped",
+    "item_at_end",
     "length_of",
     "match_list_of_order",
     "order_statistic",
@@ -141,6 +143,22 @@ def order_statistic(e: n.Expr, index: n.Var) -> n.Expr | None:
     is_reached = n.LetIn(level.name, value, n.Le(needed, count, span=at), BOOL)
     least = n.Fold(n.FoldOp.MIN, value, (g,), value.sort, span=at)
     return n.Fold(n.FoldOp.MAX, value, where(is_reached), value.sort, least, span=at)
+
+
+def item_at_end(e: n.Expr, *, is_last: bool) -> n.Expr | None:
+    """Rewrite the first or last item of a filtered sequence, as that of the least or greatest
+    position. Return None for any other list."""
+    match e:
+        case n.LetIn():
+            inner = item_at_end(e.body, is_last=is_last)
+            return inner and replace(e, body=inner, sort=inner.sort)
+        case n.Fold(n.FoldOp.SEQ, _, (g,)) if g.where and isinstance(g.domain.sort, SeqSort):
+            each = by_position(e)
+            name, op = each.generators[0].name, n.FoldOp.MAX if is_last else n.FoldOp.MIN
+            position = replace(each, op=op, body=n.Var(name, INT), sort=INT)
+            return n.LetIn(name, position, each.body, each.body.sort, span=e.span)
+        case _:
+            return None
 
 
 def by_position(e: n.Fold) -> n.Fold:

@@ -5,7 +5,7 @@ transformation              applies to
 ==========================  ===================================================================
 unrolling                   a loop over a literal
 scalar replacement          a loop that changes the fields of one object, such as a node
-trip count                  ``while c < limit``, where each round adds 1 to ``c``
+trip count                  ``while c < limit``, perhaps ``and test(c)``, where each round adds 1
 induction variables         a number to which each round adds a constant
 distribution                a loop whose variables do not depend on each other
 idiom recognition           appending to a log (:mod:`.append_loops`); merging into a dict
@@ -18,13 +18,13 @@ Each call makes one step, and the executor tries again with the loops that resul
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import reduce
 
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.object_fields import split_object_fields
+from ...ir.object_fields import split_object_fields, substitute
 from ...ir.sorts import BOOL, INT, SeqSort
 from .append_loops import summarise_append_loop
 from .loop_variables import (
@@ -46,7 +46,7 @@ __all__ = ["rewrite_loop"]
 MAX_UNROLLED = 16
 """The longest range that is unrolled. The rounds of a ``while`` are more."""
 
-FALSE = n.Literal(False, BOOL)
+TRUE, FALSE = n.Literal(True, BOOL), n.Literal(False, BOOL)
 Variables = dict[str, Variable]
 
 
@@ -120,7 +120,8 @@ def _induction_variables(body: Block, variables: Variables) -> Iterator[tuple[Va
 
 def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
     """Turn a ``while`` whose test compares a counter with fixed limits into a loop over a range.
-    The front end has made it a loop with a flag, and then asserts that the flag is clear."""
+    Further tests may follow, if only the counter changes them. The front end has made it a loop
+    with a flag, and then asserts that the flag is clear."""
     match s.body:
         case (n.Branch(n.Var() as flag, (n.Branch(test, body, (stop,)),), ()),) if (
             s.name.startswith("the iteration") and stop == n.Let(flag.name, FALSE)
@@ -130,17 +131,50 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
         case _:
             return None
     tests = test.parts if isinstance(test, n.And) else (test,)
-    if not all(isinstance(x, n.Lt | n.Le) and x.left.sort == INT for x in tests):
-        return None
-    gaps = [_gap(x) for x in tests if isinstance(x, n.Lt | n.Le)]
     for counter, _, step in _induction_variables(body, variables):
-        rests = (linear_form((n.Add if step == 1 else n.Sub)(x, counter)) for x in gaps)
-        if abs(step) == 1 and all(reads(x).isdisjoint(variables) for rest in rests for x in rest):
+        gaps = [*_gaps_to_limits(tests, counter, step, variables)]
+        others, changing = tests[len(gaps) :], variables.keys() - reads(counter)
+        if gaps and all(reads(x).isdisjoint(changing) for x in others):
             rounds = reduce(lambda a, b: n.Min(a, b, INT), gaps)
+            scan: Block = ()
+            if others:
+                name = f"rounds of {s.name}"
+                scan = _count_until_false(others, counter, step, n.Let(name, rounds))
+                rounds = n.Var(name, INT)
             first = counter if step == 1 else number(0)
             counted = n.Range(first, n.Add(first, rounds), SeqSort(INT))
-            return (n.Branch(flag, (replace(s, domain=counted, body=body), stop), ()),)
+            loop: n.Stmt = replace(s, domain=counted, body=body)
+            if not body[1:]:
+                distance = n.Mul(number(step), n.Max(rounds, number(0), INT))
+                loop = assign(counter, n.Add(counter, distance))
+            return (n.Branch(flag, (*scan, loop, stop), ()),)
     return None
+
+
+def _gaps_to_limits(
+    tests: Sequence[n.Expr], counter: Variable, step: int, variables: Variables
+) -> Iterator[n.Expr]:
+    """Yield the rounds that each test allows, as long as they compare with a fixed limit."""
+    for test in tests:
+        if not (isinstance(test, n.Lt | n.Le) and test.left.sort == INT and abs(step) == 1):
+            return
+        limit = linear_form((n.Add if step == 1 else n.Sub)(_gap(test), counter))
+        if not all(reads(x).isdisjoint(variables) for x in limit):
+            return
+        yield _gap(test)
+
+
+def _count_until_false(tests: Sequence[n.Expr], counter: Variable, step: int, most: n.Let) -> Block:
+    """Lower the ``most`` rounds to those before the counter first makes one of the tests false."""
+    rounds, start, value = (n.Var(x + most.name, INT) for x in ("", "start of ", "counter in "))
+    low = start if step == 1 else n.Add(n.Sub(start, rounds), ONE)
+    values = n.Range(low, n.Add(low, rounds), SeqSort(INT))
+    fails = n.Not(substitute(n.And(tuple(tests)) if tests[1:] else tests[0], counter, value))
+    each = (n.Generator(value.name, INT, values, fails),)
+    nearest = n.Fold(n.FoldOp.MIN if step == 1 else n.FoldOp.MAX, value, each, INT)
+    fewer = n.Let(most.name, n.Sub(nearest, start) if step == 1 else n.Sub(start, nearest))
+    is_cut = n.Fold(n.FoldOp.ANY, TRUE, each, BOOL)
+    return n.Let(start.name, counter), most, n.Branch(is_cut, (fewer,), ())
 
 
 def _gap(test: n.Lt | n.Le) -> n.Expr:

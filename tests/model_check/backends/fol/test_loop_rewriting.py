@@ -85,6 +85,16 @@ READ = {
     "apply to a state": "while len(self.log) > self.done and self.done <= 1:\n"
     " e = self.log[self.done]\n self.last = e\n self.seen.add(e)\n self.done += 1",
     "count down": "while self.done > 0:\n self.output(self.done)\n self.done -= 1",
+    "scan up": "while self.done < len(self.log) and self.log[self.done] == 1:\n"
+    " self.done += 1\n self.output(self.done)",
+    "scan down": "k = len(self.log)\nwhile k > r.start and k > 0 and self.log[k - 1] < 2:\n"
+    " k -= 1\nself.last = k",
+    "scan with two tests": "k = 0\nwhile k < len(self.log) and k < len(r.entries) and k != r.start"
+    " and self.log[k] == r.entries[k]:\n k += 1\nself.last = k",
+    "the last match": "found = [i for i, e in enumerate(self.log, 1) if e == r.start]\n"
+    "self.log = []\nself.last = found[-1] if found else -1",
+    "the first match": "if 2 in r.entries:\n"
+    " self.last = [e - r.start for e in r.entries if e > 1][0]",
     "a range that the loop changes": "for i in range(self.done, len(self.log)):\n"
     " self.output(i)\n self.done = i + 1",
     "a literal": "for k in (1, self.done, 0):\n self.done = self.done * 2 - k",
@@ -111,6 +121,9 @@ REFUSED = {
     "append while short": "for e in r.entries:\n if len(self.log) < 2:\n  self.log.append(e)",
     "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
     "a limit that moves": "while self.done < self.last:\n self.done += 1\n self.last -= 1",
+    "a test before the limit": "while self.done != 1 and self.done < 2:\n self.done += 1",
+    "a test that the body changes": "while self.done < 3 and self.last < 3:\n"
+    " self.done += 1\n self.last += self.done",
     "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
     "another round's entry": "for k in range(r.start):\n"
     " self.best[k] = self.best.get(k - 1, 0) + 1",
@@ -135,10 +148,7 @@ def test_the_formulas_agree_with_running(loop):
     assert compare(loop) == len(CASES)
 
 
-@pytest.mark.critical
-@pytest.mark.parametrize("gap", [0, 1])
-def test_a_read_after_a_gap_remains_an_error(gap):
-    loop = f"if 0 <= r.start <= len(self.log) + {gap}:\n" + textwrap.indent(FAILS_AFTER_GAP, " ")
+def is_proved_free_of_errors(loop):
     source = FRAME.format(
         loop=textwrap.indent(loop, " " * 8), cases="{Case((1,), 1, (2,)), Case((), 1, (2,))}"
     )
@@ -147,7 +157,37 @@ def test_a_read_after_a_gap_remains_an_error(gap):
         conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
         own = [x for x in conditions.obligations if x.action_name == "request"]
         results = Prover(conditions, ProverSettings(resources=200_000)).prove(own)
-    assert all(x.status.holds for x in results.values()) == (gap == 0)
+    return all(x.status.holds for x in results.values())
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("gap", [0, 1])
+def test_a_read_after_a_gap_remains_an_error(gap):
+    loop = f"if 0 <= r.start <= len(self.log) + {gap}:\n" + textwrap.indent(FAILS_AFTER_GAP, " ")
+    assert is_proved_free_of_errors(loop) == (gap == 0)
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    ("text", "right", "wrong"),
+    [
+        (
+            "k = 0\nwhile k {} len(self.log) and self.log[k] == 1:\n k += 1\nself.last = k",
+            "<",
+            "<=",
+        ),
+        (
+            "found = [7 for e in self.log if e == 1]\nif {}:\n self.last = found[-1]",
+            "found",
+            "r.start",
+        ),
+        ("if self.log:\n self.last = [e for e in self.log if e {} self.log[0]][0]", ">=", ">"),
+    ],
+    ids=["scan", "last match", "first match"],
+)
+def test_a_search_beyond_a_list_remains_an_error(text, right, wrong):
+    assert [is_proved_free_of_errors(text.format(x)) for x in (right, wrong)] == [True, False]
 
 
 @pytest.mark.sampled(5)
