@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import traceback
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import filterfalse
 from typing import NamedTuple
 
@@ -22,7 +22,10 @@ from ...induction._logs.whole_log_guess import guess_whole_log
 from ...induction.candidate_model import find_model_of_query
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
-from ...induction.obligations.proof_obligations import generate_obligations
+from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...ir import nodes as n
+from ...ir import walk
+from ...ir.sorts import INT
 from .inference_result import LogReport
 
 __all__ = [
@@ -123,7 +126,22 @@ def _attempt(
             return LogAttempt(source, "", said._replace(lemmas=len(lemmas)))
     assert selection is not None
     reason = "the sampled runs fit the theorem of replicated logs, but a lemma is missing"
-    return LogAttempt(None, reason, said._replace(failure=(*_describe_open_part(selection),)))
+    lines = *_describe_open_part(selection), *_describe_free_constants(selection.conditions)
+    return LogAttempt(None, reason, said._replace(failure=lines))
+
+
+def _describe_free_constants(conditions: VerificationConditions) -> Iterator[str]:
+    def list_numbers(parts: Iterable[n.Action | n.Property]) -> set[str]:
+        read = (e for x in parts for e in walk.subexpressions(x.body))
+        return {e.name for e in read if isinstance(e, n.Constant) and e.sort == INT}
+
+    for name in sorted(
+        list_numbers(conditions.spec.actions) - list_numbers(conditions.assumptions)
+    ):
+        yield (
+            f"The proof must cover every {name}, negative ones too. If you mean fewer, give the "
+            f"cluster an @assumption such as `self.{name} >= 1`."
+        )
 
 
 def _describe_refutation(history: History, fact: str) -> Iterator[str]:

@@ -14,6 +14,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving import infer
 from ballotproof.model_check.runs.proving._log_proofs import (
+    _describe_free_constants,
     attempt_log_proof,
     describe_guess,
     guess_history,
@@ -116,6 +117,22 @@ def test_a_bug_beyond_the_samples_is_shown_as_a_step_of_its_handler(few_runs, tm
     assert not made.report.is_outside
     assert "may break leaders_take_over" in made.report.failure[0]
     assert any("P2a" in x for x in made.report.failure)
+
+
+@pytest.mark.costly
+def test_a_constant_without_an_assumption_is_named(tmp_path):
+    def describe(*edit):
+        start = start_of(copy("raft_batches", tmp_path, *edit))
+        return "".join(_describe_free_constants(generate_obligations(start.proof)))
+
+    assert "must cover every batch_size" in describe()
+    assumption = """    @assumption
+    def has_room(self) -> bool:
+        return self.batch_size >= 1
+
+
+MODELS ="""
+    assert describe("MODELS =", assumption) == ""
 
 
 @pytest.mark.costly
