@@ -17,6 +17,7 @@ from typing import cast
 
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError
+from ...spec.lang.linearization import LinearizationPoints
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
@@ -60,6 +61,12 @@ class InvariantViolation:
     claims: tuple[str, ...]
     model: Model
     behaviour: Behaviour
+
+    @property
+    def refutes_only_points(self) -> bool:
+        """Whether it shows only that the calls do not fit the one order that a proof has named."""
+        has_points = issubclass(self.model.protocol, LinearizationPoints)
+        return has_points and self.claims == ("linearizable",)
 
 
 @dataclass(slots=True)

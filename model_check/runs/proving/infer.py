@@ -89,6 +89,11 @@ QUERY_RESOURCES = 1_600_000
 
 NOT_FIRST_ORDER = "small instances are safe, but a proof for every size cannot be stated"
 
+WRONG_POINTS = (
+    "the proof's linearization points do not fit this code, although no run was found that is not "
+    "linearizable; define them in a proof with the base LinearizationPoints"
+)
+
 TURN = 15 * MILLION
 """The work after which a search for lemmas gives way to another; twice for the first."""
 
@@ -670,6 +675,13 @@ class _InferenceRun:
 
     # ------------------------------------------------------------------------------------ results
     def build_refuted_result(self, violation: InvariantViolation) -> InferenceResult:
+        if violation.refutes_only_points:
+            real = self.refuter.violation_in_models or self.refuter.continue_swarm_search(
+                LAST_TURNS
+            )
+            if real is None or real.refutes_only_points:
+                return self.build_incomplete_result(WRONG_POINTS)
+            violation = real
         source = ProofSource(self.start)
         found = NonVacuityEvidence(instances=(violation.model.name,), broken=violation)
         return self.build_inference_result(source, self.build_empty_proof_result(found))

@@ -148,6 +148,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
         where = f"this behaviour of the instance `{w.broken.model.name}`"
         yield paint("bad", f"  {violated_invariant_names(p)} {are} violated by {where}:")
         yield from format_violation(p.conditions, w.broken, paint, details=details)
+        if w.broken.refutes_only_points:
+            yield "  that refutes the order of linearization_point(); `check` tries every order"
     if not w.instances:
         yield paint("open", "  no instance shows that the assumptions can hold; give `instances`")
     elif w.dead and not w.false and not w.broken:

@@ -12,6 +12,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.observed.history.linearize import NotLinearizable, linearize
 from ballotproof.model_check.observed.history.operation import History, Operation
 from ballotproof.model_check.observed.history.sequential_class import object_of_nodes
+from ballotproof.model_check.runs.proving import infer
 from ballotproof.proofs.nodes.abd import AbdProof
 from ballotproof.running import LocalCluster
 from ballotproof.spec.lang import Set
@@ -208,3 +209,32 @@ def test_a_long_history_is_decided():
         state.calls.add((40, Read()))
         state.returns.add((40, 41, Value.element(3)))
         assert not state.linearizable(), seed
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("skips", "code", "said"),
+    [
+        ("self.latest == UNWRITTEN", 14, "linearization points do not fit"),
+        ("True", 12, "violates linearizable"),
+    ],
+    ids=["safe", "unsafe"],
+)
+def test_points_that_do_not_fit_a_variant_refute_nothing(skips, code, said, tmp_path, monkeypatch):
+    monkeypatch.setattr(infer, "LAST_TURNS", 1)
+    (tmp_path / (name := f"fast_read_{code}.py")).write_text(
+        "from dataclasses import replace\n"
+        "from ballotproof import Cluster\n"
+        "from ballotproof.spec.nodes.abd import MODELS, UNWRITTEN, Abd, AbdCluster\n"
+        "class FastRead(Abd):\n"
+        "    def write_back(self) -> None:\n"
+        f"        if {skips}:\n"
+        "            self.reply(self.latest.value)\n"
+        "            self.finish()\n"
+        "        else:\n"
+        "            super().write_back()\n"
+        "class Fast(AbdCluster, Cluster[FastRead]): ...\n"
+        "MODELS = [replace(MODELS[0], protocol=Fast, expect=None)]\n"
+    )
+    found, text = run_here(["prove", name], tmp_path)
+    assert (found, said in " ".join(text.split())) == (code, True), text
