@@ -339,7 +339,9 @@ def _refuse_uncalled_handlers(cls: type[Any]) -> None:
 def _guess_handler(cls: type[Any], name: str) -> str:
     """Return the inherited method with the closest name, preferring those with as many
     parameters."""
-    inherited = {x: getattr(y, x) for y in cls.__bases__ for x in dir(y) if x.startswith("on_")}
+    inherited: dict[str, Any] = {
+        x: getattr(y, x) for y in cls.__bases__ for x in dir(y) if x.startswith("on_")
+    }
     inherited.pop(name, None)
 
     def count_parameters(method: Any) -> int | None:
@@ -347,8 +349,8 @@ def _guess_handler(cls: type[Any], name: str) -> str:
 
     count = count_parameters(getattr(cls, name))
     fitting = [x for x, method in inherited.items() if count_parameters(method) == count]
-    close = get_close_matches(name, inherited, 1, 0.8)
-    return (close or get_close_matches(name, fitting or inherited, 1, 0))[0]
+    close = get_close_matches(name, [*inherited], 1, 0.8)
+    return (close or get_close_matches(name, fitting or [*inherited], 1, 0))[0]
 
 
 def _may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:
