@@ -91,6 +91,10 @@ class Slots(LogTheorem):
             if r == s and j == i and u < t
         )
 
+    def is_unopposed(self, t: Term, i: Position, v: Entry) -> bool:
+        """Ballot t has proposed no other value for this slot."""
+        return all(x == v for u, j, x in self.led if u == t and j == i)
+
     def is_chosen(self, i: Position, v: Entry) -> bool:
         return any(j == i and x == v and self.is_held_by_quorum(u, i) for u, j, x in self.led)
 

@@ -119,6 +119,12 @@ class WholeLogs(LogTheorem):
             and all((s, t, i) in self.held for i in range(n) if self.can_be_held(t, i))
         )
 
+    def has_matched(self, s: Id, t: int, n: int) -> bool:
+        """A server has the first n entries of t's leader, for as long as it stays in that term."""
+        return n <= 0 or (
+            t <= self.term_of(s) and (t < self.term_of(s) or self.shares(t, self.log_of(s), n))
+        )
+
     def covers(self, s: Id, t: int, stamp: int, n: int) -> bool:
         """A log with this stamp and length is as good as all that a server has held before t."""
         return t <= self.term_of(s) and all(

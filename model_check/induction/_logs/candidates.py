@@ -52,7 +52,8 @@ class Stage(NamedTuple):
 
 @dataclass(frozen=True)
 class Scope:
-    """The clauses of a comprehension. ``origin`` is node, message, link, timer or output."""
+    """The clauses of a comprehension. ``origin`` is node, learner, message, link, timer or
+    output."""
 
     origin: str
     clauses: tuple[Clause, ...]

@@ -22,6 +22,8 @@ from .subject import Subject
 __all__ = ["History", "Meaning", "Member", "template_members"]
 
 TEMPLATES = "ballotproof.proofs._logs"
+SEND = "self.sent.add((node, to, message))"
+"""Stands for a call of ``super()``, since the prover compares the text, parameters included."""
 OLD_MESSAGES = 3
 """A recorded state has the newest messages and this many others. Lemmas speak of one at a time."""
 
@@ -129,10 +131,14 @@ class History:
             old = [sent[~int(rng.random() ** 3 * len(sent))] for _ in sent[:OLD_MESSAGES]]
             state.sent, state.outputs, state.timers = [*step.sends, *old], step.outputs, step.timers
             sent += step.sends
+            led, held = len(state.led), len(state.held)
             for _, _, message in step.sends:
                 state.on_send(message)
+            has_proposed = len(state.led) > led
             if self.subject.is_own(step) and (step.sends or before != step.state):
                 self._record(state, step)
+            if has_proposed and len(state.held) > held:  # it would vote without any peer too
+                self._writers["led"].add(step.handler)
             yield step, state
 
     def _record(self, state: Any, step: Step) -> None:
@@ -158,9 +164,12 @@ class History:
         field in some replay update it, which keeps the other obligations small."""
         meaning = self.meaning
         yield self._override("init", ["self.begin_history()", *meaning.on_init])
-        senders = ["send"] if self.subject.roles[1:] else ["send", "broadcast"]
-        for name in senders if meaning.on_send else ():
-            yield self._override(name, meaning.on_send)
+        if meaning.on_send:
+            yield Member("send", _method(self._head_of("send"), [SEND, *meaning.on_send]))
+            loops = [f"for to in {x.__name__}:\n    {SEND}" for x in reversed(self.subject.sorts)]
+            yield Member(
+                "broadcast", _method(self._head_of("broadcast"), [*loops, *meaning.on_send])
+            )
         for action in methods_of(self.subject.cluster, "action"):
             body = []
             for ghost, call in meaning.records.items():
@@ -184,17 +193,19 @@ class History:
         hints = written_hints_of(signature_of(cluster, getattr(cluster, name)))
         return {k: x for k, x in hints.items() if k != "return"}
 
+    def _head_of(self, name: str) -> str:
+        parameters = (f"{k}: {show_type(x)}" for k, x in self.hints_of(name).items())
+        return f"{name}({', '.join(['self', *parameters])}) -> None"
+
     def _override(self, name: str, body: Sequence[str]) -> Member:
-        hints = self.hints_of(name)
-        parameters = ", ".join(["self", *(f"{k}: {show_type(x)}" for k, x in hints.items())])
-        call = f"super().{name}({', '.join(hints)})"
-        if name in ("send", "broadcast"):  # the prover compares the text, parameters included
-            loop = f"for to in {self.subject.id}:\n    " if name == "broadcast" else ""
-            call = f"{loop}self.sent.add((node, to, message))"
-        first = ["old_commit = self.commit_of(node)"] if "old_commit" in "".join(body) else []
+        call = f"super().{name}({', '.join(self.hints_of(name))})"
+        commit = "self.commit_of(node)"
+        if self.subject.roles[1:]:
+            commit += f" if isinstance(node, {self.subject.id}) else 0"
+        first = [f"old_commit = {commit}"] if "old_commit" in "".join(body) else []
         if name == "receive":  # else the message might share a dict or a list with the node
             first.insert(0, "require(message in self.inbox(node, sender))")
-        return Member(name, _method(f"{name}({parameters}) -> None", [*first, call, *body]))
+        return Member(name, _method(self._head_of(name), [*first, call, *body]))
 
 
 def _method(head: str, body: Sequence[str]) -> str:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from itertools import islice, product
-from typing import Any, get_args
+from typing import Any, get_args, get_origin
 
 from ....spec.lang.node import durable_fields
 from ....spec.lang.source import show_type, written_hints_of
-from ....spec.lang.stored_types import alternatives
+from ....spec.lang.stored_types import alternatives, nested_types
 from .history import History, Meaning
 from .places import Clause, Place, loops_over, parts_of, present
 from .subject import Subject
@@ -53,8 +53,12 @@ def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, t
     others = [x for x in places if not any(y.text.startswith(x.text) for y in ballots)]
     slots = [x for x in others if x.type is int] or others[:1]
     for t, i, v in product(ballots, slots, others):
-        if v.type not in (i.type, bool):
+        if v.type not in (i.type, bool) and not _is_mutable(i.type) and not _is_mutable(v.type):
             yield f"({t.text}, {i.text}, {v.text})", (i.type, v.type)
+
+
+def _is_mutable(kind: Any) -> bool:
+    return any((get_origin(x) or x).__hash__ is None for x in nested_types(kind))
 
 
 def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[Meaning]:
@@ -103,9 +107,9 @@ def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[M
 def _list_proposals(subject: Subject, votes: str) -> list[Any]:
     """A proposal is a message that makes its recipient vote."""
     voting = set[Any]()
-    for run, column in zip(subject.runs, subject.column(votes), strict=True):
+    for steps, column in zip(subject.own_steps, subject.column(votes), strict=True):
         last: dict[Any, frozenset[Any]] = {}
-        for step, now in zip(filter(subject.is_own, run.steps), column, strict=True):
+        for step, now in zip(steps, column, strict=True):
             if now - last.get(step.node, frozenset()):
                 voting.add(step.handler.message)
             last[step.node] = now

@@ -162,7 +162,13 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
     for i, j in permutations(sieve.distinct("index", [x for x in slots if x.type is int]), 2):
         keep("index", f"{i.word}_below", f"{i.text} < {j.text}", f"{i.text} <= {j.text}")
     for t, i, v in product(terms, slots, values):
-        keep("entries", "proposed", f"({t.text}, {i.text}, {v.text}) in self.led")
+        triple = f"({t.text}, {i.text}, {v.text})"
+        is_kept = keep("entries", "proposed", f"{triple} in self.led")
+        # A proposal leaves no trace if the proposer has no peer, and does not vote for it.
+        if not is_kept and samples.has_doubts and sieve.always(f"{triple} in self.led"):
+            keep("entries", "unopposed", f"self.is_unopposed{triple}")
+            rows = Scope("history", (Clause("for _, t, i in self.held", "held"),))
+            samples.add(rows, "ack", "proposed", "any(w == t and j == i for w, j, _ in self.led)")
     declared = dict.fromkeys(x for clause in scope.clauses for x in clause.places)
     loops = [
         y

@@ -89,12 +89,16 @@ class Subject:
     def is_own(self, step: Step) -> bool:
         return type(step.node) is self.types.id
 
+    @cached_property
+    def own_steps(self) -> list[list[Step]]:
+        """The steps of the nodes with the log, by runs."""
+        return [[*filter(self.is_own, x.steps)] for x in self.runs]
+
     def column(self, text: str) -> list[list[Any]]:
         """Return the value of an expression after each step of a node with the log, by runs."""
         value_of, found = self.compile("self, s", text), list[list[Any]]()
-        for run in self.runs:
+        for run, steps in zip(self.runs, self.own_steps, strict=True):
             with run.universe:
-                steps = filter(self.is_own, run.steps)
                 found.append([value_of(self.view({x.node: x.state}), x.node) for x in steps])
         return found
 
@@ -102,7 +106,7 @@ class Subject:
         """Return the value of an expression for each node of an initial state."""
         run, value_of = self.runs[0], self.compile("self, s", text)
         with run.universe:
-            return [value_of(self.view(run.initial), x) for x in run.initial]
+            return [value_of(self.view(run.initial), x) for x in self.types.id]
 
     # --------------------------------------------------------------------------------- quorums
     def guess_quorums(self, of_leaders: set[str]) -> dict[str, str]:

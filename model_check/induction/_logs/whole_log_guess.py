@@ -36,8 +36,6 @@ class _Guess(NamedTuple):
 
 def guess_whole_log(subject: Subject) -> Meaning | None:
     """Return the meaning under which most runs have one leader a term, and logs that copy it."""
-    if subject.roles[1:]:
-        return None
     column = cache(subject.column)
     scores = {x: _score(subject, x, column) for x in _list_guesses(subject, column)}
     best = max(scores, key=scores.__getitem__, default=None)
@@ -131,9 +129,9 @@ def _list_guesses(subject: Subject, column: Callable[[str], Column]) -> Iterator
 
 
 def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
-    for run, column in zip(subject.runs, values, strict=True):
+    for steps, column in zip(subject.own_steps, values, strict=True):
         last: dict[Any, int] = {}
-        for step, value in zip(run.steps, column, strict=True):
+        for step, value in zip(steps, column, strict=True):
             if value < last.get(step.node, value) and step.handler.action != until:
                 return False
             last[step.node] = value
@@ -147,8 +145,8 @@ def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> 
     if guess.is_in_entries:
         stamp = f"max(({stamp} for entry in {guess.log.text}[-1:]), default=0)"
     columns = map(column, (guess.term, guess.log.text, stamp, *guess.tests))
-    for i, (run, *values) in enumerate(zip(subject.runs, *columns, strict=True)):
-        if steps := _count_leading_steps([[x.node for x in run.steps], *values]):
+    for i, (own, *values) in enumerate(zip(subject.own_steps, *columns, strict=True)):
+        if steps := _count_leading_steps([[x.node for x in own], *values]):
             fitting, leading = fitting + 1, leading + steps
         elif i >= TRIAL_RUNS and not fitting:
             break
@@ -208,6 +206,8 @@ def _do_leaders_decide(subject: Subject, meaning: Meaning) -> bool:
         known = 0
         with run.universe:
             for step, state in history.replay(run):
+                if not subject.is_own(step):
+                    continue
                 if state.commit_of(step.node) > known and not state.is_leader(step.node):
                     return False
                 known = max((i + 1 for _, i in state.decided), default=0)

@@ -40,7 +40,7 @@ class _Enumerator:
         self._kinds: dict[tuple[object, str], tuple[bool, bool]] = {}
         for _, states in samples.states:
             for x in states:
-                x.highest_term = max(map(x.term_of, x.nodes))
+                x.highest_term = max(x.term_of(s) for s in x.nodes if type(s) is self._id)
                 x.longest_log = max(map(len, x.led.values()))
 
     # ---------------------------------------------------------------------------------- scopes
@@ -71,6 +71,15 @@ class _Enumerator:
         """Whether a message has no entries, and so may only say where its sender's log ends."""
         return not any(self._meaning.entry in nested_types(x.type) for x in scope.places)
 
+    def _list_learner_scopes(self) -> Iterator[Scope]:
+        """Of a node of another role, it only matters what it takes for committed."""
+        subject = self._subject
+        for role, sort in zip(subject.roles, subject.sorts, strict=True):
+            if role is not subject.node:
+                own = subject.places_with_modes(role=role)
+                node = Scope("learner", (Clause(f"for s in {sort.__name__}", "learner", (*own,)),))
+                yield from map(node.narrowed, [None, *(y for x in own for y in loops_over(x))])
+
     def list_scopes(self) -> Iterator[Scope]:
         """Yield each scope after the wider ones."""
         meant = self._meaning.expressions.values()
@@ -84,6 +93,7 @@ class _Enumerator:
             for mode in (leading, None, *others) if loop else (None, leading, *others):
                 yield node.where(mode).narrowed(option, loop)
             yield from (node.where(*x).narrowed(option, loop) for x in self._pairs(own))
+        yield from self._list_learner_scopes()
         for scope in (*self._samples.message_scopes(), *self._samples.output_scopes()):
             modes: list[tuple[Place, ...]] = [(x,) for x in modes_of(scope.places)] or [()]
             modes += mode_pairs_of(scope.places)
@@ -91,7 +101,8 @@ class _Enumerator:
             for flags, option in product(modes, [None, *options]):
                 yield scope.where(*flags).narrowed(option)
             terms = [x for x in scope.places if self._kinds.get((scope.message, x.text), [0])[0]]
-            if scope.origin == "message" and terms:
+            ends = {x.type for x in scope.clauses[0].places}
+            if scope.origin == "message" and terms and ends == {self._id}:
                 for a, b in combinations(terms[:3], 2) if self._is_report(scope) else ():
                     yield scope.where(Place(f"{a.text} == {b.text}", bool, "current"))
                 for flags, end in product(modes, "ab"):
@@ -122,6 +133,9 @@ class _Enumerator:
         nodes = [x for x in places if x.type is self._id]
         if scope.origin == "link":
             self._sift_link(sieve, terms[:-1], indices, logs[:-1])
+            return
+        if scope.origin == "learner" or (scope.origin == "output" and self._subject.roles[1:]):
+            self._sift_commits(sieve, [], self._sift_indices(sieve, indices), logs)
             return
         if scope.origin == "output":
             for t in terms:
@@ -319,6 +333,14 @@ class _Enumerator:
             if t.text != "self.stamp_of(s)":
                 claims = (f"self.has_held({r.text}, {t.text}, {shifted(i, d)})" for d in (1, 0))
                 keep("ack", f"{i.word}_held", *claims)
+        if self._samples.has_doubts and self._has_entry_terms:
+            for r, t, i in product(nodes, terms[:1], _without_meant(indices)):
+                if r.text != "s":
+                    keep(
+                        "match",
+                        f"{i.word}_matched",
+                        f"self.has_matched({r.text}, {t.text}, {i.text})",
+                    )
         for r, t in product(others, terms[:1]):
             if not self._has_entry_terms and all(
                 x.type is not int or x in terms for x in sieve.scope.clauses[-1].places
@@ -354,7 +376,7 @@ class _Enumerator:
                 for log in logs:
                     claims = (f"self.is_committed_prefix({t.text}, {log.text}, {n})" for n in ends)
                     keep("commit", f"{log.word}_committed", *claims)
-            is_applied = is_output or (sieve.scope.origin == "node" and i.text == "k")
+            is_applied = is_output or i.text == "k" or sieve.scope.origin == "message"
             for j in (shifted(i, -1), i.text) if is_applied else ():
                 parts = parts_of(Place(f"self.led[u][{j}]", entry, ""))
                 for part, x in product(parts, sieve.scope.places):

@@ -68,6 +68,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
         "ack": Stage(
             [f"{LED} {acks}", f"{logs} {acks}", f"{copies} {acks} logs_backed logs_are_copies'"]
         ),
+        "match": Stage([f"{LED} match", f"{logs} match"]),
         "held_kept": Stage(
             [f"{BASIC} held_led", f"{logs} held_led", f"{copies} logs_backed held_led"]
         ),
@@ -99,10 +100,11 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
             [
                 "mode leaders_only_append leaders_only_append' ack held_recorded index",
                 f"{LED} {acks}",
-                f"{logs} commit commits_agree",
+                f"{logs} commit commits_agree match",
                 f"{logs} {acks} commit commits_agree",
                 f"{logs} {acks} leaders_complete commit commits_agree",
                 f"{LED} {commits} leaders_complete' logs_are_copies'",
+                f"{BASIC} commit logs_backed",
                 f"{elected} {complete} {acks}",
             ],
             is_fact=True,
@@ -117,7 +119,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
                 f"{complete} {acks} commits_decided'",
             ]
         ),
-        "defined": Stage([BASIC, LED, f"{logs} commits_agree", complete]),
+        "defined": Stage([BASIC, LED, f"{logs} commits_agree match", complete]),
         "goal": Stage(
             [f"{BASIC} {commits} leaders_complete", LEADER, f"{copies} logs_backed", complete],
             is_derived=True,

@@ -5,14 +5,15 @@ from __future__ import annotations
 import re
 import traceback
 from collections.abc import Callable, Iterable, Iterator
-from itertools import filterfalse
+from functools import partial
+from itertools import filterfalse, product
 from typing import NamedTuple
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import description_of, is_cluster
 from ...answers.value_formatting import render
 from ...induction._logs.draft import Draft
-from ...induction._logs.history import History, template_members
+from ...induction._logs.history import History, Meaning, template_members
 from ...induction._logs.refuting_run import find_refuting_run
 from ...induction._logs.runs import Step
 from ...induction._logs.selection import Part, Selection
@@ -64,11 +65,12 @@ def guess_history(start: StartingProof) -> History | None:
     described = description_of(proof.of)
     if described.has_history or described.timing is not None:
         return None
-    for subject in (Subject(proof.of, start.models, x) for x in described.roles):
-        if meaning := guess_slots(subject) or guess_whole_log(subject):
-            return History(subject, meaning)
-        # General inference proves a single decree from scratch, but is slow to repair a proof.
-        if start.inherited and (meaning := guess_slots(subject, is_single=True)):
+    guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
+    if start.inherited:  # general inference proves a single decree, but is slow to repair a proof
+        guesses.append(partial(guess_slots, is_single=True))
+    subjects = [Subject(proof.of, start.models, x) for x in described.roles]
+    for guess, subject in product(guesses, subjects):
+        if meaning := guess(subject):
             return History(subject, meaning)
     return None
 

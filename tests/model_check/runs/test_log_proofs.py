@@ -9,6 +9,7 @@ from click.testing import CliRunner
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
 from ballotproof.model_check.induction._logs import runs
+from ballotproof.model_check.induction._logs.draft import Draft
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
@@ -34,9 +35,9 @@ def copy(name, folder, old="", new=""):
     return str(file)
 
 
-def start_of(target):
+def start_of(target, *, inherit=False):
     models = [x.model for x in find_models(target)]
-    return build_starting_proof(models[0].protocol, models, inherit=False)
+    return build_starting_proof(models[0].protocol, models, inherit=inherit)
 
 
 def attempt(target):
@@ -90,6 +91,23 @@ def test_a_commit_index_may_fall(tmp_path):
     """This protocol takes many steps to commit, so it needs all runs."""
     guess = describe_guess(guess_history(start_of(copy("raft_tla", tmp_path)))).meaning
     assert guess["commit_of(s)"] == "self.nodes[s].commitIndex"
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("name", "lemma"),
+    [
+        ("paxos_learners", "node_tally_held"),
+        ("paxos_tally", "node_tally_held"),
+        ("raft_observers", "learner_early_committed"),
+    ],
+)
+def test_learners_get_lemmas_and_a_history_that_changes_no_step(name, lemma, few_runs, tmp_path):
+    start = start_of(copy(name, tmp_path), inherit=True)
+    draft = Draft(start, guess_history(start))
+    assert draft.broken is None
+    draft.enumerate_lemmas(())
+    assert lemma in generate_obligations(draft.to_source([lemma], {}).proof).invariants_by_name
 
 
 def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
@@ -188,6 +206,12 @@ OTHERS = [
     "raft_tla",
     "vr_revisited",
     "zab_junqueira",
+    "paxos_learners",
+    "paxos_local_first",
+    "paxos_tally",
+    "raft_commit_point",
+    "raft_heartbeats",
+    "raft_observers",
 ]
 
 
