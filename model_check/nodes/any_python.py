@@ -62,6 +62,8 @@ class PythonChecks(DeterminismChecks):
         samples = self._read_samples(cluster)
         self.sandbox = Sandbox(self.error, samples, is_timed=description.timing is not None)
         self._own_files = own_files(cluster)
+        files = {x.__code__.co_filename for x in self.shared.functions}
+        self.wraps_library = not files <= self._own_files
         self._calls = 0
         self._is_applied = False
 

@@ -6,6 +6,7 @@ raise an error in only some orders of a set. :mod:`.any_python` has the checks f
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Callable, Hashable, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from functools import partial
@@ -17,7 +18,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.instrumentation import instrumented_code
 from ...spec.lang.nodes.description import roles_of
-from ...spec.lang.source import class_span, span_of
+from ...spec.lang.source import class_span, span_of, suggest_close_name
 from .effects import Call, Effects, Fields, Surroundings
 from .iteration_orders import ORDERS, Orders, ask_for_order_at
 from .recompilation import replacing_code
@@ -32,6 +33,8 @@ class DeterminismChecks:
     is_translated = True
     reads_clock = False
     """Whether the code may call a function such as ``time.time``."""
+    wraps_library = False
+    """Whether untranslated code lies outside the files of the cluster and its node classes."""
 
     def __init__(self, node_class: type[Any], values: Values) -> None:
         self.node_class, self.values = node_class, values  # the role of the latest call
@@ -93,7 +96,10 @@ class DeterminismChecks:
 
     def undeclared_field_error(self, handler: str, name: str) -> SpecError:
         problem = f"assigns self.{name} in {handler}(), but declares no such field"
-        return self.error(problem, f"add `{name}: ... = ...` to the class", self._span(handler))
+        declared = (x.name for x in dataclasses.fields(self.node_class))
+        guess = suggest_close_name(name, declared, "did you mean `{}`? If not, ") or ""
+        advice = f"{guess}add `{name}: ... = ...` to the class"
+        return self.error(problem, advice, self._span(handler))
 
 
 class OrderChecks(DeterminismChecks):

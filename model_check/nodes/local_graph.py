@@ -105,7 +105,7 @@ class LocalGraph:
         permutations: Sequence[Permutation] = ({},),
     ) -> None:
         self.cluster, self.values, self.checks = cluster, values, checks
-        self.permutations = permutations
+        self.permutations, self._cluster_fields = permutations, field_names(cluster)
         self.description = description = description_of(cluster)
         self.classes: tuple[type[Any], ...] = description.roles
         self.ids: list[Sort] = [me for sort in node_fields(self.classes) for me in sort]
@@ -298,7 +298,7 @@ class LocalGraph:
         if sent is None:
             fields["sent"] = self.whole_field("sent", locals_)
         whole = object.__new__(self.cluster)
-        vars(whole).update({name: fields.get(name, 0) for name in field_names(self.cluster)})
+        vars(whole).update({name: fields.get(name, 0) for name in self._cluster_fields})
         return whole
 
     def count_crashes(self, locals_: Sequence[int]) -> int:

@@ -38,8 +38,8 @@ ROUND, ENTRY, LOCAL, WHOLE_STATE = 30, 15, 40, 300
 """The work of a round, of a new entry and a new local state in the tables, and of evaluating a
 property on a copy of the whole state. The unit is a step that is only looked up."""
 AFTER_ERROR = 400_000
-UNTRANSLATED = 3
-"""Calls of code that is not translated are checked for determinism, and cost this much more."""
+LIBRARY = 3
+"""A call into a library copies a graph of objects, and costs this much more."""
 
 
 class FailingRun(NamedTuple):
@@ -82,8 +82,8 @@ class RoundSearch:
         """An estimate of the time so far, which is the same on every machine."""
         simulator = self._simulator
         tables = ENTRY * len(simulator.known) + LOCAL * len(self._graph.states)
-        if not simulator.reading.is_translated:
-            tables *= UNTRANSLATED
+        if self._graph.checks.wraps_library:
+            tables *= LIBRARY
         return (
             self._runner.attempts
             + ROUND * self.rounds

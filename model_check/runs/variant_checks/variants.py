@@ -114,6 +114,9 @@ class VariantCheck:
             if result := growth.run():
                 return result
             self.lines += growth.describe_coverage()
+            if not is_translated and len(self._verdicts) > 1:
+                first = join_words([self._models[0].identity])
+                self.lines.append(f"run as plain Python; `ballotproof check {first}` says why")
             if growth.has_sampled:
                 return None
         elif is_cluster(models[0].protocol) and self._options.network and not failed:

@@ -90,3 +90,10 @@ def test_a_seed_gives_the_same_search_in_any_process():
     other = subprocess.check_output([sys.executable, "-c", code], env=environment)
     campaign = Campaign([BASES["raft"]], is_translated=True, seed=7)
     assert campaign.run(0.05, partial(spread_over_processes, 2)).steps == int(other)
+
+
+def test_untranslated_code_gets_as_many_runs():
+    translated, plain = (
+        search_by_rounds(BASES["paxos"], is_translated=x, effort=0.02).runs for x in (True, False)
+    )
+    assert plain > 0.9 * translated
