@@ -23,8 +23,14 @@ def find_leaf(r: Memory, g: Memory, t: Memory, question: int, vector: int) -> in
     sto(t, 0, -1 - question)
     node = intern(r, t, 0, 1)
     while node and ld(r, node + 1) > 0:
-        sto(t, 0, node << 32 | ld32(g, 2 * vector + ld(r, node + 1) - 1))
-        node = intern(r, t, 0, 1)
+        slot = ld(r, node + 1) & at.SLOT_MASK
+        key = node << 32 | ld32(g, 2 * vector + slot - 1)
+        child = ld(r, node + 1) >> at.SLOT_BITS
+        if child == 0 or ld(r, child + 2) != key:
+            sto(t, 0, key)
+            child = intern(r, t, 0, 1)
+            sto(r, node + 1, child << at.SLOT_BITS | slot)
+        node = child
         sto(r, at.COST, ld(r, at.COST) + 1)
     return node
 
@@ -60,7 +66,7 @@ def add_answer(r: Memory, g: Memory, s: Memory, t: Memory, given: Memory, first:
                 sto(r, node + 1, -ld(given, first + 2))
                 return 1
             sto(r, node + 1, ld(given, read) + 1)
-        slot = ld(r, node + 1) - 1
+        slot = (ld(r, node + 1) & at.SLOT_MASK) - 1
         sto(t, at.VECTOR + slot, 1)
         sto(t, 0, node << 32 | ld32(g, 2 * vector + slot))
         node = intern(r, t, 0, 1)
@@ -292,7 +298,8 @@ def peek_answer(r: Memory, g: Memory, t: Memory, question: int, vector: int) -> 
     """Return the answer to a question if it is known. This neither allocates nor counts."""
     node = find_word(r, t, -1 - question)
     while node and ld(r, node + 1) > 0:
-        node = find_word(r, t, node << 32 | ld32(g, 2 * vector + ld(r, node + 1) - 1))
+        slot = ld(r, node + 1) & at.SLOT_MASK
+        node = find_word(r, t, node << 32 | ld32(g, 2 * vector + slot - 1))
     return -ld(r, node + 1) if node else 0
 
 

@@ -7,8 +7,9 @@ driver. Heaps and blocks are those of :mod:`.decoupled_layout`.
 * ``t``: scratch memory.
 
 A node of a tree is the block of its parent and a value. Its own value is 0 if it is unknown, one
-more than the slot to read, or the negated offset of the answer. An *edge* is one word: a column,
-a batch and a target, from the highest bits down.
+more than the slot to read, or the negated offset of the answer. The bits above a slot cache the
+child that was last taken. An *edge* is one word: a column, a batch and a target, from the highest
+bits down.
 """
 
 # The settings, in `r`.
@@ -57,6 +58,8 @@ IN_ORDER = 6  # the n-th record has the n-th local state that the completion has
 PLACE = 7  # of the classes of its messages
 IMAGES = 8  # one more than each
 
+SLOT_BITS = 24
+SLOT_MASK = (1 << SLOT_BITS) - 1
 TARGET_BITS = 28
 COLUMN_SHIFT = 48
 TARGET_MASK = (1 << TARGET_BITS) - 1
