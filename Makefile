@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help help-all ci ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help help-all ci ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly journeys test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -199,8 +199,11 @@ pytest: $(READY_DEV) kernels
 test-long: $(READY_DEV)  ## the slow, deterministic tests (up to half an hour on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 -m "slow and not nightly"
 
-test-nightly: $(READY_SCALE)  ## all other tests: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly"
+test-nightly: $(READY_SCALE)  ## all other tests but the journeys: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly" -k "not test_a_journey"
+
+journeys: $(READY_DEV) kernels  ## every base, edit and command of tests/journeys (hours; BASE=nodes.raft takes one base)
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -o faulthandler_timeout=1800 -m "" -k "$(BASE)" tests/journeys/test_journeys.py::test_a_journey
 
 test-arm: $(READY_DEV)  ## the README's example and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
 	tests/packaging/arm.sh

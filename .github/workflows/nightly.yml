@@ -21,6 +21,24 @@ jobs:
       - run: make player
       # As root, because the tests cut the network between servers with network namespaces.
       - run: sudo make test-nightly
+  journeys:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    strategy:
+      fail-fast: false
+      matrix:
+        base:
+          - nodes.paxos
+          - nodes.raft
+          - nodes.abd
+          - nodes.lease
+          - paxos.single_decree
+          - paxos.multi
+          - raft.election
+          - raft.replication
+    steps:
+      - uses: actions/checkout@v4
+      - run: make journeys BASE=${{ matrix.base }}
   arm:
     runs-on: ubuntu-24.04
     container: debian:12

@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 
 from ..affected import find_affected
+from ..journeys.edits import BASES
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -127,6 +128,8 @@ def test_a_workflow_runs_each_job() -> None:
     assert "schedule:" in nightly
     assert "make test-nightly\n" in nightly
     assert "make test-arm\n" in nightly
+    assert "make journeys BASE=${{ matrix.base }}\n" in nightly
+    assert all(f"- {x.name}\n" in nightly for x in BASES)
 
 
 def test_a_change_selects_the_tests_of_its_module_and_of_its_importers(tmp_path: Path) -> None:
