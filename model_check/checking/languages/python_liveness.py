@@ -12,10 +12,10 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.fault_assumptions import Kind
 from ....spec.lang.model import Model
 from ....spec.lang.model import Violated as ExpectViolated
-from ....spec.lang.nodes.description import roles_of
+from ....spec.lang.nodes.description import description_of, is_cluster, roles_of
 from ....spec.lang.nodes.objects import Saved, reachable_objects
 from ....spec.lang.nodes.roles import node_fields
-from ....spec.lang.protocol import field_names, methods_of
+from ....spec.lang.protocol import methods_of
 from ....spec.lang.source import span_of
 from ....spec.lang.values import TotalOrder, Universe
 from ...answers.value_formatting import record_fields
@@ -129,7 +129,8 @@ class PythonLiveness:
         """The system with lost outputs, if a crash can lose one that a property reads."""
         protocol = self.model.protocol
         may_lose = "restart" in self.system.actions and getattr(protocol, "loses_outputs", True)
-        if may_lose and "outputs" in field_names(protocol) and "outputs" in self._list_names_read():
+        has_outputs = is_cluster(protocol) and description_of(protocol).types.output is not None
+        if may_lose and has_outputs and "outputs" in self._list_names_read():
             return LostOutputs(self.system, self._traffic)
         return None
 
