@@ -80,7 +80,8 @@ class Behaviour:
     The last step of a lasso leads back to the state with the number ``loop``; the initial state is
     0. If ``loop`` is the number of the last state, the behaviour stops there. If a TLA+ ALIAS has
     replaced the states that are shown, ``unaliased`` has the real ones. A run of node code may be
-    divided into ``rounds``, each a node that acts and a number of steps.
+    divided into ``rounds``, each a node that acts and a number of steps. ``_failing`` describes a
+    further step, which raises an error.
     """
 
     initial: State
@@ -89,6 +90,7 @@ class Behaviour:
     notation: Notation = field(default=PYTHON_NOTATION, compare=False, repr=False)
     unaliased: tuple[State, ...] | None = field(default=None, repr=False)
     rounds: tuple[tuple[Any, int], ...] = field(default=(), compare=False, repr=False)
+    _failing: str | None = field(default=None, compare=False, repr=False)
 
     @property
     def stops(self) -> bool:

@@ -233,7 +233,8 @@ class _ViolationExplainer:
             _evaluate_in_scope(ast.ListComp(bound, conditions), namespace, scope), key=sort_key
         )
         for name, witness in zip(names, found, strict=True):
-            self.bound[name] = render(witness)
+            if name != "_":
+                self.bound[name] = render(witness)
         return scope | dict(zip(names, found, strict=True))
 
     def describe_truth_value(self, e: ast.expr, value: bool) -> str:

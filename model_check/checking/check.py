@@ -249,7 +249,10 @@ def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verd
         return Unknown(loaded.build_evidence_before_search(), stop.why)
     except RuntimeErrorFound as error:
         path = loaded.restore_error_path(error).path
-        behaviour = None if path is None else behaviour_from_path(loaded.system, path)
+        behaviour = None
+        if path is not None:
+            failing = loaded.describe_failing_step(path, error.error)
+            behaviour = replace(behaviour_from_path(loaded.system, path), _failing=failing)
         raise RuntimeErrorWithTrace(error.error, behaviour) from error
     if loaded.early is not None and found.stopped in LIMITS and not found.findings:
         with_deep_stack(_add_early_cycles, loaded, loaded.early, found)

@@ -352,6 +352,14 @@ def _translate_statement(m: MethodContext, node: ast.stmt, scope: Scope) -> list
         raise m.make_error(
             Diagnostic.STATEMENT, make_node_spanning_keyword(node, word), statement=word
         )
+    match node, m.node.returns:
+        case ast.Return(ast.Call(ast.Attribute()) as call), ast.Constant(None) if not any(
+            x.needs_domain for x in scope.locals.values()
+        ):  # the call may have effects, and nobody reads its result
+            parts = (ast.copy_location(x, node) for x in (ast.Expr(call), ast.Return(None)))
+            return [y for x in parts for y in _translate_statement(m, x, scope)]
+        case _:
+            pass
     result: list[n.Stmt] = []
     for prelude in PRELUDES:
         statements, is_complete = prelude(m, node, scope)

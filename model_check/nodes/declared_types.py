@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import reprlib
+from dataclasses import is_dataclass
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -13,6 +14,7 @@ from ...spec.lang.nodes.objects import find_path
 from ...spec.lang.nodes.roles import cluster_types, takes
 from ...spec.lang.nodes.shapes import NotUnderstood
 from ...spec.lang.source import show_type
+from ...spec.lang.stored_types import alternatives
 from .values import Values
 
 __all__ = ["DeclaredTypes", "find_type_error"]
@@ -65,6 +67,9 @@ class DeclaredTypes:
         if effect not in self._kinds:
             raise self._error(f"cannot carry out {effect}()", f"{NEEDED[effect]} in the node class")
         if error := find_type_error(value, self._kinds[effect]):
+            cls = type(value)
+            if is_dataclass(cls) and {*cls.__mro__}.isdisjoint(alternatives(self._kinds[effect])):
+                error = error.advised(f"add {cls.__name__} to that type, or give another value")
             raise error
         given = self._classes, "on_message", self._sender, value
         if effect == "send" and not any(takes(x, *given) for x in self._classes):

@@ -10,6 +10,7 @@ from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import action_parameters
 from ...spec.lang.model import Model
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
+from ..answers.node_steps import format_node_step
 from ..answers.verdict import Violation
 from ..answers.violation_explanation import describe_violated_property
 from ..backends.plain_python import PlainPythonSystem
@@ -71,6 +72,9 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
             behaviour_from_path(system, replayed),
             rounds=tuple((tables.graph.ids[x.actor], len(x.cues)) for x in rounds),
         )
+        if failing is not None and len(replayed.steps) == len(path.steps):
+            said = format_node_step(failing.action, tables.arguments_by_name(failing))
+            behaviour = replace(behaviour, _failing=said)
         violation = None
         if error is None and name is not None:
             kind = (

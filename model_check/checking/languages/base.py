@@ -19,6 +19,7 @@ from ...explore.search import (
     Exploration,
     Finding,
     LimitReached,
+    Path,
     Report,
     RuntimeErrorFound,
     SearchContext,
@@ -58,6 +59,8 @@ class RuntimeErrorWithTrace(SpecError):
         lines = [super().__str__()]
         if self.behaviour is not None:
             lines += ["", "in the state reached by", *self.behaviour.text()]
+            if self.behaviour._failing:
+                lines.append(f"the step that fails: {self.behaviour._failing}")
         if self.instance:
             lines += ["", f"instance: {self.instance}"]
         return "\n".join(lines)
@@ -171,6 +174,10 @@ class LoadedModel(ABC, Generic[S]):
     def restore_error_path(self, error: RuntimeErrorFound) -> RuntimeErrorFound:
         """Add the steps that a reduction has left out of the path to a run-time error."""
         return error
+
+    def describe_failing_step(self, path: Path, error: SpecError) -> str | None:
+        """Return the step after a path that raises an error, if its line does not tell."""
+        return None
 
     @abstractmethod
     def build_violation(self, finding: Finding) -> Violation:

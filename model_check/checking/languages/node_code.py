@@ -20,6 +20,7 @@ from ....spec.lang.model import Violated as ExpectViolated
 from ....spec.lang.nodes.description import description_of
 from ...answers.evidence import DeadAction, Evidence
 from ...answers.phrases import pluralise
+from ...backends.interpret import Interpreter
 from ...discovery.system_loading import Engine
 from ...explore.engine_takeover import search_within_budget
 from ...explore.property_checks import PropertyChecker
@@ -49,7 +50,6 @@ from .base import LoadedModel, run_within_deadline, search_interpreted
 from .python import LoadedProtocol
 
 if TYPE_CHECKING:
-    from ...backends.interpret import Interpreter
     from ...nodes.search import ReducedSearch
 
 __all__ = ["LoadedCluster"]
@@ -349,6 +349,16 @@ class LoadedCluster(LoadedProtocol):
         except SpecError as exact:
             error = exact if exact.span == error.span or self._refusal is None else error
         return RuntimeErrorFound(error, found.path)
+
+    def describe_failing_step(self, path: Path, error: SpecError) -> str | None:
+        from ._failing_step import find_in_model, find_in_tables  # noqa: PLC0415  # only after an error
+
+        if isinstance(self.system, TabulatedSystem):
+            return find_in_tables(self.system, cast("ClusterState", path.last), error)
+        if not isinstance(self.system, Interpreter):
+            return None
+        state = self.system.decode(path.last)
+        return find_in_model(Execution(self.model, self.universe), state, error)
 
     def cross_check_search(self, found: Exploration) -> None:
         if self._refusal is None and found.expanded:

@@ -39,7 +39,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         yield f"  has the lemmas of {start.inherited.protocol.__name__}{but}"
         if start.overrides:
             yield f"  adapted to the variant: {name_some([x.name for x in start.overrides])}"
-        if made.code is ExitCode.INCONCLUSIVE:
+        is_explained = made.log is not None and bool(made.log.failure)
+        if made.code is ExitCode.INCONCLUSIVE and (details or not is_explained):
             yield from _format_broken_lemma(made)
     else:
         if made.refuted:

@@ -7,9 +7,11 @@ from pathlib import Path
 from typing import Any
 
 from ....spec.lang.restriction import contracts_of
+from ....spec.lang.source import class_span
 from ....spec.lang.values import Map
 from ...answers.ansi_colours import PLAIN, Colouriser
 from ...answers.counterexample import Behaviour
+from ...answers.saved_proofs import advise_renewal
 from ...answers.state_diff import differences, format_whole_state
 from ...answers.terminal import width
 from ...answers.text_report import wrap_with_hanging_indent
@@ -234,6 +236,16 @@ def _is_goal_broken(answer: ProofAnswer) -> bool:
     return broken is not None and not set(broken.claims).isdisjoint(answer.result.conditions.goals)
 
 
+def _advise_on_stale_proof(answer: ProofAnswer) -> str | None:
+    """A safe change of the protocol may refute a saved lemma, or leave it unproved."""
+    result = answer.result
+    if answer.inference or answer.timed_out or _is_goal_broken(answer):
+        return None
+    if result.witnesses.broken is None and not result.unproved:
+        return None
+    return advise_renewal(Path(class_span(answer.found.proof.protocol).file))
+
+
 def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     """Say what to do about a proof that is false or open."""
     p, found = answer.result, answer.found
@@ -251,6 +263,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         said = f"No violation of the theorem was found in {' or '.join(answer.searched)}."
         yield from _fit([f"{said} The change may be safe."], None, "  ")
         yield f"  next: {CORE_ADVICE}"
+    elif renewal := _advise_on_stale_proof(answer):
+        yield from (f"  {x}" for x in renewal.splitlines())
     elif answer.code is ExitCode.SAFETY:
         yield "  next: correct the protocol or the property, and run this again"
     elif answer.timed_out and not (answer.inference and answer.inference.is_exhausted):

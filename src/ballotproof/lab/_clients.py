@@ -149,7 +149,12 @@ class Elections(Clients):
         return bool(self.leaders) and self.leaders[max(self.leaders)] in self.up
 
     def serve(self) -> None:
-        self.reach("elect one of them, which outputs Leads with the highest term", self._has_leader)
+        goal = "elect one of them, which outputs Leads with the highest term"
+        if self.leaders and not self._has_leader():
+            term = max(self.leaders)
+            goal += f" (above {term}, in which a majority must have elected "
+            goal += f"{self.ids[self.leaders[term]]})"
+        self.reach(goal, self._has_leader)
         self._elected_at = self.now
         self.reach(
             f"keep one leader for {STEADY_MS // 1000} s",

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from ..impl.core import Receive, Send, SetTimer, TimerExpired
 from ..impl.refine.recovery.timed_cluster import TimedCluster
 from ..model_check.answers.counterexample import Behaviour, Step
+from ..model_check.answers.node_steps import format_node_step
 from ..model_check.nodes.handlers import as_spec_error
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.mistakes import innermost_span
@@ -107,7 +108,7 @@ class Host(TimedCluster):
             self.observe(n, given, [x for _, x in self.outputs[known:]], self._replies)
         finally:
             if self._shown is not None:
-                self._shown.append(self._describe_step(n, given))
+                self._shown.append(Step(*self._describe_step(n, given), self.describe_state()))
         # A loop over a set of nodes has another order in each process.
         self._sends.sort(key=lambda x: x.to)
         return self.servers[n], [*self._sends, *(self._set[x] for x in sorted(self._set, key=repr))]
@@ -198,7 +199,10 @@ class Host(TimedCluster):
     @property
     def behaviour(self) -> Behaviour:
         """The steps since :meth:`begin_recording`."""
-        return Behaviour(self._initial, tuple(self._shown or ()))
+        shown = tuple(self._shown or ())
+        unfinished = self.history[len(shown) :]
+        failing = (format_node_step(*self._describe_step(x.node, x.given)) for x in unfinished)
+        return Behaviour(self._initial, shown, _failing=next(failing, None))
 
     def describe_state(self) -> dict[str, Any]:
         """Return the fields of the cluster model that a report shows."""
@@ -210,17 +214,17 @@ class Host(TimedCluster):
             "outputs": Set(self.outputs),
         }
 
-    def _describe_step(self, n: int, given: Any) -> Step:
-        node, state = {"node": self.ids[n]}, self.describe_state()
+    def _describe_step(self, n: int, given: Any) -> tuple[str, dict[str, Any]]:
+        """Return the action of the cluster model, and its arguments."""
+        node: dict[str, Any] = {"node": self.ids[n]}
         if type(given) is Receive:
             message = freeze_value(given.message, type(given.message))
-            arrival = {"sender": self.ids[given.sender], "message": message}
-            return Step("receive", node | arrival, state)
+            return "receive", node | {"sender": self.ids[given.sender], "message": message}
         if type(given) is TimerExpired:
-            return Step("timeout", {**node, "timer": given.timer}, state)
+            return "timeout", node | {"timer": given.timer}
         if type(given) is Boot:
-            return Step(given.value, node, state)
-        return Step("request", node | {"request": given}, state)
+            return given.value, node
+        return "request", node | {"request": given}
 
 
 def _detach(message: Any) -> Any:

@@ -406,3 +406,36 @@ def test_another_network_is_refused_where_a_property_reads_the_set(run):
         COUNTER.replace("all(len(n.got) <= 2", "all(len(self.sent) < 9"), "--network", "bag"
     )
     assert (result.exit_code, "uses the set `sent`" in result.output) == (64, True)
+
+
+@pytest.mark.parametrize("field", ["    backers:", UNTRANSLATED], ids=["translated", "plain"])
+@pytest.mark.parametrize("small_states", [0, 1000], ids=["reduced", "all states"])
+def test_an_error_names_the_step_that_fails(field, small_states, run, monkeypatch):
+    monkeypatch.setattr(node_code, "SMALL_STATES", small_states)
+    text = VOTE.replace("self.output(message.colour)", "assert message.colour")
+    result = run(text.replace("    backers:", field), nodes=1)
+    assert result.exit_code == 65
+    assert "the step that fails: s1 -> s1: Yes(colour=False)" in result.output
+
+
+def test_a_handler_may_return_a_call(run):
+    send = "self.send(sender, Yes(self.choice))\n        "
+    text = VOTE.replace(f"{send}else:", f"return {send}if isinstance(message, Ask | Yes):")
+    assert text != VOTE
+    plain, returning = (run(x, nodes=2).output for x in (VOTE, text))
+    assert "plain Python" not in returning
+    counts = [re.search(r"[\d,]+ states, depth \d+", x)[0] for x in (plain, returning)]
+    assert counts[0] == counts[1]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "advice"),
+    [
+        ("self.choice = message", "self.choise = self.choice = message", "did you mean `choice`?"),
+        ("self.broadcast(request)", "self.broadcast(eval('Go()'))", "add Go to that type"),
+    ],
+)
+def test_a_slip_in_plain_python_gets_the_right_advice(old, new, advice, run):
+    result = run(VOTE.replace(old, new).replace("    backers:", UNTRANSLATED), nodes=1)
+    assert result.exit_code == 65
+    assert advice in result.output

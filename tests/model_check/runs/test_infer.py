@@ -114,6 +114,10 @@ def test_an_outdated_proof_names_the_command_that_renews_it(tmp_path: Path) -> N
     assert renew in run("ballotproof ci lock_proof.py")[1]
     assert run(renew)[0] == 0
     assert run("ballotproof ci lock_proof.py")[0] == 0
+    proof = tmp_path / "lock_proof.py"
+    stale = "    @invariant\n    def stale(self) -> bool:\n        return self.now < 1\n\n"
+    proof.write_text(proof.read_text().replace("    @invariant", f"{stale}    @invariant", 1))
+    assert renew in run("ballotproof prove lock_proof.py")[1]
     for file in ("lock.py", "lock_proof.py"):  # the new proof would import what it replaces
         code, said = run(f"ballotproof prove {file} --auto --write {file} --force")
         assert (code, "exists; delete it" in said) == (64, True)
