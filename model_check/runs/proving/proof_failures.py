@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from ....spec.lang.restriction import contracts_of
-from ....spec.lang.source import class_span
 from ....spec.lang.values import Map
 from ...answers.ansi_colours import PLAIN, Colouriser
 from ...answers.counterexample import Behaviour
@@ -243,7 +243,8 @@ def _advise_on_stale_proof(answer: ProofAnswer) -> str | None:
         return None
     if result.witnesses.broken is None and not result.unproved:
         return None
-    return advise_renewal(Path(class_span(answer.found.proof.protocol).file))
+    file = getattr(sys.modules.get(answer.found.proof.protocol.__module__), "__file__", None)
+    return advise_renewal(Path(file)) if file else None
 
 
 def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
