@@ -857,6 +857,7 @@ class SymbolicEvaluator:
             return [
                 replace(f, value=self.evaluate(e.body, inner))
                 for f, inner in self.symbolic_generator_bindings(e.generators, env)
+                if f.guard is not t.FALSE  # as for the other classes of messages
             ]
 
         return self.make_lazy_set(elements)

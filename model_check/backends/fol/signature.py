@@ -724,9 +724,12 @@ class Signature:
 
 
 # -------------------------------------------------------------------------------------- names
+NAMED_SORTS = EnumSort, ElementSort, SubsetSort
+
+
 def _prefixed_sort_name(sort: Sort) -> str:
     """Return the name of a sort, with a prefix if the specification defines it."""
-    if isinstance(sort, EnumSort | ElementSort | SubsetSort):
+    if isinstance(sort, NAMED_SORTS):
         return f"%{escape_name(sort.name)}"
     return str(sort)
 

@@ -28,6 +28,7 @@ CACHE_SIZE = 1 << 11
 """The number of formulas whose text is cached: lemmas and axioms occur in many queries."""
 
 
+@lru_cache(CACHE_SIZE)
 def escape_name(name: str) -> str:
     """Escape the characters that mark a fresh name or cannot be quoted. A generated class or
     member may have any name. Different names stay different.

@@ -148,6 +148,8 @@ class SetMembershipAndElements:
     families: Callable[[], Iterable[ElementFamily]]
     classes: Mapping[Sort, SetMembershipAndElements] | None = None
     entry: Callable[[Value], tuple[Term, Value]] | None = None
+    union: tuple[SetValue, SetValue] | None = None
+    """An earlier set and what was added to it, if the families are those of these two."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -295,6 +297,16 @@ def _with_changed_fields(is_key: Term, replaced: Value, new: Value, old: Value) 
             return ite_value(is_key, new, old)
 
 
+def _list_earlier_sets(s: SetValue) -> Iterator[tuple[SetValue, SetValue]]:
+    """Yield a set and each that it has grown from, with the elements that were added since."""
+    added = SetValue(EMPTY_SET)
+    yield s, added
+    while s.root.union is not None:
+        earlier, more = s.root.union
+        s, added = earlier, set_union(set_union(more, SetValue(EMPTY_SET, s.added)), added)
+        yield s, added
+
+
 def _ite_set(test: Term, a: SetValue, b: SetValue) -> SetValue:
     if a.root is b.root:
         shared = 0
@@ -303,6 +315,12 @@ def _ite_set(test: Term, a: SetValue, b: SetValue) -> SetValue:
         extra = [(t.conjunction((test, c)), v) for c, v in a.added[shared:]]
         extra += [(t.conjunction((t.negate(test), c)), v) for c, v in b.added[shared:]]
         return SetValue(a.root, (*a.added[:shared], *extra))
+    # Otherwise each branch with a loop that sends would double the families of all messages.
+    others = {x.root: (x, more) for x, more in _list_earlier_sets(b)}
+    for earlier, added in _list_earlier_sets(a):
+        if earlier.root in others and earlier.root is not EMPTY_SET:
+            other, more = others[earlier.root]
+            return set_union(_ite_set(test, earlier, other), _ite_set(test, added, more))
 
     def all_families() -> Iterator[ElementFamily]:
         for when, one in ((test, a), (t.negate(test), b)):
@@ -492,6 +510,7 @@ def set_union(a: SetValue, b: SetValue) -> SetValue:
         SetMembershipAndElements(
             lambda v: t.disjunction((set_contains(a, v), set_contains(b, v))),
             lambda: [*element_families(a), *element_families(b)],
+            union=(a, b),
         )
     )
 

@@ -535,7 +535,9 @@ def _can_assign_sequentially(
             case ast.Constant() | ast.Dict(keys=[]):
                 return True
             case ast.Call(func, [], []):
-                return any(m.resolve_object(func, scope) is x for x in (set, frozenset, list, tuple, dict))
+                return any(
+                    m.resolve_object(func, scope) is x for x in (set, frozenset, list, tuple, dict)
+                )
             case _:
                 return m.resolve_object(node, scope) is not Missing
 
