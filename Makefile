@@ -194,10 +194,10 @@ ci-quick: player docs mypy
 ci-slow: player docs kernels test-long
 
 pytest: $(READY_DEV) kernels
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 $(TESTS)
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 --junitxml .pytest_cache/quick.xml $(TESTS)
 
 test-long: $(READY_DEV)  ## the slow, deterministic tests (up to half an hour on two cores)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 -m "slow and not nightly"
+	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 --junitxml .pytest_cache/slow.xml -m "slow and not nightly"
 
 test-nightly: $(READY_SCALE)  ## all other tests but the journeys: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
 	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly" -k "not test_a_journey"

@@ -418,6 +418,13 @@ def test_an_error_names_the_step_that_fails(field, small_states, run, monkeypatc
     assert "the step that fails: s1 -> s1: Yes(colour=False)" in result.output
 
 
+def test_one_assignment_may_empty_several_fields(run):
+    text = VOTE.replace("self.broadcast(request)", "self.choice, self.backers = None, frozenset()")
+    result = run(text, nodes=1)
+    assert result.exit_code == 0
+    assert "plain Python" not in result.output
+
+
 def test_a_handler_may_return_a_call(run):
     send = "self.send(sender, Yes(self.choice))\n        "
     text = VOTE.replace(f"{send}else:", f"return {send}if isinstance(message, Ask | Yes):")
