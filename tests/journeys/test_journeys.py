@@ -52,10 +52,13 @@ def list_arguments(base, command, *, is_broken):
     }[command]
 
 
-def serve_a_request(base, folder):
+def serve_a_request(base, edit, folder):
     """A server may not lead yet, so each is asked until one answers."""
+    for name in ("rules", "first"):  # this process has imported those of earlier journeys
+        sys.modules.pop(name, None)
+    given = ["is_open=True"] if edit == "constant" else []  # `run` asks, since the size differs
     with LocalCluster(
-        str(folder / "mine.py"), None, folder / "data", timeout=1, sizes=["Id=3"]
+        str(folder / "mine.py"), None, folder / "data", timeout=1, sizes=["Id=3"], constants=given
     ) as nodes:
         end_s = time.monotonic() + 120
         for node in itertools.cycle(("s1", "s2", "s3")):
@@ -89,7 +92,7 @@ def list_journeys():
 def test_a_journey(base, edit, command, is_broken, tmp_path):
     write_project(base, edit, tmp_path, is_broken=is_broken)
     if command == "run" and base.is_node_code:
-        assert serve_a_request(base, tmp_path) is not None
+        assert serve_a_request(base, edit, tmp_path) is not None
         return
     arguments = [command, *list_arguments(base, command, is_broken=is_broken)]
     done = subprocess.run(
