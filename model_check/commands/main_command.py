@@ -262,6 +262,7 @@ class CommandGroup(click.Group):
         """Print an error and return its exit code."""
         import tempfile  # noqa: PLC0415  # these are needed only after an error
         import traceback  # noqa: PLC0415
+        from concurrent.futures import BrokenExecutor  # noqa: PLC0415
 
         from ...spec.lang.errors import BallotproofError  # noqa: PLC0415
         from .common import print_error  # noqa: PLC0415
@@ -278,6 +279,13 @@ class CommandGroup(click.Group):
             click.echo("unknown: the system grants no more memory; try a smaller input", err=True)
             return LIMIT
         INVOCATION.errors.append(error)
+        if isinstance(error, BrokenExecutor):
+            click.echo(
+                "error: a worker process was killed or crashed, perhaps for lack of memory; "
+                "try --jobs 1",
+                err=True,
+            )
+            return INTERNAL
         with tempfile.NamedTemporaryFile(
             "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"
         ) as report:

@@ -268,13 +268,15 @@ def check_every_property(
     most: int | None = None,
 ) -> ProtocolResult:
     limits = Limits(states=most, seconds=allot_search_time(deadline, 1))
+    # The limit on states must not give a variant of node code a slower search than its base has.
+    search = partial(check, model, cache=options.cache, reduces=True)
     try:
-        verdict = check(model, limits=limits, keep_going=True, cache=options.cache)
+        verdict = search(limits=limits, keep_going=True)
     except (
         RuntimeErrorWithTrace
     ):  # it may follow from a violated property, which is then reported instead
         limits = replace(limits, seconds=allot_search_time(deadline, 1))
-        verdict = check(model, limits=limits, cache=options.cache)
+        verdict = search(limits=limits)
     return verdict_to_protocol_result(raise_if_interrupted(verdict), names)
 
 

@@ -40,12 +40,14 @@ def list_arguments(base, command, *, is_broken):
     small = [f"mine.py/{slug}", *options]
     # Uniform walks of node code spend most steps on restarts, which these bugs do not need.
     walks = ["--restarts=0", "--steps=40"] if base.is_node_code and is_broken else []
+    # These have too many runs to compare them all, so that takes a third of any limit.
+    is_endless = base.name in ("nodes.abd", "nodes.lease") and not is_broken
     return {
         "check": [*small, "--no-grow"],
         "simulate": [*small, *walks, "--seed=1", f"--walks={200_000 if is_broken else 20}"],
         "bound": [*small, f"--steps={20 if is_broken else 2}"],
         "sweep": ["mine.py", f"--time={600 if is_broken else 20}"],
-        "compare": [base.name, *small, "--no-proof", "--time=20m"],
+        "compare": [base.name, *small, "--no-proof", f"--time={1 if is_endless else 20}m"],
         "ci": ["mine.py"],
         "prove": ["mine.py", "--time=20m"],
         "run": ["mine.py"],

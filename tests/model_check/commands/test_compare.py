@@ -1,12 +1,20 @@
 """`ballotproof compare`: claims gained and lost, coverage, and the conditions of the proof."""
 
 import json
+import os
+from dataclasses import replace
 
 import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.backends.fol import terms
+from ballotproof.model_check.checking.languages import node_code
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.discovery.discover import find_models
+from ballotproof.model_check.runs import compare as comparing
+from ballotproof.model_check.runs.options import Options
+from ballotproof.model_check.support.time_limit import Deadline
+from ballotproof.model_check.support.worker_pool import can_fork
 
 TEXT = """\
 from ballotproof import *
@@ -114,6 +122,25 @@ def test_a_mistake_of_the_variant_has_its_place(compare):
     run = compare("Wrong", "--no-proof")
     assert run.exit_code == 65
     assert "1 // self.count" in run.output
+
+
+@pytest.mark.skipif(not can_fork(), reason="it needs workers")
+def test_a_worker_that_dies_is_named_as_the_cause(compare, monkeypatch):
+    monkeypatch.setattr(comparing, "compare_protocols_in_instance", lambda *_: os._exit(9))
+    run = compare("Leaps", "--no-proof", "--time=10m")
+    assert (run.exit_code, "a worker process was killed" in run.output) == (70, True)
+
+
+def test_a_variant_of_node_code_gets_the_search_of_its_base(monkeypatch):
+    monkeypatch.setattr(node_code, "SMALL_STATES", 10)
+    monkeypatch.setattr(node_code, "SMALL_STEPS", 10)
+    model = replace(find_models("nodes.paxos/2-nodes-2-ballots")[0].model, expect=None)
+    base, variant = (
+        comparing.check_every_property(model, ["agreement"], Options(), Deadline(600), most)
+        for most in (None, 5_000)
+    )
+    assert base.complete
+    assert variant == base
 
 
 def test_only_what_the_change_touches_is_proved_again():
