@@ -63,6 +63,8 @@ PATIENCE = 2_000
 """Or after this many walks in a row without a new cell."""
 CUT_SHARE = 50
 """The bounds of the state layout are widened once they have ended one in this many walks."""
+CALL_STEPS = 1 << 10
+"""Limits are noticed only between calls, and a step of a large instance may take 0.1 ms."""
 LEAST_INT_BOUND = 3
 VALIDATED = 100
 """The number of states of a round that are offered to translation validation."""
@@ -237,24 +239,34 @@ class _SwarmRound(SinglePathSearch):
         return roots
 
     def explore(self) -> None:
-        run_swarm, swarm = self.code.function("run_swarm"), self.swarm
+        swarm = self.swarm
         left = self._steps if self._add_initial_states_as_roots() else 0
         with deferred_interrupts(self._set_interrupt_flag):
             while left > 0 and swarm[Swarm.IDLE_WALKS] < PATIENCE and not self.bounds_to_widen():
-                self.report_progress()
-                self.walk[Walk.STEPS] = min(left, STEPS // 4 // self.source.slowdown)
-                left -= self.walk[Walk.STEPS]
-                status = run_swarm(
-                    self.meta, self.walk, swarm, self.tree, self.cells, self.regions, self.members,
-                    self.table, self.lanes, self.masks, self.weights, self.counts, self.exceeded,
-                    self.out, self.trail, self.scratch,
-                )  # fmt: skip
+                steps = min(left, STEPS // 4 // self.source.slowdown)
+                left -= steps
+                status = self._take_steps(steps)
                 if status == Status.GROW:
                     break
                 if status != Status.EDGE:
                     self._extend_trail_to_root()
                     self._replay_and_report_failure(Status(status))
         raise LimitReached(StopReason.SAMPLED)
+
+    def _take_steps(self, steps: int) -> int:
+        """Take the walks of one call with these ``steps``, but in short calls. Return a status."""
+        run_swarm = self.code.function("run_swarm")
+        while True:
+            self.report_progress()
+            asked = self.walk[Walk.STEPS] = min(steps, CALL_STEPS)
+            status = run_swarm(
+                self.meta, self.walk, self.swarm, self.tree, self.cells, self.regions, self.members,
+                self.table, self.lanes, self.masks, self.weights, self.counts, self.exceeded,
+                self.out, self.trail, self.scratch,
+            )  # fmt: skip
+            steps -= asked - self.walk[Walk.STEPS]  # the last walk may overshoot
+            if steps <= 0 or status != Status.EDGE:
+                return status
 
     def bounds_to_widen(self) -> list[int]:
         """Return the bounds that have ended walks, if they have ended enough to be widened."""

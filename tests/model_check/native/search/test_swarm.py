@@ -58,6 +58,18 @@ def test_restarts_reach_a_depth_that_uniform_walks_do_not():
         assert runs[1].findings == runs[0].findings, "a seed repeats the search"
 
 
+@pytest.mark.parametrize("steps", [1, 7, 1_000])
+def test_short_calls_take_the_same_walks(steps, monkeypatch):
+    def search(call_steps):
+        monkeypatch.setattr(f"{SwarmSearch.__module__}.CALL_STEPS", call_steps)
+        found = SwarmSearch(system, claims.fresh_copy(), steps).run(200_000, 100_000)
+        return found.walks, found.transitions, found.findings
+
+    with loaded(LADDER) as (model,):
+        system, claims = load(model)
+        assert search(steps) == search(1 << 40)
+
+
 STEPS = """
 from ballotproof import *
 
