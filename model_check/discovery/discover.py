@@ -37,7 +37,7 @@ from ...spec.lang.errors import (
     Span,
     UsageError,
 )
-from ...spec.lang.model import Model
+from ...spec.lang.model import Model, sorts_of
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
@@ -528,7 +528,7 @@ def own_or_inherited_models(
     protocol: type[Protocol], shown: str, own: Sequence[FoundModel] = ()
 ) -> list[FoundModel]:
     """Return a protocol's own models. Without any, return those of its nearest base class that has
-    some, minus their expected verdicts; failing that, one without sizes for the options to fill."""
+    some, minus their expected verdicts; failing that, one for the options to complete."""
     mine = [f for f in own if f.model.protocol is protocol]
     if mine:
         return mine
@@ -541,7 +541,19 @@ def own_or_inherited_models(
                 FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
                 for m in _with_unique_names(_select_new_properties(quick, protocol))
             ]
-    return [FoundModel(shown, Model(name="as given", protocol=protocol, span=class_span(protocol)))]
+    sizes, span = _sizes_of_refining_model(protocol, own), class_span(protocol)
+    return [FoundModel(shown, Model(name="as given", protocol=protocol, sizes=sizes, span=span))]
+
+
+def _sizes_of_refining_model(
+    abstract: type[Protocol], found: Sequence[FoundModel]
+) -> dict[type[Any], int]:
+    """Return the sizes of a protocol's sorts in the first model that refines it, if one does."""
+    for model in (f.model for f in found):
+        mappings = methods_of(model.protocol, "refines").values()
+        if any(vars(x)["__abstract__"] is abstract for x in mappings):
+            return {x: size for x, size in model.sizes.items() if x in sorts_of(abstract)}
+    return {}
 
 
 def _select_new_properties(models: Sequence[Model], variant: type[Protocol]) -> Iterator[Model]:
