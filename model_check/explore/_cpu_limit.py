@@ -6,17 +6,24 @@ import time
 
 from .search import LimitReached, Report, SearchProgress, StopReason
 
+LOOK_S = 0.01
+"""The CPU clock is read no more often, since that takes a system call."""
+
 
 class CpuLimit:
     """A report of progress that stops its search after ``seconds``."""
 
     def __init__(self, seconds: float, report: Report | None = None) -> None:
         self._until_s, self._report = time.process_time() + seconds, report
+        self._next_look_s = 0.0
         self.is_reached = False
 
     def __call__(self, progress: SearchProgress) -> None:
         if self._report is not None:
             self._report(progress)
-        if progress.states and time.process_time() >= self._until_s:
+        if not progress.states or time.monotonic() < self._next_look_s:
+            return
+        if time.process_time() >= self._until_s:
             self.is_reached = True
             raise LimitReached(StopReason.TIME)
+        self._next_look_s = time.monotonic() + LOOK_S

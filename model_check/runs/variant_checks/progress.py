@@ -196,7 +196,8 @@ class ProgressCheck:
             if isinstance(verdict, Holds):
                 held.append(name)
             else:
-                self._skip(f"progress is {headline(verdict)} ({name})")
+                most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
+                self._skip(f"progress is {headline(verdict)} ({name}); its search gets {most}")
         if held:
             self.lines.append(f"progress holds once faults end: {', '.join(held)}")
         return None
