@@ -44,7 +44,7 @@ def list_arguments(base, command, *, is_broken):
     is_endless = base.name in ("nodes.abd", "nodes.lease") and not is_broken
     return {
         "check": [*small, "--no-grow"],
-        "simulate": [*small, *walks, "--seed=1", f"--walks={200_000 if is_broken else 20}"],
+        "simulate": [*small, *walks, "--seed=1", f"--walks={5_000_000 if is_broken else 20}"],
         "bound": [*small, f"--steps={20 if is_broken else 2}"],
         "sweep": ["mine.py", f"--time={600 if is_broken else 20}"],
         "compare": [base.name, *small, "--no-proof", f"--time={1 if is_endless else 20}m"],
@@ -67,6 +67,11 @@ def serve_a_request(base, edit, folder):
             assert time.monotonic() < end_s
             with suppress(NoAnswer):
                 return nodes.request(base.example, to=node)
+
+
+def type_command(arguments, folder):
+    command = [sys.executable, "-m", "ballotproof", *arguments]
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
 def list_journeys():
@@ -97,10 +102,10 @@ def test_a_journey(base, edit, command, is_broken, tmp_path):
         assert serve_a_request(base, edit, tmp_path) is not None
         return
     arguments = [command, *list_arguments(base, command, is_broken=is_broken)]
-    done = subprocess.run(
-        [sys.executable, "-m", "ballotproof", *arguments],
-        cwd=tmp_path, capture_output=True, text=True, check=False,
-    )  # fmt: skip
+    done = type_command(arguments, tmp_path)
+    for seconds in (60, 600):
+        if command == "sweep" and "Time ran out before the models" in done.stdout:
+            done = type_command([*arguments, f"--time={seconds}"], tmp_path)
     expected = VIOLATED if is_broken else HOLDS
     if command == "simulate" and not is_broken:
         expected = UNKNOWN

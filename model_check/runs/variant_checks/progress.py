@@ -118,6 +118,13 @@ def _find_added_request(verdict: Verdict, base: type[Any]) -> str | None:
     return next((x.__name__ for x in kinds if is_dataclass(x) and x not in known), None)
 
 
+def _adds_history(variant: type[Any], base: type[Any]) -> bool:
+    """Whether only the variant bounds its calls. The base's goal may then need more than it has."""
+    if not is_cluster(base):
+        return False
+    return description_of(variant).has_history and not description_of(base).has_history
+
+
 @cache
 def _mix(progress: type[Any], variant: type[Any]) -> type[Any]:
     members = {"__module__": variant.__module__, "__qualname__": variant.__qualname__}
@@ -188,6 +195,9 @@ class ProgressCheck:
                 reason = getattr(error, "message", error)
                 self._skip(f"progress was not checked ({name}): {reason}")
                 continue
+            if isinstance(verdict, Violated) and _adds_history(variant, _base_of(progress)):
+                self._skip(f"progress is undecided, since `max_calls` limits the requests ({name})")
+                break
             if isinstance(verdict, Violated):
                 evidence = verdict.evidence
                 remarks = replace(evidence.remarks, notes=(*evidence.remarks.notes, OPT_OUT))

@@ -2,6 +2,7 @@
 
 import time
 from contextlib import suppress
+from dataclasses import replace
 
 import pytest
 
@@ -214,3 +215,22 @@ def test_a_request_may_change_how_many_nodes_must_be_up(rule, expected, tmp_path
     (tmp_path / "strict.py").write_text(UNANIMOUS.replace("RULE", rule))
     code, said = run_here(["check", "strict.py"], tmp_path)
     assert (code, "after a request Tighten" in said) == (expected, expected == 0), said
+
+
+@pytest.mark.slow
+def test_a_goal_that_needs_more_calls_than_a_history_has_is_no_stall(tmp_path, monkeypatch):
+    known = next(x for x in progress.MODELS if x.name == "a majority commits")
+    constants = {**known.constants, "past_term": 1, "absent": set()}
+    small = replace(known, sizes=dict.fromkeys(known.sizes, 1), constants=constants)
+    monkeypatch.setattr(progress, "MODELS", [small])
+    (tmp_path / "register.py").write_text("""
+from ballotproof import Cluster, Model
+from ballotproof.spec.nodes.raft import Command, Id, RaftCluster, RaftRegister
+
+class Mine(RaftCluster, Cluster[RaftRegister]): ...
+
+BOUNDS = {"max_term": 1, "max_log": 1, "max_calls": 1}
+MODELS = [Model(name="one call", protocol=Mine, sizes={Id: 1, Command: 1}, constants=BOUNDS)]
+""")
+    code, said = run_here(["check", "register.py"], tmp_path)
+    assert (code, "`max_calls` limits the requests" in said) == (0, True), said
