@@ -56,12 +56,12 @@ class NonFieldSetSort(ir.SetSort):
         return f"Set[{self.of}]"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)  # the base's `==` remembers equal pairs
 class MutableRecordSort(ir.RecordSort):
     """A dataclass that is not frozen."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class NamedTupleSort(ir.RecordSort):
     """A named tuple. Unlike a record, it can be equal to one of another class."""
 

@@ -12,6 +12,7 @@ import msgspec
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
+from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import PLAIN, Colouriser
 from ..answers.counterexample import Behaviour
 from ..answers.errors import error_message_and_exit_code
@@ -172,6 +173,7 @@ def compare_modules(
     )
 
 
+@caching_reflection()
 def compare_protocols_in_instance(
     base: type[Protocol], model: Model, options: Options, paint: Colouriser, deadline: Deadline
 ) -> InstanceComparison:

@@ -84,6 +84,7 @@ class SweepResult:
         return f"unknown: no violation so far, {extent}"
 
 
+@caching_reflection()
 def sweep(
     options: Options, settings: SweepSettings, announce: Announce = lambda _: None
 ) -> SweepResult:
@@ -116,7 +117,6 @@ def _urgent_warnings(swept: Portfolio) -> list[UnusedCodeWarning]:
     return [x for x in warn_of_unused_code(swept.grid.model) if x.urgent]
 
 
-@caching_reflection()
 def _report_without_failure(swept: Portfolio, deadline: Deadline) -> SweepResult:
     """A sweep that passes always gets its warnings. An unfinished one gets those that take no more
     than the time that is left."""

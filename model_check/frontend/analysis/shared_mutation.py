@@ -136,7 +136,8 @@ def _fresh_objects(origin: Hashable, sort: ir.Sort) -> Objects:
 
 
 def _objects_possible_in_sort(objects: Objects, sort: ir.Sort) -> Objects:
-    return frozenset(x for x in objects if x[1] in mutable_part_sorts(sort))
+    possible = mutable_part_sorts(sort)
+    return frozenset(x for x in objects if x[1] in possible)
 
 
 def _mark_as_held_twice(objects: Objects) -> Objects:

@@ -14,6 +14,7 @@ from ....spec.lang.network import BagNetwork, NetworkModel, SetNetwork
 from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
+from ....spec.lang.reflection_cache import caching_reflection
 from ...discovery.companions import companions_of
 from ...discovery.copied_bases import is_rebound
 from ..bounded.finite_instance import adapt_model_to_proof
@@ -65,6 +66,7 @@ class StartingProof:
         return cls(proof, (proof.protocol,))
 
 
+@caching_reflection()
 def build_starting_proof(
     protocol: type[Protocol],
     models: Sequence[Model],

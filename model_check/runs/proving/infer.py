@@ -18,6 +18,7 @@ from itertools import islice
 
 from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
 from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.reflection_cache import caching_reflection
 from ...answers.verdict import ExitCode
 from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.concrete_replay import (
@@ -110,6 +111,7 @@ FIRST_TURNS, LAST_TURNS = 2, 10
 turn takes about a second."""
 
 
+@caching_reflection()
 def infer_lemmas_and_prove(
     start: StartingProof,
     settings: ProverSettings,
