@@ -7,6 +7,7 @@ functions here give more specific advice for common Python idioms, or return Non
 from __future__ import annotations
 
 import ast
+import linecache
 import re
 import typing
 from collections.abc import Callable
@@ -59,6 +60,9 @@ BY_NAME = {
 def advise_on_import_error(error: BaseException, span: Span | None) -> str | None:
     """Return advice for an exception that Python raised at ``span`` while importing a file."""
     if isinstance(error, NameError):
+        line = "" if span is None else linecache.getline(span.file, span.line)
+        if error.name in ("Node", "Cluster") and f"{error.name}[" in line:  # else it is a sort
+            return "add `from ballotproof import Cluster, Node`; `import *` leaves these out"
         return suggest_import(error.name or "")
     if not isinstance(error, TypeError) or span is None:
         return None

@@ -133,3 +133,12 @@ def test_statements(tmp_path: Path) -> None:
     """
     lines = "\n                ".join(STATEMENTS)
     assert advice_on(text.format(lines), tmp_path, "statements", STATEMENTS) == STATEMENTS
+
+
+@pytest.mark.parametrize("base", ["Node[int, int]", "Cluster[int]", "QuorumOf[Node]"])
+def test_a_base_that_a_star_does_not_import(base, tmp_path):
+    file = tmp_path / "starred.py"
+    file.write_text(f"from ballotproof import *\nclass Mine({base}): ...\n")
+    with pytest.raises(SpecError) as raised:
+        find_models(str(file))
+    assert ("import Cluster, Node" in str(raised.value)) == (base != "QuorumOf[Node]")
