@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
@@ -205,15 +206,14 @@ def replay_counterexample(cti: Counterexample) -> tuple[Model, Behaviour]:
     if (clocks := instance.protocol.clocks) is not None:
         spec = map_spec_expressions(clocks.shorten, spec)
         model = replace(model, name=", ".join([model.name, *clocks.describe()]))
-    system = Interpreter(spec, replace(model, restarts=0))
+    # The state need not be reachable, so an error of another step is no mistake of the protocol.
+    taken = tuple(x for x in spec.actions if cti.step and x.name == cti.step.action.name)
+    system = Interpreter(replace(spec, actions=taken or spec.actions), replace(model, restarts=0))
     state = cti.after if cti.is_initial else cti.before
     fields = tuple(instance.decode_field(f, state) for f in instance.conditions.spec.fields)
     path = Path(system.cells.fields_to_cells(fields))
     if cti.step is not None and not cti.is_initial and cti.claim != DEFINED:
-        path = (
-            path.extended_by_action(
-                system, cti.step.action.name, instance.decode(cti.step.arguments, state)
-            )
-            or path
-        )
+        arguments = instance.decode(cti.step.arguments, state)
+        with suppress(SpecError):  # of the same action with other arguments
+            path = path.extended_by_action(system, cti.step.action.name, arguments) or path
     return model, behaviour_from_path(system, path)
