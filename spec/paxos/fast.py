@@ -415,10 +415,11 @@ AUXILIARY = [
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     Fast: {
+        "proof": "ballotproof.proofs.paxos.fast",
         "instances": [
             "all Acceptor=3 Ballot=3 fast=0",
             "Acceptor=3 Ballot=4 fast=0,1",
             "once Acceptor=4 Ballot=3 fast=1",
-        ]
+        ],
     }
 }

@@ -487,6 +487,7 @@ AUXILIARY = [
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     MultiDecree: {
+        "proof": "ballotproof.proofs.paxos.multi",
         "instances": [
             "Acceptor=3 Ballot=3 Slot=2 Command=2 Replica=2",
             "once Acceptor=4 Ballot=2 Slot=3 Command=2 Replica=1",

@@ -327,6 +327,7 @@ AUXILIARY = [
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     SingleDecree: {
+        "proof": "ballotproof.proofs.paxos.single_decree",
         "instances": [
             "all Acceptor=3 Ballot=3 Value=2",
             "once Acceptor=3 Ballot=4 Value=3",

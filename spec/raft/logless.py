@@ -313,11 +313,12 @@ MODELS = [
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     Logless: {
+        "proof": "ballotproof.proofs.raft.logless",
         "instances": [
             "Server=3 Term=4 max_version=3 quorums="
             + ",".join(f"{c}:{q}" for c, q in sorted(majorities(3))),
             "Server=4 Term=4 max_version=2 quorums="
             + ",".join(f"{c}:{q}" for c, q in sorted(majorities(4))),
-        ]
+        ],
     }
 }

@@ -600,6 +600,7 @@ AUXILIARY = [
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     Raft: {
+        "proof": "ballotproof.proofs.raft.replication",
         "instances": [
             "Server=3 Term=5 Value=2 max_log=2 restarts=1 network=bag:1:lossy",
             "Server=3 Term=4 Value=1 max_log=3 restarts=0 network=bag:2:lossy:duplicating",

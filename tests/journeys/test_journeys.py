@@ -135,3 +135,10 @@ def test_the_lemmas_of_the_base_apply(base, edit, tmp_path):
         [sys.executable, "-c", script], cwd=tmp_path, capture_output=True, text=True, check=False
     )
     assert done.returncode == 0, done.stderr[-1500:]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", ["paxos.single_decree", "paxos.multi", "raft.replication"])
+def test_a_copied_specification_keeps_its_lemmas(name, tmp_path):
+    base = next(x for x in BASES if x.name == name)
+    test_the_lemmas_of_the_base_apply(base, "edited_copy", tmp_path)
