@@ -29,7 +29,6 @@ from ...spec.nodes.abd import (
     Update,
     Value,
     Version,
-    Write,
 )
 
 
@@ -60,7 +59,10 @@ class AbdProof(LinearizationPoints, AbdCluster):
     def linearization_point(self, call: int) -> tuple[Tag, int] | None:
         if call not in self.chosen:
             return None
-        return self.chosen[call].tag, 1 if (call, Read()) in self.calls else 0
+        return self.chosen[call].tag, 1 if self._is_read(call) else 0
+
+    def _is_read(self, call: int) -> bool:
+        return any(a == call and isinstance(r, Read) for a, r in self.calls)
 
     def state_after(self, call: int) -> Register:
         return Register(self.chosen[call].value if call in self.chosen else None)
@@ -115,8 +117,10 @@ class AbdProof(LinearizationPoints, AbdCluster):
         counts are never negative (`latest_not_negative`).
         """
         return all(
-            (a, Read()) in self.calls
-            or (v.value is not None and (a, Write(v.value)) in self.calls and v.tag.count > 0)
+            any(
+                b == a and (isinstance(r, Read) or (r.value == v.value and v.tag.count > 0))
+                for b, r in self.calls
+            )
             for a, v in self.chosen.items()
         )
 
@@ -142,7 +146,7 @@ class AbdProof(LinearizationPoints, AbdCluster):
     # ------------------------------------------------------------------------------- versions
     def is_written(self, v: Version) -> bool:
         return v == UNWRITTEN or any(
-            w == v and (a, Read()) not in self.calls for a, w in self.chosen.items()
+            w == v and not self._is_read(a) for a, w in self.chosen.items()
         )
 
     @invariant
@@ -181,7 +185,7 @@ class AbdProof(LinearizationPoints, AbdCluster):
         return all(
             self.is_past_phase_1(v.tag.writer, v.tag.operation)
             for a, v in self.chosen.items()
-            if (a, Read()) not in self.calls
+            if not self._is_read(a)
         )
 
     @invariant
@@ -193,9 +197,9 @@ class AbdProof(LinearizationPoints, AbdCluster):
         return all(
             a == b or v.tag != w.tag
             for a, v in self.chosen.items()
-            if (a, Read()) not in self.calls
+            if not self._is_read(a)
             for b, w in self.chosen.items()
-            if (b, Read()) not in self.calls
+            if not self._is_read(b)
         )
 
     # ------------------------------------------------------------------------------ real time
@@ -325,8 +329,7 @@ class AbdProof(LinearizationPoints, AbdCluster):
         `returns_chosen`, `pending_called`, `chosen_called`, `calls_numbered`).
         """
         return all(
-            w.tag > self.chosen[a].tag
-            or (w.tag == self.chosen[a].tag and (b, Read()) in self.calls)
+            w.tag > self.chosen[a].tag or (w.tag == self.chosen[a].tag and self._is_read(b))
             for a, later, _ in self.returns
             for b, w in self.chosen.items()
             if b >= later and a in self.chosen
