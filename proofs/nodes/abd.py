@@ -97,9 +97,9 @@ class AbdProof(LinearizationPoints, AbdCluster):
         ):
             return False
         if asked is None:
-            return (
-                self.nodes[n].is_updating
-                and call in self.chosen
+            # A variant may turn a call down.
+            return not self.nodes[n].is_updating or (
+                call in self.chosen
                 and self.chosen[call] == self.nodes[n].latest
                 and all(a != call for a, _, _ in self.returns)
             )

@@ -92,8 +92,6 @@ def list_journeys():
             covered |= parts
             marks = [pytest.mark.costly]
         name = f"{command}-{base.name}-{edit}-{'bug' if is_broken else 'harmless'}"
-        if name == "prove-nodes.abd-constant-harmless":
-            marks.append(pytest.mark.xfail(reason="ignoring calls needs lemmas that are not found"))
         yield pytest.param(base, edit, command, is_broken, id=name, marks=marks)
 
 

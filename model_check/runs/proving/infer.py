@@ -68,7 +68,7 @@ from ...induction.vacuity_witnesses import (
 )
 from ...support.time_limit import interrupt_after
 from .inference_result import InferenceResult, UnresolvedCti
-from .inherited_lemmas import adapt_to_new_quorums, weaken_false_lemma
+from .inherited_lemmas import adapt_to_new_quorums, adapt_to_switches, weaken_false_lemma
 from .open_obligations import describe_obstacle
 from .prove import ProofResult, cpu_time_s, prove
 from .refutation import Refuter
@@ -404,6 +404,11 @@ class _InferenceRun:
         brief = replace(self.settings, largest_share=4 * FIRST_SHARE)
         if may_suffice and self.proves_each(source, brief, [x.name for x in open_ones]):
             return self.build_incomplete_result("")
+        if may_suffice and not is_long and (violation := self.refuter.check_models_briefly()):
+            return self.build_refuted_result(violation)
+        if switched := adapt_to_switches(self.start, self.prove_some):
+            self.begin_with(switched)
+            return self.try_refuting_or_existing_lemmas()
         if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
             return settled
         if may_suffice and not self.prove(source, self.settings).unproved:
@@ -650,9 +655,11 @@ class _InferenceRun:
         return add_inferred_lemmas(bare, search, hard)
 
     def prove_some(self, start: StartingProof, selection: Sequence[str]) -> ProofResult:
-        result = self.prove(ProofSource(start), self.quick_prover_settings, selection)
-        self.last = None
-        return result
+        whole = self.last
+        try:
+            return self.prove(ProofSource(start), self.quick_prover_settings, selection)
+        finally:
+            self.last = whole  # a part must never be the answer
 
     def prove(
         self, source: ProofSource, settings: ProverSettings, selection: Sequence[str] = ()

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.values import SubsetOf
+from ...induction.inference._switches import propose_switch_lemmas
 from ...induction.inference.overrides import (
     changed_parameter_sorts,
     quorum_tests_of,
@@ -21,7 +23,7 @@ from ...ir import nodes as n
 from ...ir import walk
 from .prove import ProofResult
 
-__all__ = ["adapt_to_new_quorums", "weaken_false_lemma"]
+__all__ = ["adapt_to_new_quorums", "adapt_to_switches", "weaken_false_lemma"]
 
 
 def adapt_to_new_quorums(
@@ -51,6 +53,33 @@ def adapt_to_new_quorums(
                 start, [with_other_quorums(x, old, new, counted) for x in methods]
             )
     return start
+
+
+def adapt_to_switches(
+    start: StartingProof, prove: Callable[[StartingProof, Sequence[str]], ProofResult]
+) -> StartingProof | None:
+    """Return the proof with the largest inductive set of lemmas about a variant's switches, unless
+    there are none or it has them already."""
+    if start.inherited is None:
+        return None
+    with suppress(SpecError, Unsupported):
+        lemmas = [*propose_switch_lemmas(start.proof.of, start.inherited.of)]
+        if any(hasattr(start.proof.protocol, x.name) for x in lemmas):
+            return None
+        given = generate_obligations(start.proof)
+        unused = [x for x in given.invariants_by_name if x not in given.goals]
+        alone = replace(start, proof=replace(start.proof, candidates=unused, lemmas={}, last=()))
+        while names := {x.name for x in lemmas}:
+            trial = with_overrides(alone, lemmas)
+            cells = generate_obligations(trial.proof).obligations
+            result = prove(trial, [x.name for x in cells if x.property_name in names])
+            failed = {x.name.partition("/")[2] for x in result.unproved}
+            if broken := result.witnesses.broken:
+                failed.update(broken.claims)
+            if names.isdisjoint(failed):
+                return with_overrides(start, lemmas)
+            lemmas = [x for x in lemmas if x.name not in failed]
+    return None
 
 
 def weaken_false_lemma(

@@ -266,3 +266,43 @@ def test_more_time_is_not_advised_once_the_languages_are_exhausted(monkeypatch):
     assert run.exit_code == 14
     assert "--time" not in run.output
     assert "One lemma often suffices" in run.output
+
+
+IGNORES_CALLS = """
+from dataclasses import replace
+
+from ballotproof import Cluster
+from ballotproof.spec.nodes.abd import MODELS as KNOWN
+from ballotproof.spec.nodes.abd import Abd, AbdCluster, Id, Read, Write
+
+
+class Picky(Abd):
+    def on_request(self, request: Read | Write) -> None:
+        if {}:
+            super().on_request(request)
+
+
+class Mine(AbdCluster, Cluster[Picky]): ...
+
+
+MODELS = [replace(x, protocol=Mine, expect=None) for x in KNOWN if not x.slow]
+"""
+
+
+@pytest.mark.slow
+def test_a_handler_that_is_switched_off_for_some_nodes_keeps_the_proof(tmp_path):
+    (tmp_path / "one_client.py").write_text(IGNORES_CALLS.format("self.me == Id.first()"))
+    file = tmp_path / "one_client_proof.py"
+    run = prove(tmp_path / "one_client.py", "--write", file)
+    assert run.exit_code == 0, run.output
+    assert "asked_stays_unless_switch_1" in file.read_text()
+    assert "stays_if_switch" not in file.read_text()
+
+
+@pytest.mark.slow
+def test_a_busy_node_that_ignores_a_call_is_refuted(tmp_path):
+    """Its reply to the earlier call answers the later one."""
+    (tmp_path / "busy_abd.py").write_text(IGNORES_CALLS.format("self.asked is None"))
+    run = prove(tmp_path / "busy_abd.py")
+    assert run.exit_code == 12, run.output
+    assert "violates linearizable" in run.output
