@@ -89,7 +89,7 @@ def compare_with_stateright(most_s: float) -> None:
 
 
 def compare_cores(count: int) -> None:
-    for target in (TARGETS[0], *(f"impl.raft.real/{x}-3-servers" for x in FEATURES[1:3])):
+    for target in (TARGETS[0], *(f"impl.raft.real/{x}-3-servers" for x in FEATURES[:3])):
         one, many = (check(*target.split(), threads=x) for x in (1, count))
         assert count_states(one) == count_states(many), (one, many)
         print(f"{target}: {one.wall_s:.1f} s, speed-up {one.wall_s / many.wall_s:.2f}")
