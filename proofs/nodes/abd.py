@@ -88,6 +88,10 @@ class AbdProof(LinearizationPoints, AbdCluster):
         """
         return all(self.is_at_work(n, self.pending[n]) for n in Id)
 
+    def _has_switch(self) -> bool:
+        """`prove` overrides this for a variant that switches a handler off."""
+        return False
+
     def is_at_work(self, n: Id, call: int | None) -> bool:
         asked = self.nodes[n].asked
         if call is None:
@@ -96,9 +100,10 @@ class AbdProof(LinearizationPoints, AbdCluster):
             self.pending[other] == call for other in Id if other != n
         ):
             return False
+        if asked is None and not self.nodes[n].is_updating:
+            return self._has_switch()  # the node has turned the call down
         if asked is None:
-            # A variant may turn a call down.
-            return not self.nodes[n].is_updating or (
+            return (
                 call in self.chosen
                 and self.chosen[call] == self.nodes[n].latest
                 and all(a != call for a, _, _ in self.returns)

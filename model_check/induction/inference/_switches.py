@@ -1,7 +1,8 @@
 """Propose lemmas for a variant that switches a handler off, for all nodes or for some.
 
 A *switch* is the test of an ``if`` that reads only constants and the node's name, so it never
-changes. On one side of it, some fields may keep their initial values for ever.
+changes. On one side of it, some fields may keep their initial values for ever. A base's proof
+whose lemmas need every handler can weaken them where its method ``_has_switch`` returns True.
 """
 
 from __future__ import annotations
@@ -20,9 +21,12 @@ from ....spec.lang.nodes.description import is_node_class, roles_of
 from ....spec.lang.source import class_ast, show_type
 from .overrides import Override, homes_of_types
 
-__all__ = ["propose_switch_lemmas"]
+__all__ = ["HAS_SWITCH", "propose_switch_lemmas"]
 
 MAX_SWITCHES = 3
+HAS_SWITCH = Override(
+    "_has_switch", ("    def _has_switch(self) -> bool:", "        return True"), {}
+)
 
 
 def propose_switch_lemmas(mine: type[Any], base: type[Any]) -> Iterator[Override]:

@@ -374,6 +374,8 @@ class _InferenceRun:
             )
             if found.broken is None or not set(found.broken.claims) <= set(self.optional):
                 break
+            if self.begin_with_switches():
+                continue
             self.note_refuted(found.broken)
             name = found.broken.claims[0]
             if self.start.inherited and (weaker := weaken_false_lemma(self.start, name, dropped)):
@@ -406,8 +408,7 @@ class _InferenceRun:
             return self.build_incomplete_result("")
         if may_suffice and not is_long and (violation := self.refuter.check_models_briefly()):
             return self.build_refuted_result(violation)
-        if switched := adapt_to_switches(self.start, self.prove_some):
-            self.begin_with(switched)
+        if self.begin_with_switches():
             return self.try_refuting_or_existing_lemmas()
         if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
             return settled
@@ -416,6 +417,12 @@ class _InferenceRun:
         if self.start.inherited and (violation := self.refuter.continue_swarm_search(FIRST_TURNS)):
             return self.build_refuted_result(violation)
         return None
+
+    def begin_with_switches(self) -> bool:
+        """Add the lemmas about a variant's switches, and return whether there are new ones."""
+        if switched := adapt_to_switches(self.start, self.prove_some):
+            self.begin_with(switched)
+        return switched is not None
 
     def proves_each(self, source: ProofSource, settings: ProverSettings, hard: list[str]) -> bool:
         """Return whether a proof holds, but give up at the first ``hard`` obligation that fails."""

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.values import SubsetOf
-from ...induction.inference._switches import propose_switch_lemmas
+from ...induction.inference._switches import HAS_SWITCH, propose_switch_lemmas
 from ...induction.inference.overrides import (
     changed_parameter_sorts,
     quorum_tests_of,
@@ -77,7 +77,8 @@ def adapt_to_switches(
             if broken := result.witnesses.broken:
                 failed.update(broken.claims)
             if names.isdisjoint(failed):
-                return with_overrides(start, lemmas)
+                has_hook = hasattr(start.proof.protocol, HAS_SWITCH.name)
+                return with_overrides(start, [HAS_SWITCH, *lemmas] if has_hook else lemmas)
             lemmas = [x for x in lemmas if x.name not in failed]
     return None
 

@@ -7,13 +7,18 @@ import re
 import shutil
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.runs.proving import infer
+from ballotproof.proofs.nodes.abd import AbdProof
+from ballotproof.spec.lang.values import Universe
 from ballotproof.spec.nodes import lease
+from ballotproof.spec.nodes.abd import Id
 
 from .test_infer import CASES, answer_of, prove
 
@@ -306,3 +311,13 @@ def test_a_busy_node_that_ignores_a_call_is_refuted(tmp_path):
     run = prove(tmp_path / "busy_abd.py")
     assert run.exit_code == 12, run.output
     assert "violates linearizable" in run.output
+
+
+def test_without_a_switch_a_pending_call_means_a_busy_node():
+    """Proofs that extend that of ABD may rest on this."""
+    state = SimpleNamespace(
+        nodes={0: SimpleNamespace(asked=None, is_updating=False)}, pending={}, call_count=1
+    )
+    state._has_switch = partial(AbdProof._has_switch, state)
+    with Universe({Id: ()}, {}):
+        assert not AbdProof.is_at_work(state, 0, 0)
