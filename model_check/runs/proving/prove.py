@@ -227,7 +227,9 @@ def prove(
         return made, made.select_obligations(selection)
 
     # A user's tests may print or write, so they run once and in this process.
-    conditions, cells = run_contract_tests_beside(proof, read, settings.jobs if is_core else 1)
+    conditions, cells = run_contract_tests_beside(
+        proof, read, settings.jobs if is_core else 1, cache=cache and is_core
+    )
     compared = EarlierComparisons(conditions, enabled=cache) if is_core else None
     inherited: dict[str, ObligationResult] = {}
     if proof.inherits is not None and not selection:
