@@ -71,3 +71,5 @@ MODELS = [
         expect=Holds(states=4, depth=2),
     ),
 ]
+
+COMPANIONS = {Consensus: {"proof": "ballotproof.proofs.consensus"}}

@@ -28,6 +28,7 @@ class Companions(NamedTuple):
     progress: str | None = None  # a module whose MODELS have goals of progress
     proof: str | None = None  # a module with PROOFS
     searches: str | None = None  # a module, or `module::name`, whose MODELS follow a failed proof
+    only_if_named: bool | None = None  # a class without models is no part of its file's check
 
 
 def companions_of(protocol: type[Any]) -> Companions:
@@ -45,7 +46,10 @@ def companions_of(protocol: type[Any]) -> Companions:
     for key, value in declared.items():
         if key not in Companions._fields:
             raise refuse(f"has the key {key!r}; write one of {', '.join(Companions._fields)}")
-        if key != "instances":
+        if key == "only_if_named":
+            if not isinstance(value, bool):
+                raise refuse(f'needs True or False for "{key}"')
+        elif key != "instances":
             if not isinstance(value, str):
                 raise refuse(f'needs the name of a module, as in "{key}": "my_{key}"')
         elif not isinstance(value, list | tuple) or not all(isinstance(x, str) for x in value):

@@ -42,6 +42,7 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 from ..explore.system import TemporalOperator
+from .companions import companions_of
 from .import_effects import recorded_import_effects
 from .importing import (
     PROOFS,
@@ -471,6 +472,7 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
     refined = {getattr(x, "__abstract__", None) for p in with_models for x in vars(p).values()}
     without = [p for p in protocols if p not in with_models | extended]
     without = [p for p in without if p not in refined or _has_properties(p)]
+    without = [p for p in without if not (models and companions_of(p).only_if_named)]
     found = models + [f for p in without for f in own_or_inherited_models(p, shown, models)]
     if len({f.model.protocol for f in found}) > 1:
         return [replace(f, module=f.source) for f in found]

@@ -171,3 +171,5 @@ MODELS = [
         expect=Holds(states=99, depth=11),
     ),
 ]
+
+COMPANIONS = {Bracha: {"proof": "ballotproof.proofs.byzantine.bracha"}}

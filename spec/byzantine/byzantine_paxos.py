@@ -160,3 +160,5 @@ MODELS = [
         expect=Holds(states=125, depth=7),
     ),
 ]
+
+COMPANIONS = {ByzantinePaxos: {"proof": "ballotproof.proofs.byzantine.byzantine_paxos"}}

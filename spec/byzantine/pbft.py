@@ -172,3 +172,5 @@ MODELS = [
         expect=Holds(states=97, depth=8),
     ),
 ]
+
+COMPANIONS = {Pbft: {"proof": "ballotproof.proofs.byzantine.pbft"}}

@@ -231,3 +231,5 @@ MODELS = [
         expect=Holds(states=1_321_761, depth=28),
     ),
 ]
+
+COMPANIONS = {PaxosCommit: {"proof": "ballotproof.proofs.commit.paxos_commit"}}

@@ -135,3 +135,5 @@ MODELS = [
         expect=Holds(states=20_194, depth=19),
     ),
 ]
+
+COMPANIONS = {TransactionCommit: {"proof": "ballotproof.proofs.commit.transaction_commit"}}

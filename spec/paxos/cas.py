@@ -148,3 +148,5 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["one_value_per_ballot"]
+
+COMPANIONS = {CasPaxos: {"proof": "ballotproof.proofs.paxos.cas"}}

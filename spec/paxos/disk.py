@@ -221,4 +221,9 @@ MODELS = [
 ]
 
 # What `check` goes on to, for a variant.
-COMPANIONS = {DiskPaxos: {"instances": ["Disk=3 Ballot=4 owners=1:1,2:2,3:1"]}}
+COMPANIONS = {
+    DiskPaxos: {
+        "proof": "ballotproof.proofs.paxos.disk",
+        "instances": ["Disk=3 Ballot=4 owners=1:1,2:2,3:1"],
+    }
+}

@@ -395,3 +395,8 @@ MODELS = [
         expect=Holds(states=86_959, depth=17),
     ),
 ]
+
+COMPANIONS = {
+    Egalitarian: {"proof": "ballotproof.proofs.paxos.egalitarian"},
+    GuidedEgalitarian: {"only_if_named": True},
+}

@@ -140,3 +140,5 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["voting"]
+
+COMPANIONS = {Flexible: {"proof": "ballotproof.proofs.paxos.flexible"}}

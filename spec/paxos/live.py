@@ -155,3 +155,5 @@ MODELS = [
         expect=Holds(states=6_847, depth=18),
     ),
 ]
+
+COMPANIONS = {UnrivalledPaxos: {"proof": "ballotproof.proofs.paxos.live"}}

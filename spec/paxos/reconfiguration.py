@@ -517,3 +517,7 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["one_entry_per_ballot", "choices_bind"]
+
+COMPANIONS = {
+    AnyDelay: {"proof": "ballotproof.proofs.paxos.reconfiguration", "only_if_named": True}
+}

@@ -176,3 +176,5 @@ MODELS = [
         expect=Holds(states=29_986, depth=18),
     ),
 ]
+
+COMPANIONS = {Vertical: {"proof": "ballotproof.proofs.paxos.vertical"}}

@@ -312,3 +312,5 @@ MODELS = [
         expect=Holds(states=486_938, depth=25),
     ),
 ]
+
+COMPANIONS = {Viewstamped: {"proof": "ballotproof.proofs.primary.viewstamped"}}

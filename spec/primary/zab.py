@@ -416,3 +416,5 @@ MODELS = [
         expect=Holds(states=330_895, depth=40),
     ),
 ]
+
+COMPANIONS = {Zab: {"proof": "ballotproof.proofs.primary.zab"}}

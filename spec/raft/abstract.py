@@ -219,3 +219,5 @@ MODELS = [
         expect=Holds(states=1_948, depth=15),
     ),
 ]
+
+COMPANIONS = {AbstractRaft: {"proof": "ballotproof.proofs.raft.abstract"}}

@@ -329,6 +329,7 @@ AUXILIARY = ["leaders_go_for_a_reason"]
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     Deployed: {
+        "proof": "ballotproof.proofs.raft.deployed",
         "instances": [
             (
                 "Server=3 Value=3 founders=1,2,3 members=2:1,2:2,3:1 Term=4 max_log=3 "
@@ -346,6 +347,7 @@ COMPANIONS = {
                 "Server=3 Term=3 max_log=0 stands=1:1,2:2 max_rounds=1 heirs=2 lease=1 "
                 "min_timeout=3 skew=1 horizon=3 restarts=1"
             ),
-        ]
-    }
+        ],
+    },
+    DeployedWithHistory: {"proof": "ballotproof.proofs.raft.deployed"},
 }

@@ -286,6 +286,7 @@ AUXILIARY = ["term_monotone", "vote_once", "votes_given"]
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     Election: {
+        "proof": "ballotproof.proofs.raft.election",
         "instances": [
             "Server=4 Term=4 restarts=1 network=bag:2:lossy:duplicating",
             "Server=5 Term=3 restarts=2 network=bag:2:lossy:duplicating",

@@ -227,3 +227,8 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["entries_of_leaders", "applied_is_committed"]
+
+COMPANIONS = {
+    ElectionWithHistory: {"proof": "ballotproof.proofs.raft.election"},
+    RaftWithHistory: {"proof": "ballotproof.proofs.raft.history"},
+}

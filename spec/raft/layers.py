@@ -159,3 +159,5 @@ MODELS = [
     small("transfer", TransferLayer, Holds(states=28_257, depth=35)),
     small("ReadIndex", ReadIndexLayer, Holds(states=275, depth=16), 1, max_reads=1, max_rounds=1),
 ]
+
+COMPANIONS = {LogLayer: {"proof": "ballotproof.proofs.raft.layers"}}

@@ -298,3 +298,8 @@ MODELS = [
         expect=Violated("commits", steps=9, cycle=0),
     ),
 ]
+
+COMPANIONS = {
+    SettledElection: {"proof": "ballotproof.proofs.raft.live"},
+    SettledRaft: {"proof": "ballotproof.proofs.raft.live"},
+}

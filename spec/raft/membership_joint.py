@@ -183,6 +183,7 @@ AUXILIARY = ["one_pending", "joint_before_simple", "joint_needs_both"]
 # What `check` goes on to, for a variant.
 COMPANIONS = {
     JointConsensus: {
+        "proof": "ballotproof.proofs.raft.membership_joint",
         "instances": [
             (
                 "Server=3 Term=4 Value=3 max_log=3 founders=1,2,3 members=1:1,2:1 joint=1 "
@@ -192,6 +193,7 @@ COMPANIONS = {
                 "Server=5 Term=3 Value=2 max_log=2 founders=1,2,3 "
                 "members=1:1,1:4,1:5,2:1,2:4,2:5 joint=1"
             ),
-        ]
-    }
+        ],
+    },
+    JointConsensusWithHistory: {"proof": "ballotproof.proofs.raft.membership_joint"},
 }

@@ -130,3 +130,8 @@ MODELS = [
 
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["one_pending", "committed_before_change"]
+
+COMPANIONS = {
+    SingleServerChange: {"proof": "ballotproof.proofs.raft.membership_single"},
+    SingleServerChangeWithHistory: {"proof": "ballotproof.proofs.raft.membership_single"},
+}

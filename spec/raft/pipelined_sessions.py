@@ -185,3 +185,5 @@ MODELS = [
         expect=Holds(states=917_151, depth=10),
     ),
 ]
+
+COMPANIONS = {PipelinedSessions: {"proof": "ballotproof.proofs.raft.pipelined_sessions"}}

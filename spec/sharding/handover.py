@@ -203,3 +203,5 @@ MODELS = [
         expect=Holds(states=2_028, depth=13),
     ),
 ]
+
+COMPANIONS = {Handover: {"proof": "ballotproof.proofs.sharding.handover"}}

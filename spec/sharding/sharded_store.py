@@ -119,3 +119,5 @@ MODELS = [
         expect=Holds(states=324, depth=6),
     ),
 ]
+
+COMPANIONS = {ShardedStore: {"proof": "ballotproof.proofs.sharding.sharded_store"}}

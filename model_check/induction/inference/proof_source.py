@@ -26,6 +26,7 @@ from ....spec.lang.restriction import (
 )
 from ....spec.lang.values import Sort
 from ...answers.saved_proofs import MARK
+from ...discovery.copied_bases import format_rebound_import, import_for_copy
 from ..bounded.finite_instance import adapt_model_to_proof
 from .compile_subclasses import load_source_as_module, protocol_types_by_name
 from .lemma_source import LemmaSource, format_helper_method
@@ -302,11 +303,16 @@ def import_lines(
         ("drop_properties", "require_unchanged", "restrict"), f"{LANGUAGE}.restriction"
     )
     wanted: dict[str, list[str]] = {}
+    rebound: list[str] = []
     for name in sorted(used & homes.keys()):
-        wanted.setdefault(homes[name], []).append(name)
+        if binding := format_rebound_import(homes[name], name):
+            wanted[import_for_copy.__module__] = [import_for_copy.__name__]
+            rebound += ["", *binding]
+        else:
+            wanted.setdefault(homes[name], []).append(name)
     lines = []
     for module, names in sorted(wanted.items(), key=lambda x: (x[0] != LANGUAGE, x[0])):
         line = f"from {module} import {', '.join(names)}"
         long = [f"from {module} import (", *(f"    {x}," for x in names), ")"]
         lines += [line] if len(line) <= WIDTH else long
-    return lines
+    return lines + rebound

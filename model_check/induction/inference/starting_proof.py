@@ -192,7 +192,8 @@ def _inherit_base_lemmas(proof: Proof) -> StartingProof:
             continue
         try:
             if is_rebound(known.protocol):
-                return _restate_base_lemmas(proof, known)
+                with suppress(SpecError, Unsupported):  # as when it defines records
+                    return _restate_base_lemmas(proof, known)
             combined = combine_proof_with_variant(known.protocol, base, mine)
             made = inherit_solver_hints(known, replace(proof, protocol=combined))
         except (SpecError, Unsupported) as error:
