@@ -141,4 +141,7 @@ MODELS = [
 # What a variant may break and still be safe. The other safety properties are the guarantees.
 AUXILIARY = ["voting"]
 
-COMPANIONS = {Flexible: {"proof": "ballotproof.proofs.paxos.flexible"}}
+COMPANIONS = {
+    Flexible: {"proof": "ballotproof.proofs.paxos.flexible"},
+    FlexibleVoting: {"only_if_named": True},
+}

@@ -46,7 +46,7 @@ def copy_of(base, folder):
     return module, file
 
 
-@pytest.mark.parametrize("base", ["paxos.egalitarian", "paxos.reconfiguration"])
+@pytest.mark.parametrize("base", ["paxos.egalitarian", "paxos.flexible", "paxos.reconfiguration"])
 def test_a_copy_leaves_its_helper_classes_out(base, tmp_path):
     module, file = copy_of(base, tmp_path)
     found = find_models(str(file))
