@@ -38,8 +38,10 @@ __all__ = ["hash_reachable_code"]
 
 ATOMS = type(None), bool, int, float, str, bytes, range, type(...)
 LIBRARIES = sys.stdlib_module_names | {"msgspec"}
-DERIVED = frozenset({"__builtins__", "__loader__", "__spec__", "__slotnames__", "_abc_impl"})
-"""What Python itself adds to modules and classes."""
+DERIVED = frozenset(
+    {"__builtins__", "__loader__", "__spec__", "__slotnames__", "_abc_impl", "__msgspec_cache__"}
+)
+"""What Python and msgspec add to modules and classes."""
 REFLECTION = frozenset({"__import__", "import_module", "eval", "exec", "globals", "modules"})
 """Names with which code can reach what the walk does not see."""
 
