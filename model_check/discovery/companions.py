@@ -59,7 +59,7 @@ def companions_of(protocol: type[Any]) -> Companions:
 
 def load_companion(protocol: type[Any], reference: str) -> Any:
     """Import what a protocol's declaration names. If the protocol is in a copy of the file for
-    which that was written, import it anew for the copy; None if that fails.
+    which that was written, import it again for the copy; None if that fails.
 
     **Errors** SpecError.
     """

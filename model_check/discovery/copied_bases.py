@@ -26,7 +26,7 @@ __all__ = [
 ]
 
 _SOURCES: dict[str, tuple[ModuleType, ModuleType, ModuleType]] = {}
-"""For each module that was imported anew: the real module, the original and the copy."""
+"""For each module that was imported again: the real module, the original and the copy."""
 _numbers = count(1)
 
 
@@ -44,7 +44,7 @@ def import_for_copy(module: str, original: str, copy: str) -> Any:
 
 
 def format_rebound_import(module: str, name: str) -> list[str]:
-    """Return the lines that bind a name of a module that was imported anew, or else none."""
+    """Return the lines that bind a name of a module that was imported again, or else none."""
     arguments = [f'    "{x.__name__}",' for x in _SOURCES.get(module, ())]
     return [f"{name} = import_for_copy(", *arguments, f").{name}"] if arguments else []
 
