@@ -107,7 +107,7 @@ class Lab(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         (name,) = self.arguments
-        module = import_module(f"ballotproof.lab._skeletons.{name}")
+        module = import_module(f"ballotproof.lab.skeletons.{name}")
         self.env.note_dependency(inspect.getfile(module))
         stages = [x.name for x in module.MODELS]
         source: Source = {

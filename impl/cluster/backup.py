@@ -13,8 +13,8 @@ from ..core import NodeId
 from ..raft.configuration import Configuration
 from ..raft.records import Record, Snapshot
 from ..raft.sessions import Sessions
-from ._responses import NOT_KEPT
 from .directory import Found
+from .responses import NOT_KEPT
 from .state_machine import StateMachine
 
 __all__ = [

@@ -11,7 +11,7 @@ but the leader computes its lease from the leader's. Two rules close that gap:
 from __future__ import annotations
 
 from ..core import NodeId
-from . import _decisions
+from . import decisions
 
 __all__ = ["LeaseGuard"]
 
@@ -39,9 +39,9 @@ class LeaseGuard:
         self._announced_ms[peer] = election_ms
 
     def record_acknowledgement(self, peer: NodeId, now: int) -> None:
-        self._suspended_until = _decisions.suspension_after_reply(
+        self._suspended_until = decisions.suspension_after_reply(
             self._suspended_until, now, self.election_ms, self._announced_ms.get(peer, 0)
         )
 
     def allows_lease(self, now: int) -> bool:
-        return _decisions.may_use_lease(self._suspended_until, now)
+        return decisions.may_use_lease(self._suspended_until, now)

@@ -6,7 +6,7 @@ per turn, and responds when it has applied the log up to there. It retries when 
 or does not reply.
 
 What may be sent, applied and answered before a sync is decided by :mod:`..raft.turn`. The rules
-for batches, retries and timers are in :mod:`._decisions`. The core changes only in ``step``.
+for batches, retries and timers are in :mod:`.decisions`. The core changes only in ``step``.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ..raft.requests import Accepted, Applied, Compact, Propose, Read, ReadReady
 from ..raft.restart import recovered
 from ..raft.server import Effects, Input, Role, Server, Timer
 from ..raft.step import step
-from . import _decisions
+from . import decisions
 from .commands import Command, Proposal
 from .coroutine_tasks import Waiter, suspend
 from .divergence import (
@@ -51,7 +51,7 @@ from .trace import Tracer
 __all__ = ["Replica", "ReplicaHostInterface"]
 
 BATCH_BYTES = 256 << 10
-LATE_BATCHES = _decisions.WINDOW // 2
+LATE_BATCHES = decisions.WINDOW // 2
 """A batch that this many others have overtaken is about to stall its session."""
 SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
 """The log size that triggers a snapshot, and the overhead counted for each entry."""
@@ -136,7 +136,7 @@ class Replica:
         self.eager: dict[NodeId, int] = {}
         """For each server: until when it is assumed to have clients waiting for commits."""
         # writes; flight 0 opens the session
-        self._outbox = _decisions.Outbox()
+        self._outbox = decisions.Outbox()
         self.queue: deque[tuple[bytes, Waiter]] = deque()
         self.flights: dict[int, InFlightRequest] = {}
         self._answered: dict[int, InFlightRequest] = {}
@@ -190,7 +190,7 @@ class Replica:
         """Whether a turn would have work to do now."""
         if not self.queue or (self.held_until is not None and self.flights):
             return bool(self.readers)
-        return bool(self.readers) or _decisions.may_batch(self._outbox, len(self.flights))
+        return bool(self.readers) or decisions.may_batch(self._outbox, len(self.flights))
 
     # ----------------------------------------------------------------------------- requests
     def write(self, command: Command, permitted: int | None = None) -> Awaitable[Answer]:
@@ -212,7 +212,7 @@ class Replica:
         not acknowledged. This server then leaves that session, so that it keeps the response."""
         for sequence, flight in (self.flights | self._answered).items():
             if task in flight.tasks:
-                self._outbox = _decisions.without_session(self._outbox, flight.session)
+                self._outbox = decisions.without_session(self._outbox, flight.session)
                 return flight.session, sequence, flight.tasks.index(task)
         return None
 
@@ -244,7 +244,7 @@ class Replica:
             return
         home, term, is_busy = self.home, self.core.term, self.home.slow_work.is_running
         for flight in (*self.flights.values(), *self.questions.values(), *self._probes.values()):
-            if _decisions.is_retry_due(flight.term, term, flight.again, home.now, is_busy):
+            if decisions.is_retry_due(flight.term, term, flight.again, home.now, is_busy):
                 flight.term, flight.again = term, home.now + home.tuning.election_ms
                 self._send_or_deliver_locally(leader, flight.note)
 
@@ -253,13 +253,13 @@ class Replica:
             is_late = self._outbox.sequence - sequence >= LATE_BATCHES
             if is_late or flight.is_abandoned:
                 del self._answered[sequence]
-                self._outbox = _decisions.without_batch(self._outbox, sequence)
+                self._outbox = decisions.without_batch(self._outbox, sequence)
 
     def _batch_unless_held(self) -> None:
         queue, flights, now = self.queue, self.flights, self.home.now
-        self.held_until = _decisions.hold_until(self.held_until, len(queue), len(flights), now)
+        self.held_until = decisions.hold_until(self.held_until, len(queue), len(flights), now)
         if self.held_until is None:
-            while queue and _decisions.may_batch(self._outbox, len(flights)):
+            while queue and decisions.may_batch(self._outbox, len(flights)):
                 self._batch_queued_commands()
 
     def _batch_queued_commands(self) -> None:
@@ -273,7 +273,7 @@ class Replica:
                 tasks.append(task)
                 room -= len(data)
         if tasks:
-            self._outbox, operation = _decisions.with_batch(self._outbox, _encode(commands))
+            self._outbox, operation = decisions.with_batch(self._outbox, _encode(commands))
             note = Forward(_encode(Proposal(self.origin, operation)))
             self.flights[operation.sequence] = InFlightRequest(
                 note, tasks, session=operation.session
@@ -283,7 +283,7 @@ class Replica:
         """Drop the requests that no task waits for any more."""
         for sequence in [n for n, x in self.flights.items() if n and x.is_abandoned]:
             del self.flights[sequence]
-            self._outbox = _decisions.without_batch(self._outbox, sequence)
+            self._outbox = decisions.without_batch(self._outbox, sequence)
         self.questions = {n: x for n, x in self.questions.items() if not x.is_abandoned}
         self._probes = {n: x for n, x in self._probes.items() if not x.is_abandoned}
         self.behind = [x for x in self.behind if not all(t.over for t in x[1])]
@@ -362,7 +362,7 @@ class Replica:
             self.stalled_ms += stalled_ms
         for timer in (Timer.ELECTION, Timer.QUORUM):
             if (at := self.timers.get(timer)) is not None:
-                self.timers[timer] = _decisions.after_stall(at, self.home.now, stalled_ms, timeout)
+                self.timers[timer] = decisions.after_stall(at, self.home.now, stalled_ms, timeout)
 
     def fire_timers(self) -> None:
         now = self.home.now
@@ -373,7 +373,7 @@ class Replica:
             if self.timers[timer] != at:  # an earlier timer's step has set it again
                 continue
             earliest = self.home.lease_guard.loyal_until if timer is Timer.ELECTION else at
-            if _decisions.may_fire(at, now, earliest):
+            if decisions.may_fire(at, now, earliest):
                 del self.timers[timer]
                 self.step_core(TimerExpired(timer, now))
             elif at <= now:
@@ -609,7 +609,7 @@ class Replica:
         proposal, outcome, results = done
         operation = proposal.operation
         if isinstance(outcome, sessions.Opened):
-            self._outbox = _decisions.with_session(self._outbox, outcome.session)
+            self._outbox = decisions.with_session(self._outbox, outcome.session)
             self.flights.pop(0, None)
         elif isinstance(operation, sessions.Perform):
             if operation.command != NO_COMMANDS:
@@ -629,7 +629,7 @@ class Replica:
         if overtaken := self.flights.get(sequence - LATE_BATCHES):
             overtaken.again = self.home.now
         if isinstance(outcome, sessions.Closed):
-            self._outbox = _decisions.without_session(self._outbox, flight.session)
+            self._outbox = decisions.without_session(self._outbox, flight.session)
         results = results or self.machine.get_cached_session_results(outcome)
         results = results or [EtcdError.TIMEOUT() for _ in flight.tasks]
         for task, result in zip(flight.tasks, results, strict=True):

@@ -14,11 +14,10 @@ from typing import Any, ClassVar, TypeVar
 from msgspec import UNSET, Raw, Struct, UnsetType, ValidationError, field, msgpack
 from msgspec.structs import replace
 
-from .._register_sessions import OPEN, PERFORM, RegisterSessions
 from ..core import NodeId
 from ..raft import sessions
 from ..raft.log import Entry
-from ._responses import Result, decode_results, encode_if_small, encode_results
+from ..register_sessions import OPEN, PERFORM, RegisterSessions
 from .access import AccessControl, Manage
 from .commands import (
     Adopt,
@@ -38,6 +37,7 @@ from .directory import Announce, Directory, RangeMove
 from .errors import EtcdError, GrpcCode, RequestError, StaleRequestRetry
 from .key_store import KeyStore, KeyStoreSnapshot, decode_key_store_snapshot
 from .request_types_and_json import Answer, Compaction, Delete, KeyValue, Put, Txn
+from .responses import Result, decode_results, encode_if_small, encode_results
 from .slow_work import SLOW_KEYS, sort_releasing_gil
 from .spans import ALL, Span, intersect, is_covered, span_from_etcd_range, subtract
 from .transactions import Request, covering_key_span, estimate_request_key_count, execute_request

@@ -16,7 +16,6 @@ from typing import Any
 from msgspec import Struct
 
 from ..address import format_server_name
-from ..cluster._responses import NOT_KEPT
 from ..cluster.commands import Command
 from ..cluster.directory import AddMember, RemoveMember
 from ..cluster.durable_state import LogPosition
@@ -24,10 +23,10 @@ from ..cluster.errors import EtcdError, GrpcCode, RequestError
 from ..cluster.health import ProblemKind
 from ..cluster.maintenance import Maintenance
 from ..cluster.node import Node
+from ..cluster.responses import NOT_KEPT
 from ..core import NodeId
 from ..raft import sessions
 from ..raft.configuration import majority
-from ._tickets import Ticket, decode_ticket, encode_ticket
 from .confirmation import OutcomeConfirmation
 from .consistency_audit import AuditReport, StartAudit, StateAudit
 from .errors import (
@@ -42,6 +41,7 @@ from .errors import (
 from .recovery import RECOVERY_ADVICE, DivergedState, split_state
 from .replicated_class import LoggedMethodCall, ReplicatedClass, ReplicatedMethod
 from .state_machine import ObjectStateMachine, check_log_is_replayable, encode_as_invoke_command
+from .tickets import Ticket, decode_ticket, encode_ticket
 from .versions import VersionGate
 
 __all__ = ["Callback", "ObjectService", "Status", "ValidatedCall", "validate_and_encode_call"]

@@ -18,10 +18,10 @@ from typing import Any
 
 from msgspec import DecodeError, Struct, msgpack
 
-from ..cluster._responses import encode_if_small
 from ..cluster.commands import Command, Invoke
 from ..cluster.errors import EtcdError
 from ..cluster.request_types_and_json import Answer
+from ..cluster.responses import encode_if_small
 from ..cluster.state_machine import (
     EntryOutcome,
     Result,

@@ -14,8 +14,8 @@ from typing import Any
 
 import msgspec
 
-from .._register_sessions import GET, OPEN, PERFORM, RegisterSessions, apply
 from ..raft.sessions import Answered, Closed, Opened, Outcome, Perform, Session, Sessions
+from ..register_sessions import GET, OPEN, PERFORM, RegisterSessions, apply
 
 __all__ = ["Command", "KeyValueStore", "decode_command", "encode_command"]
 

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import BallotproofError, InternalError, SpecError
+from ...spec.lang.graded_model import GradedModel
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.fingerprint_statistics import FingerprintStatistics
 from .counterexample import Counterexample

@@ -18,9 +18,9 @@ import click
 import msgspec
 from msgspec.structs import replace as changed
 
-from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import BallotproofError, UsageError, shown_path
+from ...spec.lang.graded_model import GradedModel
 from ..answers.ci_reports import (
     FORMATS,
     ReportEntry,

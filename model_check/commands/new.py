@@ -271,7 +271,7 @@ def run_new(
 
 
 def _write_skeleton(lab: str, file: Path) -> int:
-    skeleton = resources.files("ballotproof.lab") / "_skeletons" / f"{lab}.py"
+    skeleton = resources.files("ballotproof.lab") / "skeletons" / f"{lab}.py"
     write_new_files({file: skeleton.read_text("utf-8")})
     click.echo(f"{file} is written. docs/lab/{lab}.md has the task. To grade a stage:\n")
     for stage in find_models(str(file)):

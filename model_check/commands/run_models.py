@@ -14,12 +14,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import (
     BallotproofError,
     SpecError,
     UsageError,
 )
+from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
 from ..answers.ansi_colours import colouriser_for
 from ..answers.counterexample import Behaviour

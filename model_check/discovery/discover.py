@@ -84,7 +84,7 @@ EXAMPLES = __name__.rpartition(".model_check.")[0] + ".examples"
 """The package of the examples that the lessons use, ``ballotproof.examples``."""
 
 NOT_SPECIFICATIONS = ("lang", "consistency")
-_TARGETS = importlib.import_module(f"{PROOFS}.impl._targets")
+_TARGETS = importlib.import_module(f"{PROOFS}.impl.targets")
 CORES: dict[str, str] = _TARGETS.MODULES
 """The targets that the cores declare, each with the module of ``proofs`` that has its models."""
 REAL_CORES: dict[str, str] = {name: x.real for name, x in _TARGETS.CORES.items()}
@@ -130,14 +130,16 @@ def slug_of(name: str) -> str:
 # ------------------------------------------------------------------------------ what is shipped
 def shipped_modules(package: str = SPEC) -> list[str]:
     """The names of all shipped specifications, as ``paxos.single_decree``; none is imported."""
-    root = Path(next(iter(importlib.import_module(package).__path__)))
+    module = importlib.import_module(package)
+    root = Path(next(iter(module.__path__)))
     found: list[tuple[str, ...]] = []
     for at, folders, files in os.walk(root):
         folders[:] = [x for x in folders if not x.startswith("_")]
         above = Path(at).relative_to(root).parts
         found += [(*above, x[:-3]) for x in files if x.endswith(".py") and not x.startswith("_")]
     names = (".".join(parts) for parts in sorted(found) if parts[0] not in NOT_SPECIFICATIONS)
-    return [name for name in names if not name.startswith(f"{ON_REQUEST}.")]
+    hidden = (f"{ON_REQUEST}.", *(f"{x}." for x in getattr(module, "INTERNAL", ())))
+    return [name for name in names if not f"{name}.".startswith(hidden)]
 
 
 def example_modules() -> list[str]:

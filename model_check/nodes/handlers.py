@@ -221,7 +221,7 @@ class Handlers:
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
         """Finds the errors of a call that plain Python does not raise, such as a misplaced None."""
         self.intercept: Callable[[Fields, Input, Call], list[Effects]] | None = None
-        """Makes a call, or supplies its effects and ``nodes.reads`` (:mod:`._prefetching`)."""
+        """Makes a call, or supplies its effects and ``nodes.reads`` (:mod:`.prefetching`)."""
 
     def effects(self, fields: Fields, given: Input) -> list[Effects]:
         """Return what a handler can do: nothing if a ``require`` fails, and several things if it

@@ -6,7 +6,7 @@
 
 They take turns by a count of their work and not by the clock, so each run finds the same.
 While one has its turn, other threads run the kernels of the others. In a long search, other
-processes call handlers for the completion (:mod:`._prefetching`).
+processes call handlers for the completion (:mod:`.prefetching`).
 """
 
 from __future__ import annotations
@@ -36,8 +36,8 @@ if TYPE_CHECKING:
     from concurrent.futures import Executor
 
     from ..native.machine.runtime import Code
-    from ._prefetching import Prefetcher
-    from ._worker_choice import StartWorkers
+    from .prefetching import Prefetcher
+    from .worker_choice import StartWorkers
 
 __all__ = ["ReducedSearch"]
 
@@ -251,7 +251,7 @@ class ReducedSearch(Search):
         if self.start_workers is None or self.graph.handlers.calls < CALLS_ALONE:
             return None
         if self.prefetcher is None:
-            from ._prefetching import Prefetcher  # noqa: PLC0415  # only for a long search
+            from .prefetching import Prefetcher  # noqa: PLC0415  # only for a long search
 
             self.prefetcher = Prefetcher(self._table, self.report_progress)
             self._contexts.callback(self.prefetcher.close)

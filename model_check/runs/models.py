@@ -12,8 +12,8 @@ from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Literal
 
-from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
+from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
 from ...spec.lang.nodes.description import is_cluster
@@ -26,7 +26,7 @@ from ..answers.verdict import Holds, ImportTimeoutError, Unknown, Verdict, Viola
 from ..checking.check import SearchOrder, check, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
-from ..explore._cpu_limit import CpuLimit
+from ..explore.cpu_limit import CpuLimit
 from ..explore.search import Report, StopReason
 from ..explore.system import UnusedCodeWarning
 from ..support.time_limit import Deadline
@@ -197,7 +197,7 @@ class ModelRun:
         is_module = isinstance(found, DiscoveredTlaModel)
         try:
             if self.method == "check" and isinstance(found.model, GradedModel):
-                from ._grading import grade_within  # noqa: PLC0415  # only for the lab
+                from .grading import grade_within  # noqa: PLC0415  # only for the lab
 
                 verdict = grade_within(found.model, options, deadline)
                 return ModelResult(found, outcome_of(verdict, None))
@@ -281,7 +281,7 @@ class ModelRun:
     def _using_cluster(self, target: str, model: AnyModel) -> AbstractContextManager[None]:
         if options_of_search(model, self.options).cluster == self.options.cluster:
             return nullcontext()
-        from ._calls_on_ray import calling_handlers_on_ray  # noqa: PLC0415  # only on request
+        from .calls_on_ray import calling_handlers_on_ray  # noqa: PLC0415  # only on request
 
         return calling_handlers_on_ray(target, self.options)
 

@@ -1,5 +1,5 @@
 """Proofs of the cores that the hosts run."""
 
-from . import _releases
+from . import releases
 
-_releases.serve_by_release(__name__)
+releases.serve_by_release(__name__)

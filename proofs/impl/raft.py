@@ -49,8 +49,8 @@ from msgspec.structs import astuple
 
 from ...spec.lang import Model, Proof
 from ...spec.lang.quorum import explicit
-from ._hosts.decisions import DECISIONS
-from ._hosts.run_decisions import RUN_DECISIONS
+from .hosts.decisions import DECISIONS
+from .hosts.run_decisions import RUN_DECISIONS
 from .raft_core.cluster import RaftCore
 from .raft_core.contract_tests import CONTRACT_TESTS
 from .raft_core.hints import lemma_hints

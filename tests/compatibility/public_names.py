@@ -24,6 +24,7 @@ from types import ModuleType
 from typing import Any
 
 import ballotproof
+from ballotproof import proofs
 
 OURS = "ballotproof."
 
@@ -86,10 +87,11 @@ def documented_imports(checkout: Path) -> defaultdict[str, set[str]]:
 
 
 def modules(first: ModuleType) -> Iterator[ModuleType]:
-    """A module, and every one in it, however deep, whose name starts with no underscore."""
+    """A module, and every one in it, however deep, that is not internal."""
     yield first
+    internal = {f"{OURS}proofs.{x}" for x in getattr(proofs, "INTERNAL", ())}  # 0.4.0 has none
     for found in pkgutil.iter_modules(getattr(first, "__path__", ()), f"{first.__name__}."):
-        if "._" not in found.name:
+        if "._" not in found.name and found.name not in internal:
             yield from modules(importlib.import_module(found.name))
 
 

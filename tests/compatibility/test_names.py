@@ -174,3 +174,12 @@ ballotproof.spec.paxos.single_decree
         "ballotproof.spec.paxos.single_decree.SingleDecree.promise(a, m, n) takes (a, m)",
         "ballotproof.spec.paxos.single_decree.SingleDecree.forgotten is gone",
     ]
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("_logs.theorem", "replicated_log.theorem"), ("impl._restarts", "impl.restarts")],
+)
+def test_a_copy_of_a_shipped_proof_finds_the_internal_modules_of_0_4(old, new):
+    found = importlib.import_module(f"ballotproof.proofs.{old}")
+    assert found is importlib.import_module(f"ballotproof.proofs.{new}")

@@ -83,7 +83,7 @@ def test_our_own_code_uses_only_the_current_models():
     assert not [x for x in shipped_modules("ballotproof.proofs") if "_release_" in x]
     for room in ("benchmarks", "docs", "impl", "model_check", "proofs", "spec", "tests"):
         for file in (ROOT / room).rglob("*.py"):
-            if {"data", "compatibility", "_release_0_2", "_releases.py", "_build"} & {*file.parts}:
+            if {"data", "compatibility", "_release_0_2", "releases.py", "_build"} & {*file.parts}:
                 continue
             text = file.read_bytes()
             assert b"_release_0_2" not in text

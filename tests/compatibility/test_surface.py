@@ -11,7 +11,7 @@ from .samples import DATA, VERSIONS
 
 ROOT = DATA.parents[1]
 ADVICE = (
-    "Start each name or its module with an underscore, leave it out of `__all__`, "
+    "Leave each name out of `__all__`, move it to an internal module (see `proofs.INTERNAL`), "
     "or document it in docs/, as code, on a page that also names its module."
 )
 

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from ballotproof.lab import _grader
+from ballotproof.lab import grader
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.execute import Execution
@@ -66,7 +66,7 @@ def test_each_stage_rejects_a_mistake(name, violated, tmp_path):
 
 @pytest.mark.costly
 def test_the_cluster_model_can_take_the_run_of_a_trial(tmp_path, monkeypatch):
-    monkeypatch.setattr(_grader._Grader, "_search_by_rounds", lambda *_, **__: None)
+    monkeypatch.setattr(grader._Grader, "_search_by_rounds", lambda *_, **__: None)
     model = find_models(write_mistake("volatile_vote", tmp_path))[0].model
     run = model.grade(0, 1).violations[0].counterexample.behaviour
     sizes = dict(zip(model.sizes, (len([*run.last["nodes"].keys()]), 50), strict=True))
@@ -95,7 +95,7 @@ def test_a_skeleton_fails_with_a_diagram_and_a_chapter(tmp_path):
 
 def test_the_chapters_exist():
     book = SOLUTIONS.parents[2] / "docs" / "book"
-    assert all((book / f"{x}.md").exists() for y in _grader.TASKS.values() for x in y.chapters)
+    assert all((book / f"{x}.md").exists() for y in grader.TASKS.values() for x in y.chapters)
 
 
 @pytest.mark.costly

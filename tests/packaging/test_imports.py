@@ -16,7 +16,7 @@ ROOMS = ("impl", "model_check", "proofs", "spec")
 
 CORES = {"impl.core", "impl.detector", "impl.paxos", "impl.raft"}
 HOSTS = CORES | {
-    "impl._register_sessions",
+    "impl.register_sessions",
     "impl.address",
     "impl.cluster",
     "impl.embedded",
@@ -32,10 +32,10 @@ ALLOWED = {
     "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft", "impl.testing"},
     "proofs.impl.raft_turn.storms": CORES | {"proofs", "impl.cluster"},  # tests the real host
     "proofs.impl.raft_turn.monitor": CORES | {"proofs", "impl.cluster"},
-    "proofs.impl._hosts": HOSTS | {"proofs", "spec"},
+    "proofs.impl.hosts": HOSTS | {"proofs", "spec"},
     "proofs.impl.searches.run_search": CORES | {"proofs", "impl.host.simulator.minimise"},
     "impl": CORES | {"impl.earlier_names"},
-    "impl.cluster": CORES | {"impl._register_sessions", "impl.address", "impl.cluster"},
+    "impl.cluster": CORES | {"impl.register_sessions", "impl.address", "impl.cluster"},
     "impl.embedded": CORES | {"impl.address", "impl.cluster", "impl.embedded"},
     "impl.host": HOSTS,
     "impl.host.live": HOSTS | {"impl.refine"},  # for traces

@@ -11,22 +11,22 @@ import signal
 import sys
 from random import Random
 
-from ballotproof.impl import _register_sessions
-from ballotproof.impl.cluster import _responses, durable_state, key_store
+from ballotproof.impl import register_sessions
+from ballotproof.impl.cluster import durable_state, key_store, responses
 from ballotproof.impl.cluster.lease_guard import LeaseGuard
 from ballotproof.impl.cluster.state_machine import StateMachine
-from ballotproof.impl.embedded import _tickets, codec
+from ballotproof.impl.embedded import codec, tickets
 from ballotproof.impl.host import key_value_store
 from ballotproof.impl.host.cluster import data_directory, peers
 from ballotproof.impl.host.storage.kept import Format, Kept
-from ballotproof.proofs.impl._hosts import contract_tests as contracts
+from ballotproof.proofs.impl.hosts import contract_tests as contracts
 
 from .unread_code import SECONDS, first_line, mutants_of, running, time_out
 
 CODE = {
     contracts.leases_rest_on_promises: [LeaseGuard],
     contracts.encodings_lose_nothing: [
-        *(_responses, _tickets, Format, peers.encode_message_frames),
+        *(responses, tickets, Format, peers.encode_message_frames),
         key_value_store.decode_command,
     ],
     contracts.objects_lose_nothing: [
@@ -40,7 +40,7 @@ CODE = {
         *(durable_state, Kept.__init__, Kept.sync, Kept.wait, Kept._take_snapshot),
     ],
     contracts.registers_are_the_service: [
-        *(_register_sessions, _register_sessions.RegisterSessions, key_value_store.KeyValueStore),
+        *(register_sessions, register_sessions.RegisterSessions, key_value_store.KeyValueStore),
         StateMachine._apply_register_command,
     ],
     contracts.machines_are_the_service: [

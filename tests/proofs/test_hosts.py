@@ -12,8 +12,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from msgspec import msgpack
 
-from ballotproof.impl._register_sessions import RegisterSessions
-from ballotproof.impl.cluster import _decisions, _responses
+from ballotproof.impl.cluster import decisions as serve_rules
+from ballotproof.impl.cluster import responses
 from ballotproof.impl.cluster.gateway import kv
 from ballotproof.impl.cluster.lease_guard import LeaseGuard
 from ballotproof.impl.cluster.node import Node
@@ -26,19 +26,20 @@ from ballotproof.impl.embedded.state_machine import ObjectStateMachine
 from ballotproof.impl.host.cluster.data_directory import persist_records
 from ballotproof.impl.host.cluster.node_host import NodeHost
 from ballotproof.impl.host.key_value_store import KeyValueStore
-from ballotproof.impl.host.live import _decisions as run_rules
-from ballotproof.impl.host.live._register_calls import SessionGate, make_answer
+from ballotproof.impl.host.live import decisions as run_rules
 from ballotproof.impl.host.live.client import Client
 from ballotproof.impl.host.live.core_host import CoreHost
 from ballotproof.impl.host.live.host import Host
 from ballotproof.impl.host.live.multi_paxos_host import MultiPaxosHost
+from ballotproof.impl.host.live.register_calls import SessionGate, make_answer
 from ballotproof.impl.raft import server, sessions
+from ballotproof.impl.register_sessions import RegisterSessions
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving.prove import prove
-from ballotproof.proofs.impl._hosts import (
+from ballotproof.proofs.impl.hosts import (
     contract_tests,
     decisions,
     encodings,
@@ -57,7 +58,7 @@ ENCODINGS, OBJECTS, TABLES, SNAPSHOTS, MACHINES, REGISTERS = contract_tests.SERV
 @pytest.mark.slow
 def test_the_decisions_are_proved_with_the_core():
     assert decisions.DECISIONS in [x.proof for x in find_proofs("impl.raft")]
-    assert decisions.rules.with_batch.__code__ == _decisions.with_batch.__code__
+    assert decisions.rules.with_batch.__code__ == serve_rules.with_batch.__code__
     result = prove(decisions.DECISIONS, ProverSettings(), cache=False)
     assert result.code is ExitCode.HOLDS
     assert result.validated.states
@@ -84,9 +85,9 @@ BUGS = {
 @pytest.mark.sampled(1)
 @pytest.mark.parametrize(("old", "new", "obligation"), BUGS.values(), ids=BUGS)
 def test_a_wrong_decision_leaves_its_obligation_open(old, new, obligation, monkeypatch, tmp_path):
-    text = inspect.getsource(_decisions)
+    text = inspect.getsource(serve_rules)
     assert text.count(old) == 1
-    edit(_decisions, text.replace(old, new), tmp_path, monkeypatch)
+    edit(serve_rules, text.replace(old, new), tmp_path, monkeypatch)
     conditions = generate_obligations(instantiate(decisions)[-1].DECISIONS)
     (cell,) = conditions.select_obligations([obligation])
     result = Prover(conditions, ProverSettings(thorough=False)).prove_obligation(cell)
@@ -154,7 +155,7 @@ EDITS = {
         Replica._answer_batch, "EtcdError.TIMEOUT()", "EtcdError.BUSY()", SERVE
     ),
     "a cached error becomes a retry": (
-        _responses.encode_results, "isinstance(x, RequestError)", "False", MACHINES
+        responses.encode_results, "isinstance(x, RequestError)", "False", MACHINES
     ),
     "a cached exception becomes a result": (
         ObjectStateMachine.get_cached_session_results, '{"error": Comm', '{"value": Comm', MACHINES
@@ -169,7 +170,7 @@ EDITS = {
         PendingCall._make_ticket, "self.is_answered", "False", TICKETS
     ),
     "an unknown write is repeated in a new session": (
-        Client.write, "not _decisions.may_repeat(self._caller)", "False", REGISTERS
+        Client.write, "not decisions.may_repeat(self._caller)", "False", REGISTERS
     ),
     "a closed connection forgets its copies": (
         Client.close, "self.connection = None",
@@ -222,7 +223,7 @@ EDITS = {
         TABLES,
     ),
     "cached results lose their leases": (
-        _responses._restore_values, "KeyValue(*x)", "KeyValue(*x[:5])", MACHINES
+        responses._restore_values, "KeyValue(*x)", "KeyValue(*x[:5])", MACHINES
     ),
     "a client's numbers wrap": (
         Client._number_call, "(self._caller)", "(self._caller); self.number %= 65535", REGISTERS

@@ -13,7 +13,7 @@ from msgspec import structs
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.proofs.impl._progress import raft_bounds
+from ballotproof.proofs.impl.progress import raft_bounds
 from ballotproof.proofs.impl.raft_core.instance import Choices
 from ballotproof.spec.lang import explicit
 from ballotproof.spec.lang.instantiation import instantiate
@@ -134,7 +134,7 @@ def test_a_run_of_raft():
 
 # ------------------------------------------------------------------------------ cores that stall
 BUGS = {
-    "paxos.single_decree _progress.single_decree_model _progress.single_decree": {
+    "paxos.single_decree progress.single_decree_model progress.single_decree": {
         "receive/answers_coming": (
             "paxos.single_decree",
             "durable), Send(sender, Promise",
@@ -147,13 +147,13 @@ BUGS = {
         ),
     },
     "paxos.multi_stages paxos.multi_servers paxos.multi "
-    "_progress.multi_paxos_model _progress.multi_paxos": {
+    "progress.multi_paxos_model progress.multi_paxos": {
         "on_accept/help_coming": SHIPPED["0.3.0: no answer for a compacted slot"],
         "on_heartbeat_timeout/help_coming": ("paxos.multi.leaders", ", *recount)", ")"),
     },
     "raft_core.instance raft_core.stages raft_core.cluster raft_core.ghosts raft_core.history "
     "raft_core.servers raft_core.snapshots raft_core.reads raft_core.leases raft "
-    "_progress.raft_model _progress.raft": {
+    "progress.raft_model progress.raft": {
         "on_pre_vote/answers_coming": REPORTED["etcd 8501: an outdated poll gets no answer"],
         "on_pre_vote_reply/answers_coming": REPORTED[
             "openraft 1796: a refused poll does not spread the term"

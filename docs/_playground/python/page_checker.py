@@ -32,9 +32,9 @@ from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.spec.lang import Holds, Model, SubsetOf
-from ballotproof.spec.lang._graded_model import GradedModel
 from ballotproof.spec.lang.errors import BallotproofError, InternalError, Span, SpecError
 from ballotproof.spec.lang.execute import Execution
+from ballotproof.spec.lang.graded_model import GradedModel
 from ballotproof.spec.lang.model import sorts_of
 from ballotproof.spec.lang.nodes.description import is_cluster
 

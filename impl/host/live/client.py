@@ -21,7 +21,7 @@ from ..transport.frames import MalformedFrame, Refusal, encode_frame
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import Dialer
 from ..transport.streams import close_stream, open_streams
-from . import _decisions
+from . import decisions
 from .wire import NAME_LENGTH, VALUE_LENGTH, Answer, Call, read_frame
 
 __all__ = ["Client", "InvalidKeyOrValue", "NoAnswer"]
@@ -58,7 +58,7 @@ class Client:
         self.ways = [Dialer(address) for address in addresses]
         self.security, self.deadline_s = security, deadline_s
         self.name = secrets.randbits(62)
-        self._caller = _decisions.Caller()
+        self._caller = decisions.Caller()
         self.target: NodeId = 0
         self.connection: tuple[StreamReader, StreamWriter] | None = None
         self.last = "nobody was asked"
@@ -78,14 +78,14 @@ class Client:
         validate_key_or_value("value", value, VALUE_LENGTH)
         async with self._within_deadline():
             while True:
-                if _decisions.wants_session(self._caller):
+                if decisions.wants_session(self._caller):
                     await self._open_session()
                 call = self._number_call("write", key, value, self._caller.session)
                 answer = await self._retry(call)
                 if answer.session != 0:
                     return
-                self._caller = _decisions.without_session(self._caller)
-                if not _decisions.may_repeat(self._caller):
+                self._caller = decisions.without_session(self._caller)
+                if not decisions.may_repeat(self._caller):
                     raise NoAnswer("the write may have taken effect, but its session has expired")
 
     async def read(self, key: str) -> str | None:
@@ -95,12 +95,12 @@ class Client:
     async def _open_session(self) -> None:
         answer = await self._retry(replace(self._number_call("read", "", None, 0), opens=True))
         name = answer.session if isinstance(answer.session, int) else None
-        self._caller = _decisions.with_session(self._caller, name)
+        self._caller = decisions.with_session(self._caller, name)
 
     def _number_call(
         self, name: Literal["read", "write"], key: str, value: str | None, session: int | None
     ) -> Call:
-        self._caller = _decisions.with_call(self._caller)
+        self._caller = decisions.with_call(self._caller)
         return Call(self.name, self.number, name, key, value, self.belonging.name, session)
 
     async def call_with_retries(self, call: Call) -> Answer:
@@ -198,14 +198,14 @@ class Client:
         self.belonging.require_same_cluster(
             format_server_name(self.target), None, get_peer_dns_names(writer)
         )
-        self._caller = _decisions.with_copy(self._caller)
+        self._caller = decisions.with_copy(self._caller)
         writer.write(encode_frame(call))
         await writer.drain()
         while True:
             match await read_frame(reader):
                 case Answer() as answer:
                     if answer.number == call.number:
-                        self._caller = _decisions.with_answer(self._caller)
+                        self._caller = decisions.with_answer(self._caller)
                         return answer  # other answers belong to calls that timed out
                 case Refusal(why):
                     raise MalformedFrame(why)

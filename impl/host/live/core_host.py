@@ -22,7 +22,7 @@ from ...core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpi
 from ..observed import Observed
 from ..storage.kept import Kept
 from ..transport.cluster_identity import ClusterIdentity
-from . import _decisions
+from . import decisions
 from .stored_state import RecordWithTraceLines
 from .trace_file_writer import TimestampedTraceLines, TraceFileWriter
 from .wire import Answer, Call, Envelope, Packet
@@ -166,7 +166,7 @@ class CoreHost(ABC, Generic[Core]):
                     self._held.append(effect)
                 case _:
                     raise TypeError(f"{effect!r} is not an effect")
-        if _decisions.commits_at_once(stores, self._unsynced_steps, self.journal.lines is not None):
+        if decisions.commits_at_once(stores, self._unsynced_steps, self.journal.lines is not None):
             self.commit(stamp)
             return
         self._unsynced_steps += 1
@@ -175,7 +175,7 @@ class CoreHost(ABC, Generic[Core]):
 
     def _commit_when_idle(self, seen: int) -> None:
         """Commit once a turn of the event loop has brought no further step."""
-        if _decisions.awaits_more_steps(seen, self._unsynced_steps):
+        if decisions.awaits_more_steps(seen, self._unsynced_steps):
             self.loop.call_soon(self.attempt, self._commit_when_idle, self._unsynced_steps)
         else:
             self.commit(TimestampedTraceLines())

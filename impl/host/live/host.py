@@ -27,10 +27,10 @@ from ...raft.step import step
 from ..key_value_store import KeyValueStore, decode_command
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import MalformedFrame
-from ._decisions import name_next_read
-from ._register_calls import SessionGate, make_answer, redirect
 from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command
 from .core_host import CoreHost, Environment, Reply
+from .decisions import name_next_read
+from .register_calls import SessionGate, make_answer, redirect
 from .stored_state import Disk
 from .trace_file_writer import TimestampedTraceLines, TraceFileWriter
 from .wire import REGISTERS, Answer, Call, Envelope, Packet

@@ -12,9 +12,9 @@ from ...paxos.multi import server as core
 from ...paxos.multi.step import step
 from ..key_value_store import KeyValueStore, decode_command
 from ..transport.frames import MalformedFrame
-from ._register_calls import SessionGate, check_command, make_answer, redirect
 from .core_host import CoreHost, Environment, Reply
 from .program import HostedProgram
+from .register_calls import SessionGate, check_command, make_answer, redirect
 from .stored_state import format_with_trace_lines
 from .wire import REGISTERS, Answer, Call, Envelope, Packet, open_envelope
 

@@ -35,13 +35,13 @@ from ...explore.search import (
 )
 from ...explore.system import OUT_OF_TIME, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ...nodes._worker_choice import choose_workers, remote_workers
 from ...nodes.effects import WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
 from ...nodes.replay import replay_in_cluster_model, replay_on_live_nodes, take_snapshot
 from ...nodes.system import ClusterState, TabulatedSystem
 from ...nodes.validation import validate_tables
+from ...nodes.worker_choice import choose_workers, remote_workers
 from ...passes.strict_quantifiers import order_dependent_spans
 from ...support.resources import NO_RESOURCES, count_processors
 from ..emptiness import warn_of_empty_runs
@@ -351,7 +351,7 @@ class LoadedCluster(LoadedProtocol):
         return RuntimeErrorFound(error, found.path)
 
     def describe_failing_step(self, path: Path, error: SpecError) -> str | None:
-        from ._failing_step import find_in_model, find_in_tables  # noqa: PLC0415  # only after an error
+        from .failing_step import find_in_model, find_in_tables  # noqa: PLC0415  # only after an error
 
         if isinstance(self.system, TabulatedSystem):
             return find_in_tables(self.system, cast("ClusterState", path.last), error)

@@ -17,8 +17,8 @@ from ....spec.lang.proof import Proof
 from ...native.machine.cache import hash_key_parts
 from ...support.worker_pool import can_fork, run_beside
 from ..solving.cache import JsonCache
-from ._reachable_code import hash_reachable_code
 from .earlier_comparisons import validator_source_files
+from .reachable_code import hash_reachable_code
 from .unread_conditions import Condition, observe_conditions, unread_functions
 
 __all__ = ["run_contract_tests", "run_contract_tests_beside", "run_each_test"]

@@ -276,7 +276,7 @@ class _InferenceRun:
     def try_log_theorem(self) -> InferenceResult | None:
         """Apply the theorem of replicated logs. If that fails, general inference gets its turn,
         and ``log_failure`` is the answer unless it succeeds."""
-        from . import _log_proofs as logs  # noqa: PLC0415  # slow to load
+        from . import log_proofs as logs  # noqa: PLC0415  # slow to load
 
         start, report, history = self.start, self.report_phase_and_time_left, None
         try:

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.values import SubsetOf
-from ...induction.inference._switches import HAS_SWITCH, propose_switch_lemmas
 from ...induction.inference.overrides import (
     changed_parameter_sorts,
     quorum_tests_of,
@@ -17,6 +16,7 @@ from ...induction.inference.overrides import (
 )
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof, with_overrides
+from ...induction.inference.switches import HAS_SWITCH, propose_switch_lemmas
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ...ir import nodes as n

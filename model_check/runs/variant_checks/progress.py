@@ -30,7 +30,7 @@ from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
-from ...explore._cpu_limit import CpuLimit
+from ...explore.cpu_limit import CpuLimit
 from ...explore.search import Limits
 from ...explore.system import UnusedCodeWarning
 from ...support.time_limit import Deadline

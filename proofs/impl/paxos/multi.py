@@ -42,7 +42,7 @@ from ....spec.lang import (
     record,
 )
 from ....spec.lang.protocol import methods_of
-from .._hosts.run_decisions import RUN_DECISIONS
+from ..hosts.run_decisions import RUN_DECISIONS
 from ..service.lemmas import SERVICE
 from .multi_contract_tests import CONTRACT_TESTS
 from .multi_servers import Command, Group, Id, MultiPaxosCore, ballot, core, wire

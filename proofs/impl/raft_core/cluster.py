@@ -27,7 +27,7 @@ from msgspec.structs import replace
 
 from ....spec.lang import Const, Map, Set, action, fill, invariant, require, step_invariant
 from ....spec.lang.restriction import trust
-from .._restarts import may_lose_suffix
+from ..restarts import may_lose_suffix
 from ..service.replicated_log import History, ReplicatedLog
 from ..service.sorts import Call
 from .instance import (

@@ -34,7 +34,7 @@ from ....impl.raft.progress import Sending
 from ....impl.raft.records import Durable, Snapshot
 from ....impl.raft.restart import recovered
 from ....impl.raft.server import Incoming, Input, Pending, Reads, Server, Timer
-from .._arguments import draw
+from ..arguments import draw
 from . import instance
 from .cluster import ConfigFields, RaftCore
 from .comparison import same_steps

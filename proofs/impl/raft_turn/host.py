@@ -30,7 +30,7 @@ from ....impl.raft.server import Role
 from ....spec.lang import Const, Protocol, Set, action, invariant, require, step_invariant
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import trust
-from .._restarts import may_lose_suffix
+from ..restarts import may_lose_suffix
 
 __all__ = ["Entry", "Log", "RaftHost", "Server", "Snapshot", "agree_up_to", "may_restart", "rules"]
 

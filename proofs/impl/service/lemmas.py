@@ -17,7 +17,7 @@ from __future__ import annotations
 from typing import Any
 
 from ....spec.lang import Model, Proof, action, invariant, refines
-from .._hosts import contract_tests as _host_tests
+from ..hosts import contract_tests as _host_tests
 from .contract_tests import CONTRACT_TESTS
 from .hosts import Hosts
 from .instance import is_sorted, sessions

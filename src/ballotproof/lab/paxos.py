@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..spec.lang import Model, Protocol, Set, invariant
 from ..spec.nodes.paxos import Id, Propose, Value
-from ._stage import Stage
+from .stage import Stage
 
 __all__ = ["Id", "PaxosRules", "Propose", "Value", "stages"]
 

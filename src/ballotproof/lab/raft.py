@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..spec.lang import Model, Protocol, Set, invariant, record
 from ..spec.nodes.raft import Command, Id, Read, Register, Submit
-from ._stage import Stage
+from .stage import Stage
 
 __all__ = ["Applied", "Command", "Id", "Leads", "RaftRules", "Read", "Register", "Submit", "stages"]
 

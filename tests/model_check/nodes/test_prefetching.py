@@ -14,7 +14,7 @@ from ballotproof.model_check.checking.languages import node_code
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import RuntimeErrorFound, SearchContext
-from ballotproof.model_check.nodes import _call_worker, _prefetching
+from ballotproof.model_check.nodes import call_worker, prefetching
 from ballotproof.model_check.nodes import search as reduced
 from ballotproof.model_check.nodes.brief_search import BriefSearch
 from ballotproof.model_check.nodes.handlers import Handlers
@@ -65,7 +65,7 @@ MODELS = [Model(name="one", protocol=Whole, sizes={Id: 1}, constants={"size": 2}
 def log(monkeypatch):
     """Start the completion and its workers at once, and list each call that a search learns."""
     log = SimpleNamespace(calls=[], used=0)
-    learn, close = Handlers._learn, _prefetching.Prefetcher.close
+    learn, close = Handlers._learn, prefetching.Prefetcher.close
 
     def learn_and_log(handlers, fields, given):
         found = learn(handlers, fields, given)
@@ -78,8 +78,8 @@ def log(monkeypatch):
         close(prefetcher)
 
     monkeypatch.setattr(Handlers, "_learn", learn_and_log)
-    monkeypatch.setattr(_prefetching.Prefetcher, "close", close_and_log)
-    monkeypatch.setattr(_prefetching, "PATIENCE_S", 300)
+    monkeypatch.setattr(prefetching.Prefetcher, "close", close_and_log)
+    monkeypatch.setattr(prefetching, "PATIENCE_S", 300)
     monkeypatch.setattr(node_code, "SMALL_STATES", 1)
     monkeypatch.setattr(reduced, "CALLS_ALONE", 0)
     monkeypatch.setattr(reduced, "TURN", 300)
@@ -94,7 +94,7 @@ def search_generated(model, log, workers, *, is_translated):
         system = tabulate(model, universe, is_translated=is_translated)
         context = SearchContext(keep_going=True)
         search = BriefSearch(system, PropertyChecker(system), context, load_kernel())
-        search.start_workers = partial(_call_worker.fork_workers, workers)
+        search.start_workers = partial(call_worker.fork_workers, workers)
         search.most_work = 60_000
         with system.graph.checks.applying():
             try:
@@ -140,7 +140,7 @@ def test_a_rare_call_has_its_verdict(check, log, rare, code):
 
 
 def test_a_killed_worker_loses_nothing(check, log, monkeypatch):
-    submit, links = _call_worker.ForkedLink.submit, []
+    submit, links = call_worker.ForkedLink.submit, []
 
     def submit_and_kill(link, job):
         links.append(link)
@@ -148,13 +148,13 @@ def test_a_killed_worker_loses_nothing(check, log, monkeypatch):
             next(iter(link._pool._processes.values())).kill()
         return submit(link, job)
 
-    monkeypatch.setattr(_call_worker.ForkedLink, "submit", submit_and_kill)
+    monkeypatch.setattr(call_worker.ForkedLink, "submit", submit_and_kill)
     assert check("--threads=3") == check("--threads=1")
     assert links[7] not in links[-3:]
 
 
 def test_the_check_starts_again_if_a_worker_disagrees(check, monkeypatch):
-    monkeypatch.setattr(_call_worker, "outline_of", lambda *_: ((), ()))
+    monkeypatch.setattr(call_worker, "outline_of", lambda *_: ((), ()))
     (code, said, calls), (*_, alone) = check("--threads=2"), check("--threads=1")
     assert (code, "searched again in one process" in said) == (0, True)
     assert calls[-len(alone) :] == alone

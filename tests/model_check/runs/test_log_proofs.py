@@ -8,13 +8,13 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
-from ballotproof.model_check.induction._logs import runs
-from ballotproof.model_check.induction._logs.draft import Draft
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.replicated_log import runs
+from ballotproof.model_check.induction.replicated_log.draft import Draft
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving import infer
-from ballotproof.model_check.runs.proving._log_proofs import (
+from ballotproof.model_check.runs.proving.log_proofs import (
     _describe_free_constants,
     attempt_log_proof,
     describe_guess,

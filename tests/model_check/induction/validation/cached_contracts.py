@@ -8,7 +8,7 @@ import pytest
 
 from ballotproof.impl.raft import reads, replication
 from ballotproof.model_check.induction.validation import contracts
-from ballotproof.model_check.induction.validation._reachable_code import _Walk, hash_reachable_code
+from ballotproof.model_check.induction.validation.reachable_code import _Walk, hash_reachable_code
 from ballotproof.model_check.native.machine.cache import VARIABLE
 from ballotproof.spec.lang.errors import SpecError
 from tests.proofs.unread_code import CORES, mutants_of, proof_of, running, unread_trees

@@ -7,7 +7,7 @@ from types import ModuleType
 
 import pytest
 
-from ballotproof.model_check.induction.validation._reachable_code import hash_reachable_code
+from ballotproof.model_check.induction.validation.reachable_code import hash_reachable_code
 
 HEADER = """from __future__ import annotations
 import enum, functools, sys, typing, msgspec

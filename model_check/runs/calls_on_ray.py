@@ -21,13 +21,13 @@ from ...spec.lang.nodes.shapes import rank
 from ...spec.lang.values import current_universe
 from ..discovery.discover import find_models
 from ..native.search.ray_connection import ClusterOptions, connect_to_ray
-from ..nodes._call_worker import CallWorker
-from ..nodes._worker_choice import remote_workers
+from ..nodes.call_worker import CallWorker
 from ..nodes.determinism import OrderChecks
 from ..nodes.loading import tabulate
 from ..nodes.local_graph import LocalGraph
 from ..nodes.record_parts import PartialHandlers, splitting_records
 from ..nodes.shared_state import SharedState
+from ..nodes.worker_choice import remote_workers
 from .options import Options
 from .settings import apply_instance_options
 

@@ -1,6 +1,6 @@
 """The decisions of ``ballotproof run``: its client keeps the duties, and its hosts let it.
 
-**Theorem** With ``impl/host/live/_decisions.py``, a client names only its own sessions, gives each
+**Theorem** With ``impl/host/live/decisions.py``, a client names only its own sessions, gives each
 call a higher number, and renumbers a write only if no copy of it can have run. A host sends every
 copy of a write to the same session, and proposes nothing that some server cannot apply. It gives
 each read its own confirmation. A sync waits for a bounded number of steps, and with a trace for
@@ -13,12 +13,12 @@ none.
 
 from __future__ import annotations
 
-from ....impl.host.live import _decisions
+from ....impl.host.live import decisions
 from ....spec.lang import Const, Model, Proof, Protocol, Set, action, invariant, require
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.restriction import trust
 
-(rules,) = instantiate(_decisions)
+(rules,) = instantiate(decisions)
 Caller, Route = rules.Caller, rules.Route
 
 

@@ -14,7 +14,7 @@ from ..impl.core import Receive
 from ..model_check.answers.node_steps import render_named
 from ..spec.lang.nodes.call_orders import has_linearization
 from ..spec.lang.values import Set, Sort
-from ._host import Boot, Host, Solution
+from .host import Boot, Host, Solution
 from .paxos import Propose, Value
 from .raft import Applied, Command, Leads, Read, Register, Submit
 

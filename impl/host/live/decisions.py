@@ -1,6 +1,6 @@
 """What the hosts and the client of ``ballotproof run`` decide, as pure functions.
 
-**Proof** ``proofs/impl/_hosts/run_decisions.py``.
+**Proof** ``proofs/impl/hosts/run_decisions.py``.
 """
 
 from __future__ import annotations

@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from ...spec.lang._graded_model import GradedModel
 from ...spec.lang.errors import UsageError
+from ...spec.lang.graded_model import GradedModel
 from ..answers.evidence import ReportOnlyDetails
 from ..answers.verdict import Unknown, Verdict
 from ..explore.search import StopReason

@@ -12,18 +12,18 @@ from typing import NamedTuple
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import description_of, is_cluster
 from ...answers.value_formatting import render
-from ...induction._logs.draft import Draft
-from ...induction._logs.history import History, Meaning, template_members
-from ...induction._logs.refuting_run import find_refuting_run
-from ...induction._logs.runs import Step
-from ...induction._logs.selection import Part, Selection
-from ...induction._logs.slot_guess import guess_slots
-from ...induction._logs.subject import Subject
-from ...induction._logs.whole_log_guess import guess_whole_log
 from ...induction.candidate_model import find_model_of_query
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...induction.replicated_log.draft import Draft
+from ...induction.replicated_log.history import History, Meaning, template_members
+from ...induction.replicated_log.refuting_run import find_refuting_run
+from ...induction.replicated_log.runs import Step
+from ...induction.replicated_log.selection import Part, Selection
+from ...induction.replicated_log.slot_guess import guess_slots
+from ...induction.replicated_log.subject import Subject
+from ...induction.replicated_log.whole_log_guess import guess_whole_log
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import INT

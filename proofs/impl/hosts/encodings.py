@@ -8,13 +8,13 @@ from unittest.mock import patch
 
 from msgspec import msgpack
 
-from ....impl.cluster import _responses
+from ....impl.cluster import responses
 from ....impl.cluster.durable_state import AtomicDiskUpdate, DurableState
 from ....impl.cluster.errors import GrpcCode, RequestError, StaleRequestRetry
 from ....impl.cluster.messages import Letter
 from ....impl.cluster.request_types_and_json import KeyValue
-from ....impl.embedded._tickets import Ticket, decode_ticket, encode_ticket
 from ....impl.embedded.errors import InvalidSettings
+from ....impl.embedded.tickets import Ticket, decode_ticket, encode_ticket
 from ....impl.host.cluster import data_directory, peers
 from ....impl.host.key_value_store import Command, decode_command, encode_command
 from ....impl.host.live import stored_state
@@ -25,7 +25,7 @@ from ....impl.host.transport.frames import PREFIX_BYTES, decode_payload, encode_
 from ....impl.paxos.multi import messages, server
 from ....impl.raft.configuration import Configuration
 from ....impl.raft.log import SIZE, Entry, Log
-from .._arguments import Rules, draw
+from ..arguments import Rules, draw
 from ..raft_core.contract_tests import raises
 from .machines import KEPT_BYTES, describe
 
@@ -113,10 +113,10 @@ def check_results(chance: Random) -> None:
     error = RequestError(*draw(chance, tuple[GrpcCode, str], {}))
     results = [draw_answer(chance, chance.randrange(3)), error, StaleRequestRetry(), {}]
     drawn: list[Any] = chance.choices(results, k=2)
-    kept = _responses.decode_results(_responses.encode_results(drawn))
+    kept = responses.decode_results(responses.encode_results(drawn))
     assert describe(kept) == describe(drawn), "a session keeps other results"
-    large = _responses.encode_results([*drawn, {"value": bytes(KEPT_BYTES)}])
-    assert _responses.decode_results(large) == [], "a session keeps too much"
+    large = responses.encode_results([*drawn, {"value": bytes(KEPT_BYTES)}])
+    assert responses.decode_results(large) == [], "a session keeps too much"
 
 
 CHECKS = (check_stores, check_frames, check_commands, check_results)

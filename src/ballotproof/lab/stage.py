@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from ..spec.lang._graded_model import GradedModel
+from ..spec.lang.graded_model import GradedModel
 
 if TYPE_CHECKING:
     from ..model_check.answers.verdict import Verdict
@@ -16,6 +16,6 @@ class Stage(GradedModel):
     """The grader reads only its name and its node class."""
 
     def grade(self, seed: int, effort: float) -> Verdict:
-        from ._grader import grade  # noqa: PLC0415  # see above
+        from .grader import grade  # noqa: PLC0415  # see above
 
         return grade(self, seed, effort)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..._register_sessions import GET, OPEN, PERFORM
 from ...core import NodeId
 from ...raft.requests import Reason
 from ...raft.sessions import Closed, Opened
+from ...register_sessions import GET, OPEN, PERFORM
 from ..key_value_store import KeyValueStore, decode_command, encode_command
-from ._decisions import Route, choose_route, with_announcement
+from .decisions import Route, choose_route, with_announcement
 from .wire import Answer, Call
 
 

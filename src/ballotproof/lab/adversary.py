@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 
 from ..impl.core import Receive
-from ._clients import Clients
+from .clients import Clients
 
 __all__ = ["Adversary"]
 

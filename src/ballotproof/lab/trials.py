@@ -13,9 +13,9 @@ from ..impl.host.simulator.minimise import minimise
 from ..impl.refine.recovery.timed_cluster import Limits, Stalled
 from ..model_check.answers.counterexample import Behaviour
 from ..spec.lang.errors import SpecError
-from ._adversary import Adversary
-from ._clients import Broken, Clients
-from ._host import Event, Solution
+from .adversary import Adversary
+from .clients import Broken, Clients
+from .host import Event, Solution
 
 __all__ = ["PATIENCE", "Failure", "Past", "Trial"]
 

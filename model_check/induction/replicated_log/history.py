@@ -1,4 +1,4 @@
-"""Copy the templates of :mod:`ballotproof.proofs._logs` for a cluster, and record its runs."""
+"""Copy the templates in ``proofs/replicated_log`` for a cluster, and record its runs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .subject import Subject
 
 __all__ = ["History", "Meaning", "Member", "template_members"]
 
-TEMPLATES = "ballotproof.proofs._logs"
+TEMPLATES = "ballotproof.proofs.replicated_log"
 SEND = "self.sent.add((node, to, message))"
 """Stands for a call of ``super()``, since the prover compares the text, parameters included."""
 OLD_MESSAGES = 3

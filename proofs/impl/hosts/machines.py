@@ -16,7 +16,6 @@ from typing import Any
 
 from msgspec import msgpack
 
-from ....impl._register_sessions import GET, OPEN, PERFORM, RegisterSessions
 from ....impl.cluster import request_types_and_json as requests
 from ....impl.cluster.access import Permission
 from ....impl.cluster.commands import Command, Grant, Proposal, Revoke
@@ -29,7 +28,8 @@ from ....impl.embedded.service import validate_and_encode_call
 from ....impl.embedded.state_machine import ObjectStateMachine, encode_as_invoke_command
 from ....impl.host.key_value_store import KeyValueStore, encode_command
 from ....impl.raft import sessions
-from .._arguments import Rules, draw
+from ....impl.register_sessions import GET, OPEN, PERFORM, RegisterSessions
+from ..arguments import Rules, draw
 from .object_storms import Ledger
 
 FIRST = 3000

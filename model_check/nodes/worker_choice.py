@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from ._call_worker import Link
+    from .call_worker import Link
     from .local_graph import LocalGraph
 
 StartWorkers = Callable[["LocalGraph"], Iterable["Link"]]
@@ -22,6 +22,6 @@ def choose_workers(processes: int) -> StartWorkers | None:
 
 
 def _fork(count: int, graph: LocalGraph) -> Iterable[Link]:
-    from ._call_worker import fork_workers  # noqa: PLC0415  # slow to load
+    from .call_worker import fork_workers  # noqa: PLC0415  # slow to load
 
     return fork_workers(count, graph)

@@ -1,6 +1,6 @@
 """A server's decisions: it keeps the duties of a client, and the duties of a host towards time.
 
-**Theorem** With ``impl/cluster/_decisions.py``, a server gives each batch its own number in a
+**Theorem** With ``impl/cluster/decisions.py``, a server gives each batch its own number in a
 session that was opened for it. It acknowledges no response that is awaited, or that has a ticket,
 and leaves a bounded number unacknowledged. No timer fires early, whatever the stalls, and no lease
 rests on a peer with a shorter timeout.
@@ -12,7 +12,7 @@ rests on a peer with a shorter timeout.
 
 from __future__ import annotations
 
-from ....impl.cluster import _decisions
+from ....impl.cluster import decisions
 from ....impl.raft import log, sessions
 from ....spec.lang import Const, Model, Proof, Protocol, Set, action, invariant, record, require
 from ....spec.lang.instantiation import instantiate
@@ -30,7 +30,7 @@ class Perform:
 
 
 (rules,) = instantiate(
-    _decisions, replacing={log: {"Command": Command}, sessions: {"Perform": Perform}}
+    decisions, replacing={log: {"Command": Command}, sessions: {"Perform": Perform}}
 )
 
 

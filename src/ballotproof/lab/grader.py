@@ -38,10 +38,10 @@ from ..spec.lang.nodes.description import description_of, roles_of
 from ..spec.lang.source import class_span, show_type
 from ..spec.lang.stored_types import alternatives
 from . import paxos, raft
-from ._adversary import Adversary
-from ._clients import Broken, Clients, Decree, Elections, Registers, Replication
-from ._host import Solution
-from ._trials import PATIENCE, Failure, Past, Trial
+from .adversary import Adversary
+from .clients import Broken, Clients, Decree, Elections, Registers, Replication
+from .host import Solution
+from .trials import PATIENCE, Failure, Past, Trial
 
 __all__ = ["grade"]
 

@@ -18,10 +18,10 @@ from typing import Any, NamedTuple
 from msgspec import msgpack
 
 from ..native.kernels import local_steps_layout as at
-from ._call_worker import Job, Link, Outline, Reply, list_host_slots, outline_of
-from ._portable_values import export_value
+from .call_worker import Job, Link, Outline, Reply, list_host_slots, outline_of
 from .effects import Call, Effects, Fields, Input, WorkersDisagree
 from .kernel import Words
+from .portable_values import export_value
 from .step_table import StepTable
 
 JOB_QUESTIONS, JOBS_AHEAD = 512, 6

@@ -31,8 +31,8 @@ MODULES = {
     "impl.raft.real": "impl.searches.real_raft",
 }
 PROGRESS = {
-    "impl.raft/progress": "impl._progress.raft",
-    "impl.paxos.multi/progress": "impl._progress.multi_paxos",
-    "impl.paxos.single_decree/progress": "impl._progress.single_decree",
+    "impl.raft/progress": "impl.progress.raft",
+    "impl.paxos.multi/progress": "impl.progress.multi_paxos",
+    "impl.paxos.single_decree/progress": "impl.progress.single_decree",
 }
 """The module of each proof of progress. It runs only if it is named, since it takes minutes."""

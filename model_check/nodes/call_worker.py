@@ -1,4 +1,4 @@
-"""The worker of :mod:`._prefetching`: it calls handlers on tables of its own. Only bytes pass."""
+"""The worker of :mod:`.prefetching`: it calls handlers on tables of its own. Only bytes pass."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from typing import Any, NamedTuple, Protocol
 from msgspec import msgpack
 
 from ..support.worker_pool import can_fork, create_forked_process_pool
-from ._portable_values import import_value
 from .effects import Call, Effects, Fields, Input
 from .local_graph import LocalGraph
+from .portable_values import import_value
 
 MOST_FORKED = 4
 """The search cannot enter the answers of more workers into its tables."""

@@ -3,7 +3,7 @@
 A server is a client of the sessions in :mod:`..raft.sessions`, and its :class:`Outbox` keeps the
 duties of one. :mod:`.replica` carries out these decisions.
 
-**Units** milliseconds of the node's clock. **Proof** ``proofs/impl/_hosts/decisions.py``.
+**Units** milliseconds of the node's clock. **Proof** ``proofs/impl/hosts/decisions.py``.
 """
 
 from __future__ import annotations

@@ -6,8 +6,7 @@ from random import Random
 
 from msgspec.structs import replace
 
-from ....impl.cluster._decisions import without_session
-from ....impl.embedded._tickets import decode_ticket, encode_ticket
+from ....impl.cluster.decisions import without_session
 from ....impl.embedded.errors import (
     EncodingError,
     InvalidSettings,
@@ -17,6 +16,7 @@ from ....impl.embedded.errors import (
     Unavailable,
 )
 from ....impl.embedded.replicated_class import command, query
+from ....impl.embedded.tickets import decode_ticket, encode_ticket
 from ....impl.host.simulator.replicated_objects import SimulatedCall, Simulation
 from ....impl.raft.sessions import Sessions
 
