@@ -29,6 +29,7 @@ from ...spec.nodes.abd import (
     Update,
     Value,
     Version,
+    Write,  # noqa: F401  # proofs that release 0.3.0 has saved import it from here
 )
 
 

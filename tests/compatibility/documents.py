@@ -60,6 +60,10 @@ COMMANDS["version_4"] = (
 )
 
 COMMANDS["version_5"] = COMMANDS["version_4"]
+COMMANDS["version_6"] = (
+    *COMMANDS["version_5"],
+    "check halves.py --effort 0.01 --jobs 1",
+)
 
 AS_THEY_ARE = {"constants", "fired", "lemmas", "quorums", "sizes", "tool", "trace", "versions"}
 """Objects whose keys are names, or that have a format of their own."""

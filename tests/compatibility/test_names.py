@@ -12,6 +12,7 @@ import inspect
 import re
 import sys
 from collections.abc import Iterator
+from importlib.util import find_spec
 from typing import Any
 
 import pytest
@@ -68,6 +69,8 @@ def lost_of(owner: Any, entry: re.Match[str], place: str) -> Iterator[str]:
 
 def has(owner: Any, name: str) -> bool:
     """Whether there is such an attribute, or a class says that its instances have it."""
+    if inspect.ismodule(owner) and hasattr(owner, "__path__") and not hasattr(owner, name):
+        return find_spec(f"{owner.__name__}.{name}") is not None  # `from` imports a submodule
     if not inspect.isclass(owner):
         return hasattr(owner, name)
     classes = owner.__mro__
@@ -103,9 +106,10 @@ def test_every_public_name_is_there(version, monkeypatch):
     assert list(lost((DATA / version / "names.txt").read_text(encoding="utf-8"))) == []
 
 
-def test_public_lists_keep_their_lengths_and_the_order_of_their_models_and_proofs():
-    before = (DATA / "version_5" / "lists.txt").read_text(encoding="utf-8").splitlines()
-    assert list(listing("version_5")) == before
+@pytest.mark.parametrize("version", ["version_5", "version_6"])
+def test_public_lists_keep_their_lengths_and_the_order_of_their_models_and_proofs(version):
+    before = (DATA / version / "lists.txt").read_text(encoding="utf-8").splitlines()
+    assert list(listing(version)) == before
 
 
 @pytest.mark.parametrize("commit", ["f78d9ae", "29efbe8"])

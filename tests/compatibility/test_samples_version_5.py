@@ -1,4 +1,4 @@
-"""The checkpoints and the server's files of version 5 are still read. `stores.py` has the rest."""
+"""The checkpoints and server's files of versions 5 and 6 are read. `stores.py` has the rest."""
 
 import json
 
@@ -10,9 +10,9 @@ from .samples import copied, run
 test_a_server_starts_with_the_stored_keys = earlier.test_a_server_starts_with_the_stored_keys
 
 
-@pytest.fixture(autouse=True)
-def _in_a_copy_of_the_samples(tmp_path):
-    with copied(tmp_path, "version_5"):
+@pytest.fixture(autouse=True, params=["version_5", "version_6"])
+def _in_a_copy_of_the_samples(tmp_path, request):
+    with copied(tmp_path, request.param):
         yield
 
 
