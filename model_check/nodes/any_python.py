@@ -27,7 +27,15 @@ from .iteration_orders import ORDERS
 from .object_graphs import ObjectGraphs
 from .probes import ALWAYS_TRUE, LAZY, PROBES, Probes
 from .recompilation import GUARD, recompile, replacing_code
-from .sandbox import Sandbox, guard_callee, installing_guards, may_read_clock, substitute
+from .sandbox import (
+    ASYNCIO_ADVICE,
+    Sandbox,
+    guard_callee,
+    installing_guards,
+    is_asynchronous,
+    may_read_clock,
+    substitute,
+)
 from .shared_state import SharedState
 
 __all__ = ["PythonChecks", "own_files"]
@@ -200,6 +208,8 @@ class PythonChecks(DeterminismChecks):
             path = find_path({"self": node}, error.culprit) or "self"
             problem = f"keeps {error} in `{path}` after {handler}(), which a model cannot copy"
             advice = "store plain data there, or replace it with a stub after the object is made"
+            if is_asynchronous(error.culprit):
+                advice = ASYNCIO_ADVICE
             raise self.error(problem, advice, self._span(handler)) from None
         except RecursionError:
             problem = f"stores a value in {handler}() that is nested too deeply"

@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager
 from functools import lru_cache
 from types import CodeType, FunctionType
 
-from ...spec.lang.bytecode import compiled_functions
+from ...spec.lang.bytecode import compiled_functions, find_replacement
 from ...spec.lang.errors import SpecError
 from ...spec.lang.source import module_text
 from .iteration_orders import AskForOrder
@@ -48,9 +48,7 @@ def recompile(function: FunctionType, *, has_probes: bool) -> CodeType | None:
     if old.co_name == "<lambda>" and text.split("\n")[old.co_firstlineno - 1].count("lambda") > 1:
         return None
     flags = old.co_flags & __future__.annotations.compiler_flag
-    codes = _compile_file(old.co_filename, text, flags, has_probes)
-    new = codes.get((old.co_name, old.co_firstlineno))
-    return new if new is not None and new.co_freevars == old.co_freevars else None
+    return find_replacement(old, _compile_file(old.co_filename, text, flags, has_probes))
 
 
 @lru_cache(maxsize=512)

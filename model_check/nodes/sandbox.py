@@ -13,7 +13,7 @@ import os
 import random
 import sys
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 from functools import cache, partial, partialmethod
@@ -29,11 +29,13 @@ from ...spec.lang.source import tree_of
 from .effects import Surroundings
 
 __all__ = [
+    "ASYNCIO_ADVICE",
     "Refused",
     "Sandbox",
     "may_read_clock",
     "guard_callee",
     "installing_guards",
+    "is_asynchronous",
     "substitute",
 ]
 
@@ -65,6 +67,10 @@ OUTSIDE = {
     ),
 }
 """The functions that no handler may call, by module."""
+ASYNCIO_ADVICE = (
+    "keep only the node's inputs, and replay them on a new event loop without sockets in each "
+    'handler: see "Wrap a library that uses asyncio" in the manual (docs/how_to/library.md)'
+)
 INFRASTRUCTURE = frozenset({"importlib", "_frozen_importlib", "linecache", "weakref", "coverage"})
 """What these modules do in the middle of a handler is not a part of it."""
 
@@ -258,7 +264,9 @@ class _Tripwire(Unique):
             sandbox.refuse(
                 f"uses {what} outside the node, `{self._name()}` of the class "
                 f"{describe_class(type(self._real))},",
-                "keep all that it depends on in fields",
+                ASYNCIO_ADVICE
+                if is_asynchronous(self._real)
+                else "keep all that it depends on in fields",
             )
         return getattr(self._real, attribute)
 
@@ -271,11 +279,30 @@ for _name in "call setattr next iter len contains getitem setitem enter exit".sp
 _STREAMS: Any = _CAPTURE, _CAPTURE, _Tripwire(sys.__stdin__, lambda: "sys.stdin")
 
 
-def _refuse_call(name: str, sandbox: Sandbox, /, *_: Any, **__: Any) -> NoReturn:
-    sandbox.refuse(
-        f"uses the operating system through `{name.removesuffix('.__init__')}`",
-        "replace that part with send(), set_timer(), a Durable field or a counter",
+def is_asynchronous(value: object) -> bool:
+    """Return whether an object is a coroutine, or a loop, task, future or handle of asyncio."""
+    kinds = (describe_class(x) for x in type(value).__mro__)
+    return isinstance(value, Awaitable | AsyncIterator) or any(
+        x.startswith("asyncio.") for x in kinds
     )
+
+
+def _list_frames_of_asyncio() -> Iterator[FrameType]:
+    """Yield the calls inside asyncio that lead from the node's own code to the current call."""
+    frame, user = sys._getframe(1), _find_user_frame()
+    while frame is not user and frame.f_back is not None:
+        if frame.f_globals.get("__package__") == "asyncio":
+            yield frame
+        frame = frame.f_back
+
+
+def _refuse_call(name: str, sandbox: Sandbox, /, *_: Any, **__: Any) -> NoReturn:
+    advice = "replace that part with send(), set_timer(), a Durable field or a counter"
+    for frame in _list_frames_of_asyncio():
+        advice = ASYNCIO_ADVICE
+        if frame.f_code.co_name == "_make_self_pipe":
+            frame.f_locals["self"]._closed = True  # or the half-made loop prints a traceback
+    sandbox.refuse(f"uses the operating system through `{name.removesuffix('.__init__')}`", advice)
 
 
 def _read_clock(sandbox: Sandbox, real: Any, *clock: int) -> float:

@@ -22,6 +22,7 @@ from ...spec.lang.nodes.description import is_layer
 from ...spec.lang.nodes.life_cycle import is_user_module, nested_hints
 from ...spec.lang.nodes.objects import Saved, find_difference, find_path, reachable_objects
 from ...spec.lang.nodes.shapes import Instance, Leaf, shape_of
+from ...spec.lang.source import restore_asserts
 from ...spec.lang.values import Sort
 
 __all__ = ["SharedState"]
@@ -32,6 +33,9 @@ STORES = frozenset(opmap[f"{x}_{y}"] for x in ("STORE", "DELETE") for y in ("GLO
 CONTAINERS = (list, dict, set)
 PARTS_PER_CALL = 500
 """Larger constants are compared with their first values after only some of the calls."""
+NOT_STATE = frozenset({"_abc_impl", "_field_defaults", "__annotate__", "__annotate_func__"})
+"""What Python adds to a class. Since 3.14, a function computes the annotations, and its closure has
+the live namespace of the class."""
 _ABSENT = object()
 
 
@@ -138,7 +142,7 @@ class SharedState:
 
     def _visit_class(self, cls: type) -> Iterator[Any]:
         if is_user_module(cls.__module__) and not is_layer(cls) and not issubclass(cls, Sort):
-            names = {*vars(cls)} - {"_abc_impl", "_field_defaults"}
+            names = {*vars(cls)} - NOT_STATE
             if issubclass(cls, Enum):
                 names = {x for x in names if not x.endswith("_") or x.endswith("__")}
                 yield from cls
@@ -150,6 +154,7 @@ class SharedState:
             yield getattr(function, "__wrapped__", None)
             yield from getattr(function, "registry", {}).values()  # of singledispatch
             return
+        restore_asserts(function)
         yield from Saved(function).parts
         names = set(names_in(function.__code__))
         if is_user_function(function):

@@ -1,7 +1,7 @@
 """Check that the source text of a function is what Python runs.
 
 The two differ when a file is edited after it was imported, when stale bytecode was loaded, or when
-a function was compiled from other text under the name of the file.
+a function was compiled from other text under the name of the file, as pytest does with ``assert``.
 """
 
 from __future__ import annotations
@@ -9,12 +9,16 @@ from __future__ import annotations
 import ast
 import dis
 import warnings
+from collections.abc import Mapping
 from functools import lru_cache
-from types import CodeType
+from inspect import CO_ITERABLE_COROUTINE
+from types import CodeType, FunctionType
 
-__all__ = ["compiled_functions", "same_code"]
+__all__ = ["compiled_functions", "find_replacement", "has_rewritten_assert", "same_code"]
 
 _CALL_PROTOCOL = frozenset({"PUSH_NULL", "EXTENDED_ARG", "NOP"})
+PYTEST_HELPERS = "@pytest_ar"
+"""The global through which pytest's form of an ``assert`` explains its failure."""
 
 
 @lru_cache(maxsize=16)
@@ -30,6 +34,25 @@ def compiled_functions(tree: ast.Module, file: str, flags: int) -> dict[tuple[st
     for code in codes:  # the list grows during iteration
         codes += [x for x in code.co_consts if isinstance(x, CodeType)]
     return {(code.co_name, code.co_firstlineno): code for code in codes}
+
+
+def find_replacement(old: CodeType, codes: Mapping[tuple[str, int], CodeType]) -> CodeType | None:
+    """Return the code among :func:`compiled_functions` that a function can run in place of its own.
+    It keeps the mark that ``types.coroutine`` has put on the old code."""
+    new = codes.get((old.co_name, old.co_firstlineno))
+    if new is None or new.co_freevars != old.co_freevars:
+        return None
+    if old.co_flags & CO_ITERABLE_COROUTINE:
+        return new.replace(co_flags=new.co_flags | CO_ITERABLE_COROUTINE)
+    return new
+
+
+def has_rewritten_assert(function: FunctionType) -> bool:
+    """Return whether pytest has rewritten an ``assert`` in a function, or in one inside it."""
+    codes = [function.__code__] if PYTEST_HELPERS in function.__globals__ else []
+    for code in codes:  # the list grows during iteration
+        codes += [x for x in code.co_consts if isinstance(x, CodeType)]
+    return any(PYTEST_HELPERS in x.co_names for x in codes)
 
 
 def same_code(a: CodeType, b: CodeType) -> bool:

@@ -12,7 +12,7 @@ from typing import Any, TypeGuard
 
 from .reflection_cache import cached_during_run
 from .resolution import closure_of
-from .source import methods_in_class_body, valid_hints_and_errors
+from .source import methods_in_class_body, restore_asserts, valid_hints_and_errors
 from .stored_types import adopt_record_class, nested_types
 
 __all__ = [
@@ -78,6 +78,7 @@ def _functions_of_class(cls: type[Any]) -> Iterator[FunctionType]:
 def named_objects(function: FunctionType) -> list[Any]:
     """Return the globals, builtins and closure variables that a function names, also as
     ``module.name``, and the members of each type alias among them."""
+    restore_asserts(function)
     names, loaded = _names_and_globals(function.__code__)
     own, builtins = function.__globals__, getattr(function, "__builtins__", {})
     work = [own[x] if x in own else builtins[x] for x in loaded if x in own or x in builtins]

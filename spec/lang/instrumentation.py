@@ -21,7 +21,7 @@ from types import CodeType, FunctionType
 from typing import Any, TypeVar
 from weakref import WeakSet
 
-from .bytecode import compiled_functions
+from .bytecode import compiled_functions, find_replacement
 from .callees import reachable_functions
 from .diagnostics import Diagnostic
 from .errors import SpecError
@@ -296,11 +296,9 @@ def instrumented_code(method: FunctionType, edit: Edit | None = None) -> CodeTyp
     functions = _compile_instrumented(
         old.co_filename, text, flags, _aliases_of_implies(method), limit, edit
     )
-    new = functions.get((old.co_name, old.co_firstlineno))
-    if new is not None and new.co_freevars == old.co_freevars:
+    if (new := find_replacement(old, functions)) is not None:
         instrumented_globals(method)
-        return new
-    return None
+    return new
 
 
 @lru_cache(maxsize=128)

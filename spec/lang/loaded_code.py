@@ -17,6 +17,7 @@ from typing import Any
 from .diagnostics import Diagnostic
 from .errors import Span
 from .instantiation import instantiations_of
+from .source import restore_asserts
 
 __all__ = ["require_loaded_code"]
 
@@ -79,6 +80,7 @@ def _is_same(old: Any, new: Any, module: ModuleType) -> bool:
     if old is new:
         return True
     if isinstance(old, FunctionType) and isinstance(new, FunctionType):
+        restore_asserts(new)
         is_own = old.__code__.co_filename == module.__file__
         return (
             _without_positions(old.__code__) == _without_positions(new.__code__)

@@ -19,7 +19,7 @@ from pathlib import Path
 from types import CodeType, FrameType, FunctionType, TracebackType, UnionType
 from typing import Any
 
-from .bytecode import compiled_functions, same_code
+from .bytecode import compiled_functions, find_replacement, has_rewritten_assert, same_code
 from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import ErrorCollector, Span, SpecError
@@ -29,6 +29,7 @@ from .type_arguments import awaits_arguments, resolve_hints
 __all__ = [
     "RENAMING",
     "annotated_names",
+    "annotations_of",
     "called_from",
     "class_ast",
     "class_span",
@@ -44,6 +45,7 @@ __all__ = [
     "part_of_call",
     "rename_attributes",
     "repeated_keys",
+    "restore_asserts",
     "show_type",
     "span_in",
     "span_of",
@@ -170,6 +172,16 @@ def annotated_names(cls: type[Any]) -> list[str]:
     return list(inspect.get_annotations(cls))
 
 
+def annotations_of(owner: Any) -> dict[str, Any]:
+    """Return the annotations of a function or a class body. Strings are not evaluated, and under
+    Python 3.14 an undefined name becomes a ``ForwardRef``."""
+    if sys.version_info >= (3, 14):
+        import annotationlib  # noqa: PLC0415  # new in 3.14
+
+        return annotationlib.get_annotations(owner, format=annotationlib.Format.FORWARDREF)
+    return inspect.get_annotations(owner)
+
+
 def method_ast(method: Callable[..., Any]) -> Function:
     """Return the syntax tree of a method, with the line and column numbers of its file.
 
@@ -183,6 +195,7 @@ def method_ast(method: Callable[..., Any]) -> Function:
             raise Diagnostic.NO_SOURCE.error(name=method.__qualname__)
         if isinstance(found, ast.Lambda) or method.__code__.co_name == "<lambda>":
             raise Diagnostic.LAMBDA.error(span_in(_source_file_of(method), found))
+        restore_asserts(method)
         if not _is_compiled_from(method, source.tree):
             span = name_span(_source_file_of(method), found)
             error = Diagnostic.SOURCE_DIFFERS.error(span, name=method.__name__)
@@ -192,6 +205,19 @@ def method_ast(method: Callable[..., Any]) -> Function:
             rename_attributes(found := copy.deepcopy(found), renaming)
         _methods[method] = found, source.text
     return _methods[method][0]
+
+
+def restore_asserts(function: object) -> None:
+    """Give a function the plain ``assert`` statements of its file, if pytest has rewritten them.
+
+    Call this before reading its bytecode. pytest's form has the same meaning, but it differs from
+    the text, and it names pytest's own modules, which would then count as a part of the protocol.
+    """
+    if isinstance(function, FunctionType) and has_rewritten_assert(function):
+        old = function.__code__
+        flags = old.co_flags & _FUTURE_ANNOTATIONS
+        codes = compiled_functions(tree_of(old.co_filename), old.co_filename, flags)
+        function.__code__ = find_replacement(old, codes) or old
 
 
 def rename_attributes(tree: ast.AST, names: Mapping[str, str]) -> None:

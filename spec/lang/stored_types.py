@@ -130,7 +130,7 @@ def adopt_record_class(cls: Any) -> bool:
         "__record__" in vars(cls)
         or issubclass(cls, Enum)
         or hasattr(cls, "init")
-        or cls.__module__.startswith(f"{__package__}.")
+        or f"{cls.__module__}".startswith(f"{__package__}.")  # it need not be a string
     ):
         return hasattr(cls, "__record__")
     if is_named_tuple(cls):

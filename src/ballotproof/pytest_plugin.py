@@ -10,8 +10,10 @@ pytest loads this file at each start, so it imports nothing of ours before there
 
 from __future__ import annotations
 
+import sys
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from importlib.machinery import ModuleSpec
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from warnings import warn
@@ -25,6 +27,32 @@ if TYPE_CHECKING:
 
 WARNINGS = pytest.StashKey[list[str]]()
 TLA_FILES = pytest.StashKey[list[Path]]()
+
+
+class PlainImporter:
+    """Finds our modules as if pytest's import hook were absent.
+
+    pytest rewrites the assertions in the whole package of a plugin. It would compile all of ours
+    once more, and the checker would run other bytecode than under ``ballotproof check``.
+    """
+
+    def __init__(self, hook: object) -> None:
+        self.hook = hook
+
+    def find_spec(
+        self, name: str, path: Sequence[str] | None = None, target: Any = None
+    ) -> ModuleSpec | None:
+        if not name.startswith(f"{__package__}."):
+            return None
+        others = (x for x in sys.meta_path if x is not self.hook and type(x) is not PlainImporter)
+        return next(filter(None, (x.find_spec(name, path, target) for x in others)), None)
+
+
+@pytest.hookimpl(tryfirst=True)  # a conftest.py may import our modules
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    importer = PlainImporter(early_config.pluginmanager.rewrite_hook)
+    sys.meta_path.insert(0, importer)
+    early_config.add_cleanup(lambda: sys.meta_path.remove(importer))
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -10,7 +10,7 @@ from ballotproof.model_check.discovery.companions import companions_of
 from ballotproof.model_check.discovery.discover import shipped_models, shipped_modules
 from ballotproof.running import LocalCluster
 
-from .command import run_here
+from .command import run, run_here
 from .pages import DOCS, blocks
 
 
@@ -69,3 +69,55 @@ def test_the_second_process_of_the_roles_is_a_client(tmp_path):
     with LocalCluster(file, data=tmp_path / "ballotproof-run", insecure=True, timeout=60):
         code, said = run_here(["request", "--to", "s2", "Query()"], tmp_path)
     assert (code, said.strip()) == (0, "1")
+
+
+BUG = "self.won(self.term)  # the bug: the term may have changed meanwhile"
+ADVANCE = "loop.run_until_idle(); loop.now_s += 1; loop.run_until_idle()\n        for effect"
+
+
+@pytest.mark.sampled(1, "as shown")
+@pytest.mark.parametrize(
+    ("edits", "code", "verdict"),
+    [
+        pytest.param({}, 12, "one_leader_per_term violated in 6 steps", id="as shown"),
+        pytest.param(
+            {"await self.ask(self.term)": "await self.ask(t := self.term)", BUG: "self.won(t)"},
+            0,
+            "holds",
+            id="repaired",
+        ),
+        pytest.param({BUG: "raise KeyError('lost')"}, 65, "KeyError", id="error in a task"),
+        pytest.param(
+            {
+                BUG: f"await asyncio.sleep(1)\n        {BUG}",
+                "loop.run_until_idle()\n        for effect": ADVANCE,
+            },
+            12,
+            "one_leader_per_term violated",
+            id="sleep",
+        ),
+    ],
+)
+def test_the_recipe_for_asyncio(edits, code, verdict, tmp_path):
+    text = (DOCS / "how_to" / "library" / "election_asyncio.py").read_text(encoding="utf-8")
+    for old, new in (edits | {', expect=Violated("one_leader_per_term")': ""}).items():
+        assert old in text
+        text = text.replace(old, new)
+    (tmp_path / f"{tmp_path.name}.py").write_text(text, encoding="utf-8")
+    found, said = run_here(["check", f"{tmp_path.name}.py", "--no-grow"], tmp_path)
+    assert (found, verdict in said) == (code, True), said
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(
+    "line", ["self.inputs = (Loop(),)", "self.inputs = (main(),)", "asyncio.run(main())"]
+)
+def test_a_refusal_of_asyncio_leads_to_the_recipe(line, tmp_path):
+    text = (DOCS / "how_to" / "library" / "election_asyncio.py").read_text(encoding="utf-8")
+    text = text.replace('self.replay_with((self.me, "campaign", 0))', line)
+    text = text.replace("tuple[tuple[Id, str, int], ...]", "Any") + "async def main(): ..."
+    (tmp_path / "waiting.py").write_text(text, encoding="utf-8")
+    code, said = run(["check", "waiting.py", "--no-grow"], tmp_path)
+    title = "Wrap a library that uses asyncio"
+    assert (code, title in " ".join(said.split()), "Traceback" in said) == (65, True, False), said
+    assert f"## {title}\n" in (DOCS / "how_to" / "library.md").read_text(encoding="utf-8")

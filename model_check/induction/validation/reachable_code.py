@@ -33,6 +33,7 @@ from typing import Any, ForwardRef
 import msgspec
 
 from ....spec import lang
+from ....spec.lang.source import annotations_of
 
 __all__ = ["hash_reachable_code"]
 
@@ -40,6 +41,7 @@ ATOMS = type(None), bool, int, float, str, bytes, range, type(...)
 LIBRARIES = sys.stdlib_module_names | {"msgspec"}
 DERIVED = frozenset(
     {"__builtins__", "__loader__", "__spec__", "__slotnames__", "_abc_impl", "__msgspec_cache__"}
+    | {"__annotate__", "__annotate_func__", "__annotations_cache__"}  # Python 3.14
 )
 """What Python and msgspec add to modules and classes."""
 REFLECTION = frozenset({"__import__", "import_module", "eval", "exec", "globals", "modules"})
@@ -90,7 +92,7 @@ class _Walk:
                 yield from (
                     self._look_up(path, x.__globals__) for path in _global_paths(x.__code__)
                 )
-                yield from self._annotated(x.__annotations__, x.__globals__)
+                yield from self._annotated(annotations_of(x), x.__globals__)
         elif isinstance(x, CodeType):
             yield from (x.co_code, x.co_consts, x.co_names, x.co_varnames, x.co_exceptiontable)
         elif isinstance(x, type):
@@ -98,7 +100,7 @@ class _Walk:
             if self._enter(scope := vars(sys.modules.get(x.__module__))):
                 derived = DERIVED | {"_pool"} if issubclass(x, lang.Sort) else DERIVED  # interning
                 yield from (item for item in vars(x).items() if item[0] not in derived)
-                yield from self._annotated(vars(x).get("__annotations__", {}), scope)
+                yield from self._annotated(annotations_of(x), scope)
                 yield getattr(x, "__struct_defaults__", ())
         elif isinstance(x, ModuleType):
             yield x.__name__

@@ -185,8 +185,14 @@ def global_objects() -> frozenset[int]:
 
 
 @cache
-def is_user_module(name: str) -> bool:
-    """Return whether a module is outside the checker, the language and the standard library."""
+def is_user_module(name: object) -> bool:
+    """Return whether a module is outside the checker, the language and the standard library.
+
+    ``name`` may be any ``__module__``. That of a compiled class, such as the type of Cython's
+    functions, need not be a string.
+    """
+    if not isinstance(name, str):
+        return False
     package = name.partition(".")[0]
     if package in sys.stdlib_module_names:
         file = getattr(sys.modules.get(package), "__file__", None)

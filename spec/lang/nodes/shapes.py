@@ -60,7 +60,9 @@ class Unique:
 
 
 def describe_class(cls: type) -> str:
-    return f"{cls.__module__.lstrip('_')}.{cls.__name__}".removeprefix("builtins.")
+    module: object = cls.__module__  # that of a compiled class need not be a string
+    prefix = f"{module.lstrip('_')}." if isinstance(module, str) else ""
+    return f"{prefix}{cls.__name__}".removeprefix("builtins.")
 
 
 class Shape:

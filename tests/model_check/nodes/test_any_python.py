@@ -195,3 +195,34 @@ def test_a_field_that_refers_to_its_node_can_be_copied_alone():
     node.callbacks = [node.total]
     (callback,) = values.copy(values.number_fields(node)["callbacks"])
     assert (callback.__func__, callback.__self__ is node) == (Counter.total, False)
+
+
+COROUTINE = """import types
+@types.coroutine
+def pause(): yield
+async def answer():
+    await pause()
+    return 7
+def finish(coroutine):
+    try:
+        while True: coroutine.send(None)
+    except StopIteration as end:
+        return end.value"""
+NO_MODULE = "class Odd: pass\nOdd.__module__ = None"
+
+
+@pytest.mark.parametrize(
+    ("body", "before"),
+    [
+        ("self.x = finish(answer())", COROUTINE),
+        ("self.x = parse_url(b'a://b:7').port", "from httptools import parse_url"),  # Cython
+        ("self.x = httptools.parse_url(b'a://b:7').port", "import httptools"),
+        ("self.y = parse_url\nself.x = self.y(b'a://b:7').port", "from httptools import parse_url"),
+        ("self.y = Odd()\nself.x = 7", NO_MODULE),
+    ],
+    ids=["types.coroutine", "compiled function", "compiled module", "kept", "no module"],
+)
+def test_code_that_python_runs_is_searched(run, body, before):
+    for claim, code in (("n.x in (None, 7)", 0), ("n.x is None", 12)):
+        result = run(plain(body, XY, claim, before), nodes=1)
+        assert result.exit_code == code, result.output

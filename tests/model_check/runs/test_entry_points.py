@@ -75,7 +75,7 @@ def project(request, tmp_path_factory):
     for name, (text, *_) in CASES.items():
         (folder / f"{name}_{strict:d}.py").write_text(text)
     (folder / "pyproject.toml").write_text(f"[tool.ballotproof]\nstrict = {json.dumps(strict)}\n")
-    command = [sys.executable, "-m", "pytest", "--assert=plain", "--junitxml=r.xml"]
+    command = [sys.executable, "-m", "pytest", "--junitxml=r.xml"]
     subprocess.run(command, cwd=folder, capture_output=True, check=False)
     answers = {}
     for case in ElementTree.parse(folder / "r.xml").iter("testcase"):
