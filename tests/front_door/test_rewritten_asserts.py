@@ -127,7 +127,7 @@ def test_our_modules_are_loaded_as_usual(request):
 )
 def test_code_with_asserts_gets_its_verdicts(options, count, tmp_path):
     files = {"conftest.py": CONFTEST, "registered.py": REGISTERED, "test_code.py": CODE}
-    files["models.py"] = "import ballotproof, test_code\nMODELS = [*test_code.CASES]\n"
+    files["variants.py"] = "import ballotproof, test_code\nMODELS = [*test_code.CASES]\n"
     for name, text in (files | {"pytest.ini": "[pytest]\n"}).items():
         (tmp_path / name).write_text(text, encoding="utf-8")
     done = subprocess.run(
