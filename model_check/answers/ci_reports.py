@@ -18,6 +18,7 @@ from xml.etree import ElementTree
 import msgspec
 
 from ... import __version__
+from .plain_text import escape_controls
 
 __all__ = [
     "ERRORS",
@@ -86,6 +87,8 @@ class ReportEntry(msgspec.Struct, frozen=True, kw_only=True):
     warnings: tuple[str, ...] = ()
     """The warnings about an entry that passes, such as a stale PlusCal translation."""
     out_of_memory: bool = False
+    cut_short: bool = False
+    """Whether time or memory has ended some part of the check."""
     outline: str = ""
     """What its counterexample has in common with near-identical ones."""
 
@@ -230,7 +233,7 @@ def _sarif_location(at: SourceLocation) -> dict[str, object]:
 
 def _stable_finding_id(e: ReportEntry) -> str:
     """Identify a finding independently of its position in the file."""
-    return hashlib.sha256(f"{e.name}\0{e.rule}".encode()).hexdigest()
+    return hashlib.sha256(f"{e.name}\0{e.rule}".encode(errors="replace")).hexdigest()
 
 
 def format_gitlab_code_quality(entries: Sequence[ReportEntry]) -> str:
@@ -270,7 +273,7 @@ def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
 
 
 def _escape_github_message(text: str) -> str:
-    return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
+    return escape_controls(text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A"))
 
 
 def _escape_github_property(text: str) -> str:
@@ -294,7 +297,7 @@ def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
         lines.append(f"\n### {_escape_markdown_cell(e.name)}\n\n{fence}text\n{text}\n{fence}")
     room = SUMMARY_BYTES
     for n, part in enumerate(lines):
-        if (room := room - len(part.encode()) - 1) < 0:
+        if (room := room - len(part.encode(errors="backslashreplace")) - 1) < 0:
             return "\n".join([*lines[:n], "", "The log of the job has the rest.", ""])
     return "\n".join([*lines, ""])
 

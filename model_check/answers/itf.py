@@ -49,6 +49,7 @@ from ...spec.lang.values import Bag, Map, Set, Sort, SubsetOf, Universe, element
 from ..discovery.cluster_overrides import apply_faults_to_cluster, restart_limit_of
 from ..discovery.model_overrides import format_network, parse_network
 from ..support.json_keys import ConflictingKeyError, check_document_keys
+from ..support.json_text import encode_json
 from ..support.text_files import read_text, refuse_oversized_trace_files, write_text
 from .counterexample import Behaviour, Step, ViolatedProperty
 from .value_formatting import is_record, record_fields, render, sort_values
@@ -132,7 +133,7 @@ class ItfDocument(msgspec.Struct, kw_only=True):
         content |= {"vars": self.vars, "states": list(self.states)}
         if self.loop is not None:
             content["loop"] = self.loop
-        return msgspec.json.encode(content)
+        return encode_json(content)
 
     def text(self) -> str:
         """Encode the file with indentation."""
@@ -338,7 +339,7 @@ class ItfCodec:
         for name, t in self.fields.items():
             if name not in raw:
                 raise UsageError(f"states[{index}]: there is no value for {name}")
-            text = msgspec.json.encode(raw[name])
+            text = encode_json(raw[name])
             if name not in self._last or self._last[name][0] != text:  # else the states share it
                 self._last[name] = text, self.decode(raw[name], t, f"states[{index}].{name}")
             state[name] = self._last[name][1]
@@ -350,7 +351,7 @@ class ItfCodec:
         memoised, because a message occurs in many states."""
         if not (isinstance(raw, dict) and "tag" in raw):
             return self._decode_uncached(raw, t, where)
-        key = t, msgspec.json.encode(raw)
+        key = t, encode_json(raw)
         if key not in self._records:
             added = (y for x in alternatives(t) for y in self._extensions.get(x, ()))
             own = next((x for x in added if x.__name__ == raw["tag"]), t)
@@ -709,5 +710,5 @@ def format_type_annotation(t: Any) -> str:
 
 
 def _truncate_json(raw: Any) -> str:
-    text = "".join(itertools.islice(msgspec.json.encode(raw).decode(), 61))
+    text = "".join(itertools.islice(encode_json(raw).decode(), 61))
     return text if len(text) <= 60 else text[:59] + "…"

@@ -18,6 +18,7 @@ from ...spec.lang.errors import BallotproofError, InternalError, SpecError
 from ...spec.lang.graded_model import GradedModel
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.fingerprint_statistics import FingerprintStatistics
+from ..support.json_text import encode_json
 from .counterexample import Counterexample
 from .evidence import software_versions
 from .expectation import Outcome, format_expectation
@@ -223,7 +224,7 @@ def encode_model_list(found: Sequence[FoundModel]) -> bytes:
 
 
 def _encode_indented(answer: msgspec.Struct) -> bytes:
-    return msgspec.json.format(msgspec.json.encode(answer), indent=1)
+    return msgspec.json.format(encode_json(answer), indent=1)
 
 
 def stop_reason_or_false_assumption(verdict: Verdict) -> str | None:
@@ -407,7 +408,7 @@ def _violation_to_itf_json(
 
     if broken.behaviour is None:
         return None
-    return msgspec.Raw(msgspec.json.encode(encode_behaviour(broken.behaviour, found.source)))
+    return msgspec.Raw(encode_json(encode_behaviour(broken.behaviour, found.source)))
 
 
 def _violation_to_itf(
@@ -425,7 +426,7 @@ def _violation_to_itf(
 
 def encode_model_result(model: ModelResultJson) -> msgspec.Raw:
     """Encode one entry of ``models``."""
-    return msgspec.Raw(msgspec.json.encode(_merge_evidence_into_model_json(model)))
+    return msgspec.Raw(encode_json(_merge_evidence_into_model_json(model)))
 
 
 def encode_run_result(

@@ -40,6 +40,7 @@ from ..explore.search import (
     StopReason,
 )
 from ..explore.system import TemporalOperator
+from ..support.cut_short import note_search_cut_short
 from ..support.resources import NO_RESOURCES, Resources
 from ..support.time_limit import Deadline
 from .early_cycles import EarlyCycleSearch
@@ -235,7 +236,10 @@ def verdict_of_unread_model(model: AnyModel, plan: Plan, search: str, seconds: f
 
 def run_check_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:
     """Check the assumptions, search, validate the search, and report. **Errors** Mistake."""
-    return loaded.run(lambda: _run_stages(loaded, search))
+    verdict = loaded.run(lambda: _run_stages(loaded, search))
+    if isinstance(verdict, Unknown) and verdict.why in ABORTED:
+        note_search_cut_short()
+    return verdict
 
 
 def _run_stages(loaded: Loaded, search: Callable[[Loaded], Exploration]) -> Verdict:

@@ -1,17 +1,20 @@
 """``ballotproof ci``: check every model and proof of a project in a CI pipeline.
 
-A cached result is reused as long as none of its inputs has changed; see :mod:`..runs.cache_keys`.
+A cached result is reused until one of its inputs changes; see :mod:`..runs.verdict_cache`.
 """
 
 from __future__ import annotations
 
 import math
 import os
+import sys
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from contextlib import closing, nullcontext
+from dataclasses import asdict, replace
 from functools import partial
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 import click
@@ -29,8 +32,10 @@ from ..answers.ci_reports import (
     format_markdown_summary,
 )
 from ..answers.phrases import pluralise
+from ..answers.plain_text import is_on_github
+from ..answers.terminal import chart_characters_for, width
 from ..answers.verdict import ExitCode, worst_exit_code
-from ..discovery.discover import FoundModel, FoundProof
+from ..discovery.discover import FoundModel, FoundProof, import_file
 from ..discovery.file_listing import (
     definition_line_of,
     describe_unlisted_protocols,
@@ -43,12 +48,17 @@ from ..discovery.specification_files import (
     files_without_models,
     find_specifications,
 )
-from ..explore.system import OUT_OF_TIME
 from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ..runs.cache_keys import VerdictCacheKeys, is_cacheable, open_verdict_cache
+from ..runs.cache_keys import VerdictCacheKeys, is_cacheable
+from ..runs.limits.jobs import Job, Stopped, run_supervised_jobs
+from ..runs.limits.project_jobs import PROJECT_SETTING, entry_of_stopped_job, find_stopped_imports
+from ..runs.limits.watch import Facts
+from ..runs.module_digests import read_code
 from ..runs.options import Options
 from ..runs.project import apply_project_settings
+from ..runs.run_inputs import Input, InputRecorder, Inputs
 from ..runs.settings import effort_from_options
+from ..runs.verdict_cache import VerdictCache
 from ..support.memory_share import sharing_memory
 from ..support.resources import count_processors
 from ..support.supervision import keep_result, tell_supervisor
@@ -57,23 +67,36 @@ from ..support.time_limit import Deadline
 from .common import echo_json, echo_utf8
 from .envelope import INVOCATION, status_of
 from .repository_paths import find_repository_root, make_entry_paths_relative
+from .workflow_commands import ignoring_workflow_commands, obey_workflow_commands
 
 __all__ = ["report_stopped_run", "run_ci"]
 
-FINAL = {0, 1, 10, 11, 12, 13, 15}
-"""The exit codes of reproducible results, which are cached. Others are limits or internal
-errors."""
+UNKEYED_OPTIONS = ("targets", "every_model", "time_s", "jobs", "memory_bytes", "json", "quiet")
+"""The options that do not change a finished result. All others are part of its key."""
 
 
 @dataclass(frozen=True, slots=True)
 class CheckOrProofJob:
-    """A model, proof or TLA+ module, its location, and the cache key of its result. A module has no
-    key, because it may read files and the environment during the search. Nor have some proofs,
-    node code that is not translated, and the lab's stages, which depend on the delays of timers."""
+    """A model, proof or TLA+ module, its location, its Python module, and the cache key of its
+    result. A TLA+ module has no key, because it may read files and the environment during the
+    search. Nor have some proofs, node code that is not translated, and the lab's stages, which
+    depend on the delays of timers."""
 
     found: FoundModel | FoundProof | Path
     at: SourceLocation
-    key: str | None
+    key: str | None = None
+    module: ModuleType | None = None
+
+    @property
+    def name(self) -> str:
+        return str(self.found) if isinstance(self.found, Path) else self.found.identity
+
+
+class JobResult(msgspec.Struct):
+    """What the process of a job returns: its entry, and what it has read."""
+
+    entry: ReportEntry
+    inputs: list[Input] = []
 
 
 def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
@@ -86,17 +109,32 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     for file in files:
         # No report of an earlier run outlives one that is cut off.
         write_text(Path(file), "", folders=True)
-    kept = open_verdict_cache(enabled=options.cache)
-    questions, entries = collect_jobs(options)
+    with ignoring_workflow_commands(err=options.json):
+        entries, code = check_and_print(options, deadline)
+    write_reports(entries, reports, json=options.json)
+    if options.json:
+        INVOCATION.errors += [e.text for e in entries if status_of(e.code) == "error"]
+        echo_json({"command": "ci", "exit_code": code, "results": [*map(entry_to_json, entries)]})
+    return code
+
+
+def check_and_print(options: Options, deadline: Deadline) -> tuple[list[ReportEntry], ExitCode]:
+    """Return the entry of each job, and the exit code. **Errors** UsageError."""
+    questions, entries = collect_jobs(options, deadline)
     if not questions and not entries:
         raise UsageError("nothing was checked, since every model and proof is slow; add --all")
+    cache = VerdictCache(enabled=options.cache)
+    questions = [
+        replace(x, key=cache.complete_key(x.key, x.module)) if x.key and x.module else x
+        for x in questions
+    ]
     known: list[ReportEntry] = []
     new: list[CheckOrProofJob] = []
     for question in questions:
-        if question.key is None or (answer := kept.get(question.key)) is None:
+        if question.key is None or (answer := cache.get(question.key, question.at)) is None:
             new.append(question)
         else:
-            known.append(msgspec.json.decode(answer, type=ReportEntry))
+            known.append(answer)
 
     def print_status(entry: ReportEntry) -> None:
         if not options.json and (entry.code or entry.warnings or not options.quiet):
@@ -112,16 +150,12 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
     tell_supervisor(unfinished=[*map(build_interrupted_entry, new)])
     is_interrupted, waiting = False, list(new)
     try:
-        for question, entry in run_jobs(new, options, deadline) if new else ():
-            if entry.code == ExitCode.INTERRUPTED:
+        for question, result in run_jobs(new, options, deadline, cache.inputs) if new else ():
+            if (entry := result.entry).code == ExitCode.INTERRUPTED:
                 raise KeyboardInterrupt
             print_status(entry)
-            if (
-                question.key is not None
-                and entry.code in FINAL
-                and OUT_OF_TIME.message not in entry.warnings
-            ):
-                kept.put(question.key, msgspec.json.encode(changed(entry, known=True)))
+            if question.key and question.module:
+                cache.put(question.key, question.at, question.module, entry, result.inputs)
             entries.append(entry)
             waiting.remove(question)
             keep(entry)
@@ -139,30 +173,28 @@ def run_ci(options: Options, reports: Mapping[str, str | None]) -> int:
         code = ExitCode.INTERRUPTED
     elif not options.json:
         print_failures_and_summary(entries, details=options.details)
-    write_reports(entries, reports, json=options.json)
-    if options.json:
-        INVOCATION.errors += [e.text for e in entries if status_of(e.code) == "error"]
-        echo_json({"command": "ci", "exit_code": code, "results": [*map(entry_to_json, entries)]})
-    return code
+    return entries, code
 
 
 def build_interrupted_entry(job: CheckOrProofJob) -> ReportEntry:
     """A job without a result fails in the reports, so that a partial one cannot look green."""
-    name = str(job.found) if isinstance(job.found, Path) else job.found.identity
     said = "not checked: the run was interrupted"
-    return ReportEntry(name=name, code=ExitCode.INTERRUPTED, headline=said, text=said, at=job.at)
+    return ReportEntry(
+        name=job.name, code=ExitCode.INTERRUPTED, headline=said, text=said, at=job.at
+    )
 
 
 def report_stopped_run(
-    finished: object, unfinished: object, lines: Sequence[str], given: Mapping[str, Any]
+    finished: object, facts: Facts, code: ExitCode, lines: Sequence[str], given: Mapping[str, Any]
 ) -> list[dict[str, object]]:
     """Write the reports of a run that was killed at a limit, and return its JSON entries."""
-    stop: dict[str, Any] = {"code": ExitCode.LIMIT, "headline": lines[0], "text": "\n".join(lines)}
-    stopped = [changed(x, **stop) for x in msgspec.convert(unfinished, list[ReportEntry])]
+    stop: dict[str, Any] = {"code": code, "headline": lines[0], "text": "\n".join(lines)}
+    stopped = [changed(x, **stop) for x in msgspec.convert(facts.unfinished, list[ReportEntry])]
     at = SourceLocation(next(iter(given["targets"]), "pyproject.toml"))
     entries = msgspec.convert(finished, list[ReportEntry])
     entries += stopped or [ReportEntry(name="ci", at=at, **stop)]
     entries = list(make_entry_names_unique(entries))
+    obey_workflow_commands(facts.log_token, err=given["json"])
     write_reports(entries, {form: given[form] for form in FORMATS}, json=given["json"])
     return [*map(entry_to_json, entries)]
 
@@ -208,42 +240,40 @@ def fill_options_from_pyproject(options: Options) -> Options:
     return options
 
 
-def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEntry]]:
+def collect_jobs(
+    options: Options, deadline: Deadline
+) -> tuple[list[CheckOrProofJob], list[ReportEntry]]:
     """Return a job per model and proof, and an entry per unreadable file; with ``--strict``, also
     per unchecked protocol. **Errors** UsageError."""
     questions: list[CheckOrProofJob] = []
     mistakes: list[ReportEntry] = []
-    keys, slow = VerdictCacheKeys(), 0
+    keys, slow = VerdictCacheKeys(lambda file: read_code(file).lines), 0
     files = list(find_specifications(options.targets))
+    python = [x for x in files if x.suffix != ".tla" and options.time_s is not None]
+    stopped = find_stopped_imports(
+        python,
+        lambda: choose_time_limit(options, deadline, len(files) + 1),
+        name_time_setting(deadline),
+        options.jobs or count_processors(),
+    )
     for file in files:
         at = SourceLocation(Path(shown_path(str(file))).as_posix())
         if file.suffix == ".tla":
-            questions.append(CheckOrProofJob(file, at, None))
+            questions.append(CheckOrProofJob(file, at))
+            continue
+        if file in stopped:
+            mistakes.append(entry_of_stopped_job(f"{at.file}/read", at, stopped[file]))
             continue
         try:
-            for found in list_models_and_proofs(file):
+            listed, module = list_models_and_proofs(file), import_file(file)
+            for number, found in enumerate(listed):
                 subject = found.model if isinstance(found, FoundModel) else found.proof
                 if subject.slow and not options.every_model:
                     slow += 1
                     continue
                 at = SourceLocation(at.file, definition_line_of(found, file))
-                if isinstance(found, FoundProof) and len(subject.protocol.__bases__) > 1:
-                    from ..runs.proving.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
-
-                    subject = with_lemmas_first(found).proof
-                if isinstance(subject, GradedModel) or (
-                    isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model)
-                ):
-                    questions.append(CheckOrProofJob(found, at, None))
-                    continue
-                asked = [found.identity, repr(at), f"strict={options.strict}"]
-                asked += [keys.compute_key(subject), f"details={options.details}"]
-                asked.append(f"effort={effort_from_options(options)}")
-                # Warnings depend on other files too.
-                name = keys.compute_key(subject, *asked, *describe_static_warnings(found))
-                questions.append(
-                    CheckOrProofJob(found, at, name if is_cacheable(subject) else None)
-                )
+                key = compute_question_key(found, keys, options, f"{at.file} {number}")
+                questions.append(CheckOrProofJob(found, at, key, module))
             for reason in describe_unlisted_protocols(file):
                 click.echo(f"warning: {reason}, so it was not checked", err=options.json)
                 mistakes += [unchecked_protocol_entry(file, reason)] * options.strict
@@ -265,13 +295,37 @@ def collect_jobs(options: Options) -> tuple[list[CheckOrProofJob], list[ReportEn
     return questions, mistakes
 
 
-def describe_static_warnings(found: FoundModel | FoundProof) -> Iterator[str]:
-    """Describe, for a cache key, the warnings that need no search."""
-    if isinstance(found, FoundModel):
-        return map(repr, warn_of_unused_code(found.model))
-    from ..runs.vacuity import warn_of_unchecked_parts  # noqa: PLC0415  # for proofs only
+def compute_question_key(
+    found: FoundModel | FoundProof, keys: VerdictCacheKeys, options: Options, place: str
+) -> str | None:
+    """Hash what is asked, and how the answer is shown. Return None if the answer is never cached.
+    **Errors** SpecError, UsageError."""
+    subject = found.model if isinstance(found, FoundModel) else found.proof
+    if isinstance(found, FoundProof) and len(subject.protocol.__bases__) > 1:
+        from ..runs.proving.proofs import with_lemmas_first  # noqa: PLC0415  # brings the solver
 
-    return map(repr, warn_of_unchecked_parts(found))
+        subject = with_lemmas_first(found).proof
+    if isinstance(subject, GradedModel) or (
+        isinstance(found, FoundModel) and keys.is_untranslated_cluster(found.model)
+    ):
+        return None
+    given = asdict(options) | {"effort": effort_from_options(options)}
+    asked = [f"{name}={x}" for name, x in given.items() if name not in UNKEYED_OPTIONS]
+    asked += [found.identity, place, f"{width()} {chart_characters_for(sys.stdout)}"]
+    asked += [keys.compute_key(subject), *found.module_warnings]
+    key = keys.compute_key(subject, *asked, *describe_static_warnings(found))
+    return key if is_cacheable(subject) else None
+
+
+def describe_static_warnings(found: FoundModel | FoundProof) -> Iterator[str]:
+    """Describe the warnings that need no search. They depend on files that are not imported."""
+    if isinstance(found, FoundModel):
+        warnings = warn_of_unused_code(found.model)
+    else:
+        from ..runs.vacuity import warn_of_unchecked_parts  # noqa: PLC0415  # for proofs only
+
+        warnings = warn_of_unchecked_parts(found)
+    return (repr(replace(x, place=None)) for x in warnings)
 
 
 def unchecked_protocol_entry(
@@ -286,40 +340,61 @@ def unchecked_protocol_entry(
 
 
 # ------------------------------------------------------------------------------------- answers
+def choose_time_limit(options: Options, deadline: Deadline, turns: int) -> float | None:
+    """Return a job's share of ``--time`` if there is one, and else the ``time`` of the project."""
+    return options.time_s if deadline.at_s is None else deadline.allot(turns).left_s
+
+
+def name_time_setting(deadline: Deadline) -> str:
+    return PROJECT_SETTING if deadline.at_s is None else "--time"
+
+
 def run_jobs(
-    new: Sequence[CheckOrProofJob], options: Options, deadline: Deadline
-) -> Iterator[tuple[CheckOrProofJob, ReportEntry]]:
+    new: Sequence[CheckOrProofJob], options: Options, deadline: Deadline, inputs: Inputs
+) -> Iterator[tuple[CheckOrProofJob, JobResult]]:
     """Run the models in parallel, then the proofs one by one, since each uses all processors."""
     from ..native.search.memory_budget import divide_memory  # noqa: PLC0415  # only when something is new
     from ..runs.report_entries import check_and_build_report_entry  # noqa: PLC0415  # likewise
-    from ..support.worker_pool import run_in_parallel  # noqa: PLC0415  # only when something is new
 
     limit = options.memory_bytes  # unlike that of `check`, it does not choose the engine
     options = replace(options, jobs=options.jobs or count_processors(), memory_bytes=None)
     waiting = len(new)
 
-    def run_job(job: CheckOrProofJob, turns: int) -> ReportEntry:
-        return check_and_build_report_entry(
-            job.found, job.at, options, deadline.allot(turns).left_s
-        )
+    def work(job: CheckOrProofJob, limit_s: float | None) -> JobResult:
+        recorder = InputRecorder(inputs)
+        with recorder.recording() if job.key else nullcontext():
+            entry = check_and_build_report_entry(job.found, job.at, options, limit_s)
+        return JobResult(entry, [*recorder.found.values()])
+
+    def run(
+        some: Sequence[CheckOrProofJob], processes: int
+    ) -> Iterator[tuple[CheckOrProofJob, JobResult]]:
+        jobs = []
+        for number, job in enumerate(some):
+            turns = waiting + math.ceil((len(some) - number) / processes)
+            own = replace(options, time_s=None) if isinstance(job.found, FoundProof) else options
+            limit_s = partial(choose_time_limit, own, deadline, turns)
+            jobs.append(Job(partial(work, job), limit_s, name_time_setting(deadline)))
+        with closing(run_supervised_jobs(jobs, processes, JobResult)) as ends:
+            for job, end in zip(some, ends, strict=True):
+                if isinstance(end, Stopped):
+                    yield job, JobResult(entry_of_stopped_job(job.name, job.at, end))
+                else:
+                    yield job, end
 
     for kind, wanted in (((FoundModel, Path), options.jobs), (FoundProof, 1)):
         some = [q for q in new if isinstance(q.found, kind)]
-        jobs, share = divide_memory(min(wanted, len(some)), limit)
+        processes, share = divide_memory(min(wanted, len(some)), limit)
         waiting -= len(some)
-        tasks = [
-            partial(run_job, job, waiting + math.ceil((len(some) - number) / jobs))
-            for number, job in enumerate(some)
-        ]
         again = []
         with sharing_memory(share):
-            for job, task, entry in zip(some, tasks, run_in_parallel(tasks, jobs), strict=True):
-                if entry.out_of_memory and jobs > 1:
-                    again.append((job, task))
+            for job, result in run(some, processes):
+                if result.entry.out_of_memory and processes > 1:
+                    again.append(job)
                 else:
-                    yield job, entry
+                    yield job, result
         with sharing_memory(divide_memory(1, limit)[1]):  # alone, it has all the memory
-            yield from ((job, task()) for job, task in again)
+            yield from run(again, 1)
 
 
 def make_entry_names_unique(entries: Sequence[ReportEntry]) -> Iterator[ReportEntry]:
@@ -350,7 +425,7 @@ def write_reports(
     for form, file in reports.items():
         if file is not None:
             write_text(Path(file), FORMATS[form](entries), folders=True)
-    if os.environ.get("GITHUB_ACTIONS") == "true":
+    if is_on_github():
         annotations = format_github_annotations(entries).encode(errors="replace")
         if json:  # the runner reads its commands from both streams
             click.echo(annotations, err=True)

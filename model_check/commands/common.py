@@ -19,6 +19,7 @@ from ..answers.verdict import (
 )
 from ..explore.system import UnusedCodeWarning
 from ..runs.options import Options
+from ..support.supervision import note_writer
 from .envelope import INVOCATION, wrap_in_envelope
 
 __all__ = [
@@ -54,14 +55,15 @@ def print_count_of_skipped_slow(number: int, what: str) -> None:
 
 def echo_json(answer: object) -> None:
     """Print an answer as a JSON object, in the envelope. Bytes are JSON already."""
-    from msgspec import json  # noqa: PLC0415  # slow to load
+    from ..support.json_text import encode_json  # noqa: PLC0415  # slow to load
 
-    echo_utf8(wrap_in_envelope(answer if isinstance(answer, bytes) else json.encode(answer)))
+    echo_utf8(wrap_in_envelope(answer if isinstance(answer, bytes) else encode_json(answer)))
 
 
 def echo_utf8(document: bytes) -> None:
     """Print what a program reads. It expects UTF-8, whatever the encoding of the console is."""
     INVOCATION.has_printed = True
+    note_writer(__name__)
     sys.stdout.flush()
     click.echo(document if hasattr(sys.stdout, "buffer") else document.decode())
 

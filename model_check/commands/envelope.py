@@ -43,6 +43,8 @@ def wrap_in_envelope(document: bytes) -> bytes:
     """Add the common fields to a JSON object. A field that it already has keeps its value."""
     from msgspec import Raw, json  # noqa: PLC0415  # slow to load
 
+    from ..support.json_text import encode_json  # noqa: PLC0415  # likewise
+
     own = json.decode(document, type=dict[str, Raw])
     code = json.decode(own.get("exit_code", b"0"), type=int)
     envelope = {
@@ -55,7 +57,8 @@ def wrap_in_envelope(document: bytes) -> bytes:
     }
     versions = json.decode(own.get("versions", own.get("tool", b"{}")), type=dict[str, str])
     whole = {**envelope, **own, "versions": {"ballotproof": __version__, **versions}}
-    return json.format(json.encode(whole))
+    # The same string, but no command to GitHub's runner.
+    return json.format(encode_json(whole)).replace(b"##[", rb"#\u0023[")
 
 
 def _list_diagnostics() -> list[object]:

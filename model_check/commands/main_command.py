@@ -7,6 +7,7 @@ import io
 import os
 import sys
 from collections.abc import Callable, MutableMapping
+from contextlib import ExitStack
 from typing import Any
 
 import click
@@ -37,6 +38,12 @@ SECTIONS = {
 }
 """The commands by task, in the order of ``--help``. A terminal gets only the names of those in the
 middle sections, and not the last section."""
+
+REPORTING_COMMANDS = frozenset({
+    "list", "check", "prove", "ci", "sweep", "simulate", "bound", "compare", "explore", "replay",
+    "resume", "mutate", "conform", "linearize", "suggest", "survey",
+})  # fmt: skip
+"""These print for people, so control characters are escaped. Others print files and values."""
 
 TLC_OPTIONS = {
     "-config": "--config FILE",
@@ -134,11 +141,16 @@ class CommandGroup(click.Group):
     traceback only with ``--debug``."""
 
     debug = False
+    escaping = ExitStack()
     command_class = SectionedCommand
     declare_other_commands: Callable[[], object] | None = None
     """Set by a program that starts with only some of the commands."""
 
     def main(self, *args: Any, **settings: Any) -> Any:
+        with ExitStack() as self.escaping:
+            self._run_and_exit(*args, **settings)
+
+    def _run_and_exit(self, *args: Any, **settings: Any) -> None:
         self.debug = False
         INVOCATION.begin()
         settings["standalone_mode"] = False
@@ -198,6 +210,11 @@ class CommandGroup(click.Group):
         name, command, rest = super().resolve_command(ctx, args)
         inner = rest[:1] if isinstance(command, click.Group) else []
         INVOCATION.command = " ".join([name or "", *(x for x in inner if x[:1] != "-")])
+        if name in REPORTING_COMMANDS:
+            from ..answers.plain_text import escape_commands, escaping_writes  # noqa: PLC0415  # not for --help
+
+            for stream in (sys.stdout, sys.stderr):
+                self.escaping.enter_context(escaping_writes(stream, escape_commands))
         return name, command, rest
 
     def invoke(self, ctx: click.Context) -> Any:
@@ -260,11 +277,11 @@ class CommandGroup(click.Group):
 
     def report_error(self, error: Exception) -> int:
         """Print an error and return its exit code."""
-        import tempfile  # noqa: PLC0415  # these are needed only after an error
-        import traceback  # noqa: PLC0415
+        import traceback  # noqa: PLC0415  # these are needed only after an error
         from concurrent.futures import BrokenExecutor  # noqa: PLC0415
 
         from ...spec.lang.errors import BallotproofError  # noqa: PLC0415
+        from ..answers.failures import describe_failure  # noqa: PLC0415
         from .common import print_error  # noqa: PLC0415
 
         if self.debug:
@@ -274,31 +291,20 @@ class CommandGroup(click.Group):
             return INTERRUPTED
         if isinstance(error, BallotproofError):
             return print_error(error)
-        if isinstance(error, MemoryError):
-            traceback.clear_frames(error.__traceback__)
-            click.echo("unknown: the system grants no more memory; try a smaller input", err=True)
-            return LIMIT
-        INVOCATION.errors.append(error)
+        code: int
         if isinstance(error, BrokenExecutor):
-            click.echo(
-                "error: a worker process was killed or crashed, perhaps for lack of memory; "
-                "try --jobs 1",
-                err=True,
-            )
-            return INTERNAL
-        with tempfile.NamedTemporaryFile(
-            "w", prefix="ballotproof-", suffix=".txt", delete=False, encoding="utf-8"
-        ) as report:
-            report.write(f"ballotproof {__version__}, Python {sys.version.split()[0]}\n")
-            report.write(f"{sys.argv}\n\n")
-            traceback.print_exception(error, file=report)
-        click.echo(
-            f"internal error: {type(error).__name__}: {error}\n"
-            f"This is a bug in ballotproof, not in your specification. Please report it with\n"
-            f"{report.name}; --debug shows the same here.",
-            err=True,
-        )
-        return INTERNAL
+            code, text = INTERNAL, WORKER_CRASHED
+        else:
+            code, text = describe_failure(error)
+            text += "; --debug shows the same here." * (code == INTERNAL)
+        INVOCATION.errors += [error] * (code == INTERNAL)
+        click.echo(text, err=True)
+        return code
+
+
+WORKER_CRASHED = (
+    "error: a worker process was killed or crashed, perhaps for lack of memory; try --jobs 1"
+)
 
 
 EXIT_CODES = """

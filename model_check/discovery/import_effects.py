@@ -25,6 +25,7 @@ from ...spec.lang.proof import Proof
 from ...spec.lang.values import Sort
 
 __all__ = [
+    "LISTS",
     "ImportEffects",
     "imported_modules",
     "is_importing_user_module",

@@ -31,8 +31,9 @@ from .import_effects import (
 )
 
 __all__ = [
-    "PROOFS", "SPEC", "CrossFileInterferenceError", "dotted_module_name", "import_by_path",
-    "import_with_diagnostics", "refuse_cross_file_interference", "refuse_module_name_clash",
+    "IMPORT_OBSERVERS", "PROOFS", "SPEC", "CrossFileInterferenceError", "dotted_module_name",
+    "import_by_path", "import_with_diagnostics", "refuse_cross_file_interference",
+    "refuse_module_name_clash",
 ]  # fmt: skip
 
 SPEC = __name__.rpartition(".model_check.")[0] + ".spec"
@@ -227,10 +228,14 @@ def _is_module_name_free(name: str, path: Path) -> bool:
     return known is None or getattr(known, "__file__", None) == str(path)
 
 
+IMPORT_OBSERVERS: list[Callable[[ModuleType], None]] = []
+"""Each is told of every module that the checker asks for, even if it has been loaded before."""
+
+
 def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = None) -> ModuleType:
     """Import a module, and turn any failure into a SpecError with its location."""
     try:
-        return load()
+        module = load()
     except (KeyboardInterrupt, BallotproofError) as error:
         if isinstance(error, SpecError) and error.span is None:
             error.span = _user_code_span(error)
@@ -250,6 +255,9 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
         raise Diagnostic.IMPORT_FAILS.error(_user_code_span(error), error=error) from None
     except BaseException as error:  # SystemExit too: it is what the user's file does when imported
         raise _wrap_exception_as_spec_error(error) from None
+    for observe in IMPORT_OBSERVERS:
+        observe(module)
+    return module
 
 
 def _wrap_exception_as_spec_error(error: BaseException) -> SpecError:

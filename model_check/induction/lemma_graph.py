@@ -17,6 +17,7 @@ from html import escape
 
 import msgspec
 
+from ..support.json_text import encode_json
 from .obligations.proof_obligations import VerificationConditions
 
 __all__ = ["DEFINED", "LemmaGraph", "render_dot", "render_svg", "render_text"]
@@ -274,7 +275,7 @@ def render_by_file_suffix(found: Iterable[LemmaGraph], suffix: str) -> Iterator[
     file holds one proof."""
     found = list(found)
     if suffix == ".json":
-        yield msgspec.json.format(msgspec.json.encode(found), indent=1).decode()
+        yield msgspec.json.format(encode_json(found), indent=1).decode()
         return
     for s in found:
         yield from RENDERERS[suffix](s)

@@ -9,7 +9,7 @@ quorums and constants evaluated. The protocol's source is included because repor
 from __future__ import annotations
 
 import linecache
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import fields, replace
 
 from ...spec.lang.errors import SpecError, shown_path
@@ -47,9 +47,11 @@ def is_cacheable(subject: Model | Proof) -> bool:
 
 
 class VerdictCacheKeys:
-    """Computes the cache keys of one run, reading each IR only once."""
+    """Computes the cache keys of one run, reading each IR only once. ``read_lines`` gives the
+    lines of a source file that count."""
 
-    def __init__(self) -> None:
+    def __init__(self, read_lines: Callable[[str], list[str]] = linecache.getlines) -> None:
+        self._read_lines = read_lines
         self._read: dict[tuple[type[Protocol], str, int], str] = {}
 
     def compute_key(self, subject: Model | Proof, *question: str) -> str:
@@ -100,7 +102,7 @@ class VerdictCacheKeys:
         if variant not in self._read:
             spec = read(model.protocol, model)
             files = dict.fromkeys(_source_files(spec))
-            texts = (f"{shown_path(file)}\n{''.join(linecache.getlines(file))}" for file in files)
+            texts = (hash_key_parts([shown_path(x), *self._read_lines(x)]) for x in files)
             protocols = model.protocol, *refinement_targets(model.protocol).values()
             declared = [_declarations_outside_ir(protocol) for protocol in protocols]
             self._read[variant] = hash_key_parts([repr(spec), repr(declared), *texts])

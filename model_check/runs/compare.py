@@ -40,6 +40,7 @@ from ..discovery.tla_model import (
 from ..explore.fairness import fairness_assumptions
 from ..explore.search import Limits
 from ..induction.proof_reuse import check_proof_on_variant
+from ..support.json_text import encode_json
 from ..support.resources import count_processors
 from ..support.time_limit import Deadline
 from ..support.worker_pool import run_until_deadline
@@ -258,7 +259,7 @@ def check_with_cache(
         return msgspec.json.decode(known, type=ProtocolResult)
     made = check_every_property(model, property_names(model), options, deadline, most)
     if made.complete:
-        kept.put(name, msgspec.json.encode(made))
+        kept.put(name, encode_json(made))
     return made
 
 

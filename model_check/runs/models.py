@@ -29,6 +29,7 @@ from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
 from ..explore.cpu_limit import CpuLimit
 from ..explore.search import Report, StopReason
 from ..explore.system import UnusedCodeWarning
+from ..support.cut_short import note_search_cut_short
 from ..support.time_limit import Deadline
 from .options import Options
 from .settings import (
@@ -137,6 +138,7 @@ class ModelRun:
                     failures += filter(None, [variant.run(classes) or variant.check_progress()])
             except TimeoutError:
                 variant.skipped.append(UNFINISHED)
+                note_search_cut_short()
             self._annotate(results[0], variant.lines, variant.warning, variant.skipped)
         self.results += failures
         return failures

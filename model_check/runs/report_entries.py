@@ -25,11 +25,15 @@ from ..discovery.discover import FoundModel, FoundProof
 from ..discovery.specification_files import has_matching_cfg_file
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..explore.search import StopReason
+from ..support.cut_short import count_searches_cut_short
 from .models import check_one_model
 from .options import Options
 from .variant_checks.unaltered_variants import LARGER_INSTANCE
 
 __all__ = ["check_and_build_report_entry", "make_error_entries"]
+
+EARLY_S = 0.1
+"""A solver, which counts whole milliseconds on its own clock, may stop before the limit."""
 
 
 def check_and_build_report_entry(
@@ -42,7 +46,7 @@ def check_and_build_report_entry(
 
     ``limit_s`` is a time limit for any of them; that of the options is not for proofs.
     """
-    start_s = time.monotonic()
+    start_s, cut_before = time.monotonic(), count_searches_cut_short()
     if limit_s is not None or isinstance(found, FoundProof):
         options = replace(options, time_s=limit_s)
     name = f"{at.file}/{found.stem}" if isinstance(found, Path) else found.identity
@@ -56,7 +60,11 @@ def check_and_build_report_entry(
     except BallotproofError as error:
         text = error_message_and_exit_code(error)[0] if isinstance(error, SpecError) else str(error)
         entry = changed(make_error_entries(name, at, error)[0], text=text)
-    return changed(entry, seconds=time.monotonic() - start_s)
+    seconds = time.monotonic() - start_s
+    # Every stage may use the time that is left, so none was cut short while some is left.
+    is_late = options.time_s is not None and seconds >= options.time_s - EARLY_S
+    is_cut = is_late or count_searches_cut_short() > cut_before
+    return changed(entry, seconds=seconds, cut_short=is_cut)
 
 
 def make_error_entries(name: str, at: SourceLocation, error: BallotproofError) -> list[ReportEntry]:

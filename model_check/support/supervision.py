@@ -18,6 +18,7 @@ __all__ = [
     "is_supervised",
     "keep_result",
     "note_interrupted_call",
+    "note_writer",
     "take_interrupted_call",
     "tell_supervisor",
 ]
@@ -25,6 +26,7 @@ __all__ = [
 _pipes: dict[int, int] = {}
 """The pipe to the supervisor, by the one process that may write to it."""
 _interrupted: list[str] = []
+_is_reporting = [False]
 
 
 def connect_to_supervisor(pipe: int) -> None:
@@ -38,9 +40,9 @@ def is_supervised() -> bool:
 def tell_supervisor(**facts: object) -> None:
     """Set these fields of the supervisor's ``Facts``; ``results`` and ``folders`` are extended."""
     if is_supervised():
-        from msgspec import json  # noqa: PLC0415  # slow to load
+        from .json_text import encode_json  # noqa: PLC0415  # slow to load
 
-        data = b"\0" + json.encode(facts) + b"\0"  # the first ends what an interrupt has cut off
+        data = b"\0" + encode_json(facts) + b"\0"  # the first ends what an interrupt has cut off
         with suppress(BrokenPipeError):
             while data:
                 data = data[os.write(_pipes[os.getpid()], data) :]
@@ -51,6 +53,14 @@ def keep_result(code: int, field: str, make_entry: Callable[[], object], text: s
     has not been printed."""
     if is_supervised():
         tell_supervisor(results=[(code, field, make_entry(), text)], draft=None, progress="")
+
+
+def note_writer(module: str) -> None:
+    """Say whose code is about to print. Only the command's own report may wait for its reader."""
+    is_own = module.startswith(("click.", "ballotproof."))
+    if is_own != _is_reporting[0] and is_supervised():
+        _is_reporting[0] = is_own
+        tell_supervisor(is_reporting=is_own)
 
 
 def note_interrupted_call(frame: FrameType | None) -> None:

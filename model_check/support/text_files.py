@@ -11,9 +11,13 @@ never guessed: the error gives the location and a command that converts the file
 from __future__ import annotations
 
 import codecs
+import io
+import os
+import stat
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from ...spec.lang.errors import UsageError
 
@@ -49,6 +53,8 @@ PACKED = ((b"\x1f\x8b", "gzip"), (b"PK\x03\x04", "zip"), (b"BZh", "bzip2"), (b"\
 LARGEST_TRACE = 1 << 30
 """The maximum size in bytes of a trace, or of all logs of one run together."""
 
+CHUNK = 1 << 16
+
 
 # -------------------------------------------------------------------------------------- limits
 def refuse_oversized_trace_files(paths: Sequence[Path]) -> None:
@@ -60,6 +66,40 @@ def refuse_oversized_trace_files(paths: Sequence[Path]) -> None:
                 f"{', '.join(map(str, paths))}: {size:,} bytes, and a trace has 1 GiB at most; "
                 "give the beginning of it, or record a shorter run"
             )
+
+
+def _open_with_limit(path: Path) -> io.BufferedReader:
+    """Open a file. The size of a pipe or a device is not known in advance, so it is counted."""
+    file = io.FileIO(path)
+    is_regular = stat.S_ISREG(os.fstat(file.fileno()).st_mode)
+    return io.BufferedReader(file if is_regular else _LimitedStream(file, path), CHUNK)
+
+
+class _LimitedStream(io.RawIOBase):
+    """**Errors** UsageError once more than the largest trace has been read."""
+
+    def __init__(self, file: io.FileIO, path: Path) -> None:
+        self._file, self._path, self._size = io.BufferedReader(file), path, 0
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, buffer: Any) -> int:
+        count = self._file.readinto(buffer)  # in full, so that the beginning shows the encoding
+        self._size += count
+        if self._size > LARGEST_TRACE:
+            raise UsageError(
+                f"{self._path}: it has not ended after 1 GiB, which is the most that is read from "
+                "a pipe or a device; give the beginning of it, or record a shorter run"
+            )
+        return count
+
+    def readall(self) -> bytes:
+        return b"".join(iter(lambda: self.read(CHUNK), b""))
+
+    def close(self) -> None:
+        self._file.close()
+        super().close()
 
 
 def words_occur_more_often_than(path: Path, words: Sequence[str], most: int) -> bool:
@@ -89,7 +129,8 @@ def read_text(path: Path) -> str:
     **Errors** UsageError, with the file and, if known, the line.
     """
     try:
-        data = path.read_bytes()
+        with _open_with_limit(path) as file:
+            data = file.read()
     except OSError as error:
         raise UsageError(f"{path}: {error.strerror or error}") from None
     return decode_text(data, path)
@@ -100,7 +141,7 @@ def write_text(path: Path, text: str, mode: str = "w", *, folders: bool = False)
     try:
         if folders:
             path.parent.mkdir(parents=True, exist_ok=True)
-        with path.open(mode, encoding="utf-8") as file:
+        with path.open(mode, encoding="utf-8", errors="backslashreplace") as file:
             file.write(text)
     except OSError as error:
         raise UsageError(f"{path}: {error.strerror or error}") from None
@@ -124,16 +165,15 @@ def read_byte_lines(path: Path) -> Iterator[bytes]:
     """
     encoding = "utf-8"
     try:
-        with path.open("rb") as file:
-            start = file.read(4096)
+        with _open_with_limit(path) as file:
+            start = file.peek(4096)[:4096]
             encoding = _detect_encoding(start[:6], path)
-            file.seek(0)
             if encoding.startswith("utf-8") and (b"\r" not in start or b"\n" in start):
-                file.seek(len(codecs.BOM_UTF8) if encoding == "utf-8-sig" else 0)
+                file.read(len(codecs.BOM_UTF8) if encoding == "utf-8-sig" else 0)
                 yield from file
-                return
-        with path.open(encoding=encoding) as text:
-            yield from map(str.encode, text)
+            else:
+                with io.TextIOWrapper(file, encoding) as text:
+                    yield from map(str.encode, text)
     except OSError as error:
         raise UsageError(f"{path}: {error.strerror or error}") from None
     except UnicodeError as error:

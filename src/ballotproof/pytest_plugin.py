@@ -152,6 +152,29 @@ def pytest_terminal_summary(terminalreporter: Any, config: pytest.Config) -> Non
         terminalreporter.write_line(f"ballotproof: {warning}")
 
 
+def _read_project_options(config: pytest.Config) -> Options:
+    from .model_check.runs.options import Options  # noqa: PLC0415  # see above
+    from .model_check.runs.project import apply_project_settings  # noqa: PLC0415  # likewise
+
+    options = Options(every_model=bool(config.getoption("slow_models")))
+    return apply_project_settings(options, config.rootpath)
+
+
+def _find_stopped_import(file: Path, config: pytest.Config) -> str | None:
+    """Return the report of an import that does not end within the project's ``time``."""
+    from .model_check.runs.limits import project_jobs  # noqa: PLC0415  # see above
+    from .spec.lang.errors import UsageError  # noqa: PLC0415  # likewise
+
+    try:
+        limit_s = _read_project_options(config).time_s
+    except UsageError:  # each test reports it
+        return None
+    if limit_s is None:
+        return None
+    found = project_jobs.find_stopped_imports([file], lambda: limit_s, project_jobs.PROJECT_SETTING)
+    return "\n".join(found[file].lines) if found else None
+
+
 class SpecificationFileCollector(pytest.File):
     """A file with models, proofs or both."""
 
@@ -163,6 +186,9 @@ class SpecificationFileCollector(pytest.File):
         )
         from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
+        if report := _find_stopped_import(self.path, self.config):
+            yield StoppedImportItem.from_parent(self, name="read", report=report)
+            return
         taken: Counter[str] = Counter()
         try:
             for found in list_models_and_proofs(self.path):
@@ -209,29 +235,29 @@ class _SpecificationTestItem(pytest.Item):
             pytest.skip("slow; --slow-models checks it too")
 
     def runtest(self) -> None:
-        from .model_check.answers.ci_reports import SourceLocation  # noqa: PLC0415  # see above
+        from .model_check.answers.plain_text import escape_commands  # noqa: PLC0415  # see above
         from .model_check.answers.verdict import ExitCode  # noqa: PLC0415  # likewise
-        from .model_check.runs.report_entries import check_and_build_report_entry  # noqa: PLC0415  # likewise
+        from .model_check.runs.limits.project_jobs import check_within_project_limit  # noqa: PLC0415  # likewise
 
-        at = SourceLocation(str(self.path))
-        entry = check_and_build_report_entry(self.found or self.path, at, self._read_options())
+        entry = check_within_project_limit(self.found or self.path, self.path, self._read_options())
         if entry.code == ExitCode.INTERRUPTED:
             raise KeyboardInterrupt
         self.user_properties += [("exit_code", int(entry.code)), ("verdict", entry.headline)]
         self.user_properties += [("warning", x) for x in entry.warnings]
         if entry.code:
-            raise CheckFailed(entry.text)
+            raise CheckFailed(escape_commands(entry.text))
         for warning in (
             *[entry.headline] * (entry.unearned and not self._checks_counts()),
             *entry.warnings,
         ):
-            warn(f"{self.name}: {warning}", stacklevel=1)
+            warn(escape_commands(f"{self.name}: {warning}"), stacklevel=1)
 
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
-        from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # see above
+        from .model_check.answers.plain_text import escape_commands  # noqa: PLC0415  # see above
+        from .spec.lang.errors import BallotproofError  # noqa: PLC0415  # likewise
 
         if isinstance(excinfo.value, CheckFailed | BallotproofError):
-            return str(excinfo.value)
+            return escape_commands(str(excinfo.value))
         return super().repr_failure(excinfo, style)
 
     def reportinfo(self) -> tuple[Path, int | None, str]:
@@ -245,11 +271,7 @@ class _SpecificationTestItem(pytest.Item):
         return False
 
     def _read_options(self) -> Options:
-        from .model_check.runs.options import Options  # noqa: PLC0415  # see above
-        from .model_check.runs.project import apply_project_settings  # noqa: PLC0415  # likewise
-
-        options = Options(every_model=bool(self.config.getoption("slow_models")))
-        return apply_project_settings(options, self.config.rootpath)
+        return _read_project_options(self.config)
 
 
 class ModelTestItem(_SpecificationTestItem):
@@ -259,6 +281,17 @@ class ModelTestItem(_SpecificationTestItem):
 
     def _checks_counts(self) -> bool:
         return self.model.expect is not None
+
+
+class StoppedImportItem(_SpecificationTestItem):
+    """It fails as a test, since an error of collection would keep all other files from running."""
+
+    def __init__(self, *, report: str, **rest: Any) -> None:
+        super().__init__(**rest)
+        self.report = report
+
+    def runtest(self) -> None:
+        raise CheckFailed(self.report)
 
 
 class TlaModelTestItem(_SpecificationTestItem):

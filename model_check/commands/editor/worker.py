@@ -11,8 +11,6 @@ import os
 import sys
 from pathlib import Path
 
-import msgspec
-
 from ....spec.lang.errors import BallotproofError, shown_path
 from ...answers.ci_reports import ReportEntry, SourceLocation
 from ...discovery.discover import FoundModel, FoundProof
@@ -22,6 +20,7 @@ from ...discovery.system_loading import build_universe_reporting_all_errors
 from ...frontend.read import read
 from ...runs.options import Options
 from ...runs.report_entries import check_and_build_report_entry, make_error_entries
+from ...support.json_text import encode_json
 
 NO_PROTOCOL = "BP102"
 
@@ -71,4 +70,4 @@ def diagnose_model_or_proof(
 if __name__ == "__main__":
     with os.fdopen(os.dup(1), "wb") as out:
         os.dup2(2, 1)  # what the specification prints is no part of the answer
-        out.write(msgspec.json.encode(diagnose_file_or_run_check(Path(sys.argv[1]), *sys.argv[2:])))
+        out.write(encode_json(diagnose_file_or_run_check(Path(sys.argv[1]), *sys.argv[2:])))

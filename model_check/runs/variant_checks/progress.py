@@ -25,14 +25,15 @@ from ....spec.lang.values import SubsetOf
 from ...answers.expectation import outcome_of
 from ...answers.instance_bounds import liveness_property_names
 from ...answers.text_report import ModelResult
-from ...answers.verdict import Holds, Verdict, Violated, headline, violations_of
+from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
 from ...explore.cpu_limit import CpuLimit
-from ...explore.search import Limits
+from ...explore.search import Limits, StopReason
 from ...explore.system import UnusedCodeWarning
+from ...support.cut_short import note_search_cut_short
 from ...support.time_limit import Deadline
 
 __all__ = ["ProgressCheck", "progress_models_of"]
@@ -206,6 +207,8 @@ class ProgressCheck:
             if isinstance(verdict, Holds):
                 held.append(name)
             else:
+                if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
+                    note_search_cut_short()
                 most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
                 self._skip(f"progress is {headline(verdict)} ({name}); its search gets {most}")
         if held:

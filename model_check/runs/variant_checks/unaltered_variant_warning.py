@@ -17,6 +17,7 @@ from ...answers.phrases import pluralise
 from ...checking.compare import ProtocolComparison, base_protocol_of, same_instance_for_protocol
 from ...discovery.discover import SPEC
 from ...explore.system import UnusedCodeWarning
+from ...support.cut_short import note_search_cut_short
 
 __all__ = ["alters_a_step", "changed_base_of", "is_copy_of_base", "warn_if_variant_equals_base"]
 
@@ -76,7 +77,10 @@ def alters_a_step(model: Model, base: type[Protocol], seconds: float) -> bool | 
     found = pair.check_inclusion_both_ways(seconds, until_first=True)
     if found.gained.run is not None or found.lost.run is not None:
         return True
-    return False if found.gained.complete and found.lost.complete else None
+    if found.gained.complete and found.lost.complete:
+        return False
+    note_search_cut_short()
+    return None
 
 
 def is_copy_of_base(model: Model, base: type[Protocol]) -> bool:

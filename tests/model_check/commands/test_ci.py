@@ -207,7 +207,7 @@ def test_a_constant_that_only_on_restart_reads_is_part_of_the_key(project, monke
     monkeypatch.setenv("MOST", "10")
     code, said = ci()
     assert code == 12
-    assert "1 passed, 2 failed (1 cached)" in said
+    assert "1 passed, 2 failed" in said
 
 
 @pytest.mark.parametrize(

@@ -5,12 +5,13 @@ import os
 import signal
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import jsonschema
 import pytest
 
-from ballotproof.model_check.commands.limits.processes import list_family
+from ballotproof.model_check.runs.limits.processes import list_family
 from benchmarks.checking.limits import FILES, NODE, SPECIFICATION
 
 pytestmark = [pytest.mark.costly, pytest.mark.skipif(sys.platform != "linux", reason="/proc")]
@@ -20,6 +21,8 @@ OWN = {
     "false.py": SPECIFICATION.replace("<= len", "< len"),
     "large.py": NODE.replace("BODY", "name += str(len(name * 10**8))"),
     "ready.py": "import time\nprint('ready', flush=True)\nwhile True: time.sleep(0.1)",
+    "busy.py": "print('ready', flush=True)\nsum(range(10**14))",
+    "chatty.py": "while True:\n    try: print('waiting' * 99)\n    except: pass",
 }
 
 
@@ -83,6 +86,38 @@ def test_a_signal_ends_the_work_too(name, code):
         os.kill(process.pid, getattr(signal, name))
         process.communicate(timeout=60)  # until no process has the pipe open
     assert process.returncode == code
+
+
+def test_ctrl_c_ends_a_loop_in_c():
+    with start("check busy.py --time 1h") as process:
+        assert process.stdout.readline() == "ready\n"
+        process.send_signal(signal.SIGINT)
+        process.communicate(timeout=60)
+    assert process.returncode == 130
+
+
+def test_a_suspended_command_ends_with_its_supervisor():
+    terminal, keyboard = os.openpty()  # with a terminal, the command has a session of its own
+    words = [sys.executable, "-m", "ballotproof", "check", "ready.py", "--time", "1h"]
+    with subprocess.Popen(words, stdin=keyboard, stdout=subprocess.PIPE) as process:
+        assert process.stdout.readline() == b"ready\n"
+        process.send_signal(signal.SIGTSTP)
+        os.waitpid(process.pid, os.WUNTRACED)
+        process.kill()
+        assert process.communicate(timeout=60)[0] == b""  # until no process has the pipe open
+    os.close(terminal)
+    os.close(keyboard)
+
+
+def test_what_the_users_code_prints_does_not_wait_for_a_slow_reader():
+    with start("check chatty.py --time 0.5") as process:
+        for _ in range(1200):
+            if not process.stdout.read(4096):
+                break
+            time.sleep(0.05)
+        else:
+            process.kill()
+    assert process.returncode == 20
 
 
 def test_a_proof_is_kept_if_its_report_is_late():

@@ -4,12 +4,15 @@ cause."""
 from __future__ import annotations
 
 import codecs
+import os
+import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from ballotproof.model_check.observed.json_objects import JsonObjectReader
+from ballotproof.model_check.support import text_files
 from ballotproof.model_check.support.text_files import read_byte_lines, read_text
 from ballotproof.spec.lang.errors import UsageError
 
@@ -105,3 +108,21 @@ def test_an_object_that_is_cut_off_is_left_out(tmp_path: Path) -> None:
     found = JsonObjectReader(path, dict[str, Any])
     assert list(found) == [(2, {"a": 1})]
     assert found.cut == 3
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="needs /dev")
+@pytest.mark.parametrize("read", [read_text, lambda path: [*read_byte_lines(path)]])
+def test_an_endless_device_is_refused_at_the_limit(read, monkeypatch):
+    monkeypatch.setattr(text_files, "LARGEST_TRACE", 1 << 20)
+    with pytest.raises(UsageError, match="has not ended after 1 GiB"):
+        read(Path("/dev/zero"))
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="needs /dev")
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_a_pipe_is_read_like_a_file(encoding):
+    reader, writer = os.pipe()
+    os.write(writer, TEXT.encode(encoding))
+    os.close(writer)
+    assert b"".join(read_byte_lines(Path(f"/dev/fd/{reader}"))) == TEXT.encode()
+    os.close(reader)

@@ -13,7 +13,7 @@ from ...support.user_code import Call
 
 __all__ = ["list_family", "measure_memory", "read_stack_and_kill"]
 
-STACK_S = 0.1
+STACK_S, POLL_S = 0.2, 0.01
 """How long a process may take to print its stack."""
 FRAME = re.compile(r'File "(.*)", line (\d+) in (.*)')
 
@@ -54,23 +54,24 @@ def _read(process: int, name: str) -> bytes:
         return b""
 
 
-def read_stack_and_kill(process: int, stacks: int) -> list[Call]:
+def read_stack_and_kill(process: int, stacks: int, request: int) -> list[Call]:
     """End a stopped process, and return the calls of its threads, the innermost first.
 
-    On SIGUSR2, ``faulthandler`` writes them to the pipe ``stacks``, also from within native code,
-    and then the signal ends the process.
+    On the signal ``request``, ``faulthandler`` writes them to the pipe ``stacks``, also from within
+    native code.
     """
     text, end_s = b"", time.monotonic() + STACK_S
     with suppress(ProcessLookupError, PermissionError):
-        os.kill(process, signal.SIGUSR2)
+        os.kill(process, request)
         os.kill(process, signal.SIGCONT)
         while time.monotonic() < end_s:
-            time.sleep(STACK_S / 10)
+            time.sleep(POLL_S)
             try:
-                text += os.read(stacks, 1 << 20)
+                text += (more := os.read(stacks, 1 << 20))
             except BlockingIOError:
-                if text:
-                    break
+                more = None
+            if more == b"" or (text and not more):
+                break
         os.kill(process, signal.SIGKILL)
     frames = FRAME.findall(text.decode("unicode_escape", "replace"))
     return [Call(file, int(line), function) for file, line, function in frames]

@@ -1,0 +1,1 @@
+"""Watch forked processes, and kill those that overrun a limit."""

@@ -1,0 +1,55 @@
+"""Say what a process was doing when it was killed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from ...support.user_code import find_users_call
+from .watch import Facts, Overrun
+
+__all__ = ["describe_overrun"]
+
+CHECKER = Path(__file__).parents[2]
+PHASES = {
+    "discovery": "loading the model",
+    "frontend": "reading the model",
+    "passes": "translating the model",
+    "backends/circuit/solver.py": "waiting for the solver",
+    "backends/fol/solver.py": "waiting for the solver",
+    "backends/circuit": "building a formula",
+    "backends/fol": "building a formula",
+    "native/lower": "compiling the model",
+    "native/machine": "compiling or running native code",
+    "tla/syntax": "parsing the module",
+    "tla": "evaluating the module",
+    "convert": "importing the module",
+    "validation": "comparing the translation with Python",
+    "observed": "reading or checking the history",
+    "induction": "working on the proof",
+    **dict.fromkeys(("explore", "native", "nodes", "sweep"), "searching"),
+    "checking": "checking the model",
+}
+"""What each part of the checker does. The innermost call in one of them names the phase."""
+
+
+def describe_overrun(facts: Facts, overrun: Overrun, setting: str = "--time") -> Iterator[str]:
+    """Yield the lines that say what was running. ``setting`` is where the time limit was set."""
+    if overrun.is_memory:
+        flag, limit = "--memory", f"memory limit of {(facts.memory_bytes or 0) >> 20:,} MiB"
+    else:
+        flag, limit = setting, f"time limit of {round(facts.time_s or 0, 2):g} s"
+    files = (Path(call.file) for stack in overrun.stacks for call in stack)
+    phases = (PHASES[x] for file in files for x in PHASES if file.is_relative_to(CHECKER / x))
+    phase = facts.phase or next(phases, None)
+    cause = "interrupted" if overrun.is_interrupt else f"stopped at the {limit}"
+    yield f"unknown: {cause}" + (f" while {phase}" if phase else "")
+    if facts.subject:
+        yield f"  {facts.subject}"
+    if call := next(filter(None, map(find_users_call, overrun.stacks)), None):
+        yield f"  {call.describe()}"
+    if facts.progress:
+        yield f"  so far: {facts.progress}"
+    advice = "look for an endless loop or a huge value there" if call else "try a smaller input"
+    if not overrun.is_interrupt:
+        yield f"  next: {advice}, or raise {flag}"

@@ -1,0 +1,81 @@
+"""A warm `ci` says what a cold one says, and keeps only finished results."""
+
+from random import Random
+
+import pytest
+
+from ballotproof.model_check.runs.module_digests import read_code
+from ballotproof.model_check.runs.variant_checks import progress
+from ballotproof.model_check.runs.variant_checks.variants import VariantCheck
+from tests.model_check.commands.test_ci import afresh
+
+from .cache_edits import EDITS, VARIABLES, Project
+
+pytestmark = pytest.mark.critical
+
+
+@pytest.fixture(scope="module")
+def warmed(tmp_path_factory):
+    project = Project(tmp_path_factory.mktemp("project"))
+    first, cached = project.run_ci()
+    assert (first[0], len(first[1]), cached) == (0, 4, 0)
+    return project.folder, first
+
+
+@pytest.fixture
+def project(warmed):
+    """The unedited project, with the results of all earlier tests in its cache."""
+    return Project(warmed[0])
+
+
+@pytest.mark.sampled(1, "a file that only the search reads")
+@pytest.mark.parametrize("edit", [x for x in EDITS if x != "a docstring"])
+def test_an_edit_of_any_input_fails_the_next_run(project, edit):
+    assert project.run_ci()[0][0] == 0
+    project.toggle(edit)
+    assert project.run_ci()[0][0] == {"strict": 15}.get(edit, 13 if "goal" in edit else 12)
+
+
+def test_comments_cost_no_search_and_move_the_lines_of_a_report(project):
+    for edit in ("a goal of progress", "another model of the file"):
+        project.toggle(edit)
+    before, _ = project.run_ci()
+    project.add_comments(Random(1))
+    warm, cached = project.run_ci()
+    assert cached == 5
+    assert before != warm == project.run_ci("--no-cache")[0]
+
+
+@pytest.fixture
+def here(tmp_path, monkeypatch):
+    Project(tmp_path)
+    monkeypatch.chdir(tmp_path)
+    for name, value in (VARIABLES | {"BALLOTPROOF_CACHE": str(tmp_path / "cache")}).items():
+        monkeypatch.setenv(name, value)
+    monkeypatch.setenv("WANTED", "2")  # only the check of progress fails
+
+
+def test_a_pass_that_the_time_limit_cut_short_is_not_kept(here, monkeypatch):
+    def run_out_of_time(check):
+        raise TimeoutError
+
+    with monkeypatch.context() as patch:
+        patch.setattr(VariantCheck, "check_progress", run_out_of_time)
+        code, said = afresh("ci", "specs/lock.py", "-j1")
+    assert (code, "the time limit ended the checks beyond the models" in said) == (0, True)
+    assert afresh("ci", "specs/lock.py", "-j1")[0] == 13
+
+
+def test_nor_is_one_whose_check_of_progress_ran_out_of_time(here, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(progress, "MOST_WALL_S", 0)
+        code, said = afresh("ci", "specs/lock.py", "-j1")
+    assert (code, "progress is unknown" in said) == (0, True)
+    assert afresh("ci", "specs/lock.py", "-j1")[0] == 13
+
+
+def test_what_looks_like_a_comment_in_a_string_is_code(tmp_path):
+    (file := tmp_path / "text.py").write_text('# one\nx = """\n\n# two\n"""  # three\n\ny = "#"')
+    code = read_code(str(file))
+    assert code.lines == ['x = """', "", "# two", '"""', 'y = "#"']
+    assert (code.numbers, code.comments) == ([2, 3, 4, 5, 7], ["# one", "# three"])
