@@ -110,7 +110,7 @@ class Decree(Clients):
             self._propose_until_learned(n)
 
     def _propose_until_learned(self, n: int) -> None:
-        goal = f"let {self.ids[n]}, whose client keeps proposing, output a value"
+        goal = f"make {self.ids[n]} output a value (its client keeps proposing)"
         self.reach(goal, lambda: n in self.winners, lambda: self.ask(n))
 
 
@@ -149,15 +149,15 @@ class Elections(Clients):
         return bool(self.leaders) and self.leaders[max(self.leaders)] in self.up
 
     def serve(self) -> None:
-        goal = "elect one of them, which outputs Leads with the highest term"
+        goal = "elect a leader (it must output Leads with the highest term)"
         if self.leaders and not self._has_leader():
             term = max(self.leaders)
-            goal += f" (above {term}, in which a majority must have elected "
-            goal += f"{self.ids[self.leaders[term]]})"
+            goal = f"elect a leader (it must output Leads with a term above {term}, "
+            goal += f"in which {self.ids[self.leaders[term]]} was the leader)"
         self.reach(goal, self._has_leader)
         self._elected_at = self.now
         self.reach(
-            f"keep one leader for {STEADY_MS // 1000} s",
+            f"settle on one leader (it must stay for {STEADY_MS // 1000} s)",
             lambda: self._has_leader() and self.now - self._elected_at >= STEADY_MS,
         )
 
@@ -234,7 +234,7 @@ class Replication(Elections):
         index = find_new_index()
         self.reach(f"apply entry {index} on each of them", is_everywhere, submit_to_new_leader)
         self.connect(self.nodes)
-        goal = f"bring the others, which return later, up to entry {index}"
+        goal = f"help the servers that come back later to apply entry {index}"
         self.reach(goal, is_everywhere, submit_to_new_leader)
 
 
