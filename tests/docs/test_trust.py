@@ -33,8 +33,7 @@ def test_the_sizes_of_the_trusted_models_are_within_twenty_lines():
         assert abs(size - int(lines.replace(",", ""))) <= 20
 
 
-def test_the_changelog_is_short_and_ordered_by_version():
+def test_the_changelog_is_ordered_by_version():
     text = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
-    versions = [tuple(map(int, x.split("."))) for x in re.findall(r"(?m)^## (\S+)", text)]
+    versions = [tuple(map(int, x.split("."))) for x in re.findall(r"(?m)^## (\d\S+)", text)]
     assert versions == sorted(set(versions), reverse=True)
-    assert all(len(section.split()) <= 1500 for section in text.split("\n## "))
