@@ -277,3 +277,5 @@ lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a 
 clean:  ## remove all that was made, the environment too (1 s)
 	rm -rf $(VENV) $(PLAYGROUND)/node_modules tests/docs/node_modules model_check/native/machine/objects build dist docs/_build .coverage .hypothesis .mypy_cache .pytest_cache .ruff_cache
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
+
+include tests/installed/targets.mk

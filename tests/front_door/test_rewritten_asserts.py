@@ -119,6 +119,14 @@ def test_our_modules_are_loaded_as_usual(request):
 
         assert "@pytest_ar" not in vars(sys.modules[Cluster.__module__])
 """
+FILES = {
+    "pytest.ini": "[pytest]\n",
+    "conftest.py": CONFTEST,
+    "registered.py": REGISTERED,
+    "test_code.py": CODE,
+    # Collected after the test file, so the plugin gets the classes that pytest has imported.
+    "variants.py": "import ballotproof, test_code\nMODELS = [*test_code.CASES]\n",
+}
 
 
 @pytest.mark.sampled(1, "plugin")
@@ -126,9 +134,7 @@ def test_our_modules_are_loaded_as_usual(request):
     ("options", "count"), [([], 10), (["-p", "no:ballotproof"], 7)], ids=["plugin", "no plugin"]
 )
 def test_code_with_asserts_gets_its_verdicts(options, count, tmp_path):
-    files = {"conftest.py": CONFTEST, "registered.py": REGISTERED, "test_code.py": CODE}
-    files["variants.py"] = "import ballotproof, test_code\nMODELS = [*test_code.CASES]\n"
-    for name, text in (files | {"pytest.ini": "[pytest]\n"}).items():
+    for name, text in FILES.items():
         (tmp_path / name).write_text(text, encoding="utf-8")
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-q", "-p", "no:hypothesispytest", *options],

@@ -1,0 +1,33 @@
+# Tests of what users install and of what they have stored. The Makefile includes this file.
+
+.PHONY: wheel test-wheel test-wheel-versions test-old-data
+
+WHEEL := build/wheel
+# The oldest and the newest Python that pyproject.toml names. An item may also be an interpreter.
+WHEEL_PYTHONS := 3.11 3.14
+
+wheel: $(READY_DEV) kernels
+	rm -rf $(WHEEL)/dist
+	$(BIN)/python -m build --wheel --no-isolation --outdir $(WHEEL)/dist >/dev/null
+
+# Install the wheel with the interpreter $(1) into the new environment $(2), and run there the
+# tests that the marker expression $(3) selects.
+define test_wheel
+rm -rf $(2) && $(1) -m venv $(2) && \
+$(2)/bin/python -m pip --disable-pip-version-check install --quiet --constraint constraints.txt \
+	"$$(echo $(WHEEL)/dist/*.whl)[tla]" pytest pytest-xdist && \
+INSTALLED_ENVIRONMENT=$(2) $(BIN)/pytest --quiet --durations 5 -m "$(3)" tests/installed
+endef
+
+test-wheel: wheel  ## install the wheel in a new environment, and run the README, the files of `new` and the CI guide there (three minutes)
+	$(call test_wheel,$(PYTHON),$(WHEEL)/environment,not slow)
+
+test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and 3.14, from PATH or made by micromamba (WHEEL_PYTHONS= names others)
+	@set -e; for wanted in $(WHEEL_PYTHONS); do \
+		python=$$(tests/installed/find_python.sh "$$wanted" $(WHEEL)); \
+		"$$python" --version; \
+		$(call test_wheel,"$$python",$(WHEEL)/environment,) || exit; \
+	done
+
+test-old-data: $(READY_DEV)  ## earlier releases write objects and stores anew, today's code opens them, and their clusters are upgraded under load (ten minutes; needs the git history)
+	$(BIN)/python -m tests.old_data.generate $(if $(SEED),--seed $(SEED))
