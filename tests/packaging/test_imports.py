@@ -114,20 +114,44 @@ def test_imports_point_along_the_road(room: str) -> None:
     assert back == []
 
 
-def test_the_implementation_has_no_import_cycle() -> None:
-    sources = {
-        ".".join(path.relative_to(PACKAGE).with_suffix("").parts): path.read_text(encoding="utf-8")
-        for path in (PACKAGE / "impl").rglob("*.py")
+def read_modules(*places: str) -> Iterator[tuple[str, str]]:
+    """Yield the name and the text of each module in these folders; "" is the package itself."""
+    for place in places:
+        for path in (PACKAGE / place).rglob("*.py") if place else PACKAGE.glob("*.py"):
+            parts = path.relative_to(PACKAGE).with_suffix("").parts
+            yield ".".join(parts), path.read_text(encoding="utf-8")
+
+
+def test_only_commands_and_workloads_import_from_the_rest_of_src() -> None:
+    above = {name.partition(".")[0] for name, _ in read_modules("", "lab", "examples")}
+    assert {"api", "lab", "examples"} <= above
+    back = {
+        (module, name.partition(".")[0])
+        for module, source in read_modules(*ROOMS)
+        for _, name in imports(source, module, package=False)
+        if name.partition(".")[0] in above
     }
-    graph = {
-        module: {
-            name if name in sources else name.rpartition(".")[0]
-            for _, name in imports(source, module, package=False)
-        }
-        for module, source in sources.items()
+    assert back == {
+        ("model_check.commands.group", "cluster_commands"),
+        ("model_check.commands.group", "impl_commands"),
+        ("impl.refine.cluster.checked_workload", "api"),
+        ("impl.refine.cluster.local_read_workload", "api"),
     }
+
+
+def test_no_modules_import_each_other() -> None:
+    """Except inside `spec.lang`, where `Protocol`, `Node` and `Cluster` refer to each other."""
+    sources = dict(read_modules("", "lab", "examples", *ROOMS))
+    graph = {module: set() for module in sources}
+    for module, source in sources.items():
+        if within(module, "spec.lang"):
+            continue
+        for _, imported in imports(source, module, package=False):
+            name = imported.removeprefix("absolute ballotproof.")
+            graph[module].add(name if name in sources else name.rpartition(".")[0])
     order = list(TopologicalSorter(graph).static_order())  # raises CycleError
     assert order.index("impl.cluster.health") < order.index("impl.cluster.node")
+    assert order.index("lab.grader") < order.index("lab.stage") < order.index("lab.raft")
 
 
 @pytest.mark.parametrize(

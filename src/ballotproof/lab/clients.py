@@ -14,9 +14,10 @@ from ..impl.core import Receive
 from ..model_check.answers.node_steps import render_named
 from ..spec.lang.nodes.call_orders import has_linearization
 from ..spec.lang.values import Set, Sort
+from ..spec.nodes.paxos import Propose, Value
+from ..spec.nodes.raft import Command, Read, Register, Submit
 from .host import Boot, Host, Solution
-from .paxos import Propose, Value
-from .raft import Applied, Command, Leads, Read, Register, Submit
+from .raft_rules import Applied, Leads
 
 __all__ = ["Broken", "Clients", "Decree", "Elections", "Registers", "Replication"]
 

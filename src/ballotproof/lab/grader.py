@@ -37,10 +37,12 @@ from ..spec.lang.node import node_types
 from ..spec.lang.nodes.description import description_of, roles_of
 from ..spec.lang.source import class_span, show_type
 from ..spec.lang.stored_types import alternatives
-from . import paxos, raft
+from ..spec.nodes import paxos, raft
 from .adversary import Adversary
 from .clients import Broken, Clients, Decree, Elections, Registers, Replication
 from .host import Solution
+from .paxos_rules import PaxosRules
+from .raft_rules import Applied, Leads, RaftRules
 from .trials import PATIENCE, Failure, Past, Trial
 
 __all__ = ["grade"]
@@ -107,8 +109,8 @@ class _Grader:
         (self._cls,) = roles_of(stage.protocol)
         is_paxos = task.clients is Decree
         self._id: Any = paxos.Id if is_paxos else raft.Id
-        self._require_interface((paxos.Value,) if is_paxos else (raft.Leads, raft.Applied))
-        rules = paxos.PaxosRules if is_paxos else raft.RaftRules
+        self._require_interface((paxos.Value,) if is_paxos else (Leads, Applied))
+        rules = PaxosRules if is_paxos else RaftRules
         self._model = Model(
             name=stage.name,
             protocol=self._extend(rules, cluster_of(self._cls)),

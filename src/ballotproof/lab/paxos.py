@@ -2,25 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
-from ..spec.lang import Model, Protocol, Set, invariant
+from ..spec.lang import Model
 from ..spec.nodes.paxos import Id, Propose, Value
+from .paxos_rules import PaxosRules
 from .stage import Stage
 
 __all__ = ["Id", "PaxosRules", "Propose", "Value", "stages"]
-
-
-class PaxosRules(Protocol):
-    """What must be true of the outputs, in the form that ``prove`` reads."""
-
-    if TYPE_CHECKING:
-        outputs: Set[tuple[Any, Any]]  # of the cluster that this is mixed into
-
-    @invariant
-    def agreement(self) -> bool:
-        """No two outputs are different values."""
-        return all(v == w for _, v in self.outputs for _, w in self.outputs)
 
 
 def stages(cluster: type[Any]) -> list[Model]:
