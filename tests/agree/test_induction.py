@@ -9,6 +9,7 @@ is counted, so that agreement means something.
 from __future__ import annotations
 
 from dataclasses import replace
+from math import prod
 
 import pytest
 
@@ -133,7 +134,8 @@ def test_every_state_is_one_assignment() -> None:
         assert finite.solver.solve(*literals) is SatAnswer.SATISFIABLE
         assert finite.free.decode_state(finite.before, finite.solver.is_true) == state
         seen.add(state)
-    assert len(seen) == finite.free.count_states() == exhaustive.count() == 7 * 5
+    typed = prod(finite.free.typable.count_values(f.sort) for f in finite.spec.fields)
+    assert len(seen) == typed == exhaustive.count() == 7 * 5
 
 
 def test_paxos_without_its_lemmas() -> None:

@@ -182,10 +182,6 @@ class UnconstrainedStateFactory:
         """Return a new state that is constrained only by its type."""
         return {f.name: self._unconstrained_value(f.sort) for f in self.spec.fields}
 
-    def count_states(self) -> int:
-        """Return the number of well-typed states."""
-        return prod(self.typable.count_values(f.sort) for f in self.spec.fields)
-
     def _unconstrained_value(self, sort: Sort) -> Guarded:
         match sort:
             case BoolSort():

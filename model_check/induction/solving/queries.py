@@ -281,12 +281,6 @@ class QueryEncoder:
             not self.signature.unsaid.isdisjoint(t.function_symbols_in(f)) for _, f in problem
         )
 
-    def require_first_order_forms(self) -> None:
-        """Encode each action and invariant once. **Errors** Unsupported, with the line."""
-        for cell in self.conditions.obligations:
-            if cell.part is ObligationKind.DEFINED:
-                self.queries(cell, ())
-
     def _definedness_queries(self, cell: ProofObligation) -> list[Query]:
         facts = list(self.assumptions)
         if cell.action is not None:

@@ -28,7 +28,6 @@ __all__ = [
     "digest_part",
     "function_address",
     "is_cache_unproven",
-    "load_packed_state_kernel",
     "native_function",
     "switch_to_best_tier",
     "switch_to_optimised_kernel",
@@ -76,12 +75,6 @@ def switch_to_optimised_kernel() -> None:
     switch_to_best_tier()
     for name in PART_OF.keys() - PACKED:
         function_address(name)
-
-
-def load_packed_state_kernel() -> None:
-    """Put that part into the cache too."""
-    switch_to_best_tier()
-    function_address(PACKED[0])
 
 
 def _current_tier() -> Tier:

@@ -175,19 +175,6 @@ class Scope:
         """The variables of the enclosing modules, each with the scope of its module."""
         return {name: home for home in self.enclosing_modules for name in sorted(home.variables)}
 
-    @property
-    def has_local_bindings(self) -> bool:
-        """Whether a visible name is bound in the enclosing generated code. If so, a definition in
-        this scope cannot be compiled as a top-level function."""
-        scope: Scope | None = self
-        while scope is not None:
-            if scope.module is None and any(
-                isinstance(m, LocalBinding | CachedExpression) for m in scope.names.values()
-            ):
-                return True
-            scope = scope.outer
-        return False
-
     def visible_names(self) -> list[str]:
         """List all visible names, for "did you mean" suggestions."""
         found: list[str] = []
