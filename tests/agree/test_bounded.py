@@ -53,7 +53,7 @@ from ballotproof.model_check.passes.inline import inline
 from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.model import AssumptionFails, Holds, Model, Violated
 
-from .models import cases
+from .models import cases, covering
 from .test_interpret_plain import chosen, explored
 from .two_engines import loaded
 
@@ -193,7 +193,7 @@ def value_of(p: Property) -> Expr:
 
 @pytest.mark.critical
 @pytest.mark.sampled(1)
-@pytest.mark.parametrize("found", cases(MODELS))
+@pytest.mark.parametrize("found", cases(covering(MODELS)))
 def test_in_given_states(found: FoundModel) -> None:
     both = InGivenStates(found.model)
     both.compare(chosen(explored(both.system, STATES), 25))
@@ -281,11 +281,11 @@ def kind_of(model: Model) -> str:
             return "not explored"
 
 
-def of_kind(kind: str, quick: Callable[[FoundModel], bool]) -> list[object]:
+def of_kind(kind: str, quick: Callable[[FoundModel], bool], among=EVERY) -> list[object]:
     """The models of a kind; those that take more than a second or so are slow tests."""
     return [
         pytest.param(f, id=f.identity, marks=[] if quick(f) else [pytest.mark.slow])
-        for f in EVERY
+        for f in among
         if kind_of(f.model) == kind
     ]
 
@@ -305,6 +305,9 @@ def quick_bug(f: FoundModel) -> bool:
 def quick_safe(f: FoundModel) -> bool:
     small = ("consensus", "voting", "commit", "paxos.single_decree")
     return f.identity.startswith(small) and not f.model.slow
+
+
+QUICK_OR_COVERING = covering(EVERY, *(f.identity for f in EVERY if quick_safe(f)))
 
 
 def asked(
@@ -422,7 +425,7 @@ def test_finds_the_end_of_a_bug_too_long_to_be_asked_about_whole(found: FoundMod
 
 @pytest.mark.critical
 @pytest.mark.sampled(2)
-@pytest.mark.parametrize("found", of_kind("safe", quick_safe))
+@pytest.mark.parametrize("found", of_kind("safe", quick_safe, QUICK_OR_COVERING))
 @pytest.mark.nightly
 def test_finds_nothing_where_breadth_first_finds_nothing(found: FoundModel) -> None:
     """As far as there are states, or so many steps as can be asked about; the quick ones to a few

@@ -22,7 +22,7 @@ from ballotproof.spec.lang.execute import Snapshot
 from ballotproof.spec.lang.model import Model
 
 from ..model_check import every_construct
-from .models import cases
+from .models import cases, covering
 
 SEED = 2014
 MODELS = shipped_models()
@@ -147,7 +147,7 @@ def test_every_construct(found: FoundModel) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("found", MODELS, ids=lambda f: f.identity)
+@pytest.mark.parametrize("found", covering(MODELS), ids=lambda f: f.identity)
 @pytest.mark.nightly
 def test_many_states(found: FoundModel) -> None:
     compare(found, explore=40_000, count=3_000)

@@ -37,7 +37,7 @@ from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
 from ..model_check import every_construct
-from .models import cases
+from .models import cases, covering
 from .random_specs import from_seed
 from .settings import quickly
 from .test_regressions import AGREE, module
@@ -183,7 +183,7 @@ def agree(
 
 @pytest.mark.critical
 @pytest.mark.sampled(5, "every_construct/variant", "raft.logless/2-servers-2-terms-2-changes")
-@pytest.mark.parametrize("found", cases(MODELS) + CONSTRUCTS, ids=lambda f: f.identity)
+@pytest.mark.parametrize("found", cases(covering(MODELS)) + CONSTRUCTS, ids=lambda f: f.identity)
 def test_generated_source_agrees_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=MOST), InterpretedProgram, checked=True)
 

@@ -47,7 +47,7 @@ from ballotproof.spec.paxos.single_decree import SingleDecree
 from ballotproof.spec.voting import Acceptor, Ballot
 
 from ..model_check import every_construct
-from .models import with_a_third_of_the_bugs
+from .models import covering
 from .random_specs import from_seed
 from .settings import quickly
 from .test_native import CHECKED, counted, outcome, shortest
@@ -118,7 +118,7 @@ def test_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("found", with_a_third_of_the_bugs(MODELS, 0), ids=lambda f: f.identity)
+@pytest.mark.parametrize("found", covering(MODELS), ids=lambda f: f.identity)
 def test_more_orbits_agree_with_the_interpreter(found: FoundModel) -> None:
     agree(found.model, Limits(states=2_000), CHECKED)
     lawful(found.model, 300)

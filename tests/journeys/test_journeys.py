@@ -1,7 +1,7 @@
 """Start from the file that `new` writes, make a user's edit, and run a command as it is typed.
 
-A harmless edit keeps the base's verdict. Together with a known bug, the file is still refuted. CI
-takes a seeded sample, and the nightly run takes every base, edit and command.
+A harmless edit keeps the base's verdict. Together with a known bug, the file is still refuted. The
+journeys cover each pair of a base, an edit, a command and the presence of the bug.
 """
 
 import itertools
@@ -74,25 +74,58 @@ def type_command(arguments, folder):
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
 
 
-def list_journeys():
+def pairs_in(journey):
+    base, *others = journey
+    return {*itertools.combinations((base.name, *others), 2)}
+
+
+def choose_short_journeys(journeys):
+    """Each edit and each base with `check`, and each other command that ends within seconds."""
+    covered = set()
+    for journey in journeys:
+        base, edit, command, is_broken = journey
+        if command == "check":
+            part = edit if base.is_node_code else base.name
+        else:
+            part = command, is_broken
+        is_long = command in ("ci", "prove", "sweep") and not is_broken
+        is_long |= command in ("bound", "simulate") and is_broken
+        if not is_long and part not in covered and (command == "check" or base.is_node_code):
+            covered.add(part)
+            yield journey
+
+
+def choose_journeys():
+    """Return the short journeys, and further ones that cover every pair of two choices."""
     every = itertools.product(BASES, EDITS, COMMANDS, (False, True))
     journeys = [x for x in every if x[2:] != ("run", True)]
     Random(SEED).shuffle(journeys)
-    covered = set()
-    for base, edit, command, is_broken in journeys:
-        marks = [pytest.mark.slow, pytest.mark.nightly]
-        parts = (
-            {edit if base.is_node_code else base.name}
-            if command == "check"
-            else {(command, is_broken)}
+    short, further = list(choose_short_journeys(journeys)), []
+    covered = set().union(*map(pairs_in, short))
+    for new_pairs in range(len(pairs_in(journeys[0])), 0, -1):
+        for journey in journeys:
+            if len(pairs_in(journey) - covered) >= new_pairs:
+                covered |= pairs_in(journey)
+                further.append(journey)
+    return short, further
+
+
+def list_journeys():
+    short, further = choose_journeys()
+    for journey in (*short, *further):
+        base, edit, command, is_broken = journey
+        marks = (
+            [pytest.mark.costly] if journey in short else [pytest.mark.slow, pytest.mark.nightly]
         )
-        is_long = command in ("ci", "prove", "sweep") and not is_broken
-        is_long |= command in ("bound", "simulate") and is_broken
-        if not (is_long or parts <= covered) and (command == "check" or base.is_node_code):
-            covered |= parts
-            marks = [pytest.mark.costly]
         name = f"{command}-{base.name}-{edit}-{'bug' if is_broken else 'harmless'}"
-        yield pytest.param(base, edit, command, is_broken, id=name, marks=marks)
+        yield pytest.param(*journey, id=name, marks=marks)
+
+
+def test_the_journeys_cover_each_pair():
+    covered = {x for part in choose_journeys() for journey in part for x in pairs_in(journey)}
+    choices = ([x.name for x in BASES], EDITS, COMMANDS, (False, True))
+    every = {x for two in itertools.combinations(choices, 2) for x in itertools.product(*two)}
+    assert every - covered == {("run", True)}  # a bug does not show in one request
 
 
 @pytest.mark.parametrize(("base", "edit", "command", "is_broken"), list(list_journeys()))

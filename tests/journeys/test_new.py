@@ -10,16 +10,20 @@ from ballotproof.model_check.discovery.discover import (
     example_modules,
     find_models,
     protocols_in,
+    shipped_models,
     shipped_modules,
 )
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.proof_reuse import find_existing_proof
 from ballotproof.spec.paxos import multi
 
+from ..agree.models import covering
 from ..docs.command import run, run_here
 
 NIGHTLY = [pytest.mark.slow, pytest.mark.nightly]
-OTHERS = [pytest.param(x, marks=NIGHTLY) for x in (*shipped_modules(), *example_modules())]
+CORRECT = [x for x in shipped_modules() if not x.startswith("broken.")]
+BASES = dict.fromkeys([*CORRECT, *(x.module for x in covering(shipped_models()))])
+OTHERS = [pytest.param(x, marks=NIGHTLY) for x in (*BASES, *example_modules())]
 
 
 @pytest.mark.costly
@@ -55,7 +59,7 @@ def test_a_copy_leaves_its_helper_classes_out(base, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("base", [x for x in shipped_modules() if not x.startswith("broken.")])
+@pytest.mark.parametrize("base", CORRECT)
 def test_a_copy_has_every_lemma_of_its_base(base, tmp_path):
     module, file = copy_of(base, tmp_path)
     for protocol in protocols_in(module):

@@ -30,7 +30,7 @@ from ballotproof.model_check.native.search.checkpoint import CheckpointFiles
 from ballotproof.model_check.native.search.store import Shard
 from ballotproof.model_check.support.resources import Resources
 from ballotproof.spec.lang.errors import CheckpointError
-from tests.agree.models import one_of_each_kind, with_a_third_of_the_bugs
+from tests.agree.models import covering
 
 from ...agree.random_specs import from_seed
 from ...agree.settings import quickly
@@ -106,9 +106,7 @@ def test_random_specifications_agree_with_the_interpreter(
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("room_for_few")
-@pytest.mark.parametrize(
-    "found", one_of_each_kind(with_a_third_of_the_bugs(MODELS, 1)), ids=lambda f: f.identity
-)
+@pytest.mark.parametrize("found", covering(MODELS), ids=lambda f: f.identity)
 def test_shipped_models_agree_with_the_interpreter(
     found: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:

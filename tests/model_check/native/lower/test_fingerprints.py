@@ -37,7 +37,7 @@ from ballotproof.model_check.native.program import program_cache
 from ballotproof.model_check.native.search import program_search, store
 from ballotproof.model_check.support.resources import Resources
 from ballotproof.spec.lang import Model
-from tests.agree.models import one_of_each_kind, with_a_third_of_the_bugs
+from tests.agree.models import covering
 
 from ....agree.random_specs import from_seed
 from ....agree.settings import quickly
@@ -218,14 +218,8 @@ def test_shipped_models_agree_with_the_interpreter(identity: str) -> None:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("always")
-@pytest.mark.parametrize(
-    "found",
-    one_of_each_kind(
-        with_a_third_of_the_bugs([f for f in shipped_models() if not f.model.slow], 2)
-    ),
-    ids=lambda f: f.identity,
-)
-def test_all_shipped_models_agree_with_the_interpreter(found: Any) -> None:
+@pytest.mark.parametrize("found", covering(shipped_models()), ids=lambda f: f.identity)
+def test_covering_models_agree_with_the_interpreter(found: Any) -> None:
     agree(found.model, Limits(states=1_000), CompiledProgram, None, Resources(fingerprint=SEED))
 
 
