@@ -79,6 +79,9 @@ class OutcomeConfirmation:
         self._deferred: deque[tuple[NodeId, bytes]] = deque(maxlen=MOST_QUESTIONS)
         """What arrived while slow work had the state machine."""
         self._replies: dict[int, dict[NodeId, Receipt]] = {}
+        self._digest_forms: dict[NodeId, int] = {}
+        """Which digest of a whole state each peer has last sent. Releases up to 0.4.0 accept only
+        their own, so each peer is told the one that it uses."""
 
     @property
     def machine(self) -> ObjectStateMachine:
@@ -161,6 +164,8 @@ class OutcomeConfirmation:
         elif isinstance(message, AskReceipt):
             self._answer_question(sender, message)
         elif isinstance(message, TellReceipt):
+            if (form := self.book.find_digest_form(message.receipt)) is not None:
+                self._digest_forms[sender] = form
             if (index := message.receipt.index) in self._replies:
                 self._replies[index][sender] = message.receipt
                 self._compare_receipts(index)
@@ -194,6 +199,7 @@ class OutcomeConfirmation:
         if question.index > self.machine.index:
             self._questions.append((sender, question))
         elif (receipt := self.book.by_index.get(question.index)) is not None:
+            receipt = self.book.convert_to_form(receipt, self._digest_forms.get(sender, 0))
             if question.synced:
                 self.book.store.sync()
             if question.synced or not self.book.is_busy:
@@ -221,14 +227,16 @@ class OutcomeConfirmation:
         ours = self.book.by_index.get(index)
         if ours is None or not voters or self.machine.recovery is not None:
             return
-        known = {n: x for n, x in (self._replies[index] | {me: ours}).items() if n in voters}
+        told = (self._replies[index] | {me: ours}).items()
+        known = {n: self.book.convert_to_form(x, 0) for n, x in told if n in voters}
+        stored, ours = ours, self.book.convert_to_form(ours, 0)
         same = {n: x for n, x in known.items() if x.has_state_of(ours)}
         needed, was_in_doubt = majority(voters), self.machine.is_in_doubt
         if ours.state and sum(x.state == ours.state for x in same.values()) >= needed:
             self.book.verified_index = max(self.book.verified_index, index)
         if len(same) >= needed and not self.machine.is_in_doubt:
             if was_in_doubt:
-                self.book.store.append(ours)
+                self.book.store.append(stored)
             self._advance(index)
         elif len(same) < len(known):
             self._disputed_index, self._may_skip = max(self._disputed_index, index), False

@@ -7,6 +7,7 @@ entry must give the same receipt. That detects a changed helper, library or sett
 from __future__ import annotations
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 __all__ = ["Receipt", "ReceiptBook", "ReceiptStore"]
 
@@ -61,6 +62,9 @@ class ReceiptBook:
         if accepts_changes:
             self.store.replace([])
         self.by_index = {x.index: x for x in self.store.stored}
+        self.state_digests: dict[int, tuple[bytes, ...]] = {}
+        """The digests that the releases give the whole state after an entry. Its receipt has one of
+        them, and a peer's may have another."""
         self.verified_index = 0
         """The last entry whose whole state matched a stored receipt, or those of a majority."""
         self.common_index = 0
@@ -71,6 +75,17 @@ class ReceiptBook:
     def find(self, index: int, entry: int) -> Receipt | None:
         found = self.by_index.get(index)
         return found if found is not None and found.entry == entry else None
+
+    def find_digest_form(self, receipt: Receipt) -> int | None:
+        """Return which of this replica's digests a peer's receipt has, or None if it has none."""
+        digests = self.state_digests.get(receipt.index, ())
+        return digests.index(receipt.state) if receipt.state in digests else None
+
+    def convert_to_form(self, receipt: Receipt, form: int) -> Receipt:
+        """Return a receipt with another release's digest of the same state. One whose state differs
+        from this replica's is returned as it is."""
+        digests = self.state_digests.get(receipt.index, ())
+        return replace(receipt, state=digests[form]) if receipt.state in digests else receipt
 
     def count_entry(self, index: int, commands: int) -> bool:
         """Count an entry's commands, and return whether it needs a receipt even if nobody asks."""
@@ -103,6 +118,7 @@ class ReceiptBook:
         if index >= self._forgotten + OBSOLETE_ENTRIES:
             self._forgotten = index
             self.by_index = {n: x for n, x in self.by_index.items() if n > index}
+            self.state_digests = {n: x for n, x in self.state_digests.items() if n > index}
             self.store.replace([x for x in self.store.stored if x.index > index])
 
     def retract_after(self, index: int) -> None:

@@ -173,15 +173,22 @@ class _MeteredEncoder(ValueEncoder):
 
 def digest_state(
     codec: Codec, form: Format, attributes: dict[str, Any], limit: int | None, *, fast: bool = True
-) -> tuple[bytes, int]:
-    """Return a digest of the whole state, and the steps that it took. The digest is empty if it
-    takes more than ``limit`` steps, or if the state cannot be encoded."""
+) -> tuple[tuple[bytes, ...], int]:
+    """Return the digests of the whole state, and the steps that they took. There are none if they
+    take more than ``limit`` steps, or if the state cannot be encoded.
+
+    Releases have hashed the same encoding in two ways, and receipts of both are stored and sent.
+    The first digest is that of 0.4.0 and later, the second that of 0.2.0 and 0.3.0.
+    """
     encoder = _MeteredEncoder(codec, form, fast=fast)
     encoder.limit = limit
     try:
-        data = _pack(encoder.encode_state_attributes(attributes))
+        encoded = encoder.encode_state_attributes(attributes)
     except OverflowError:
         return digest_state(codec, form, attributes, limit, fast=False)
     except EncodingError:
-        return b"", encoder.steps
-    return blake2b(data, digest_size=8).digest(), encoder.steps + len(data) // CHARACTERS_PER_STEP
+        return (), encoder.steps
+    current = _pack({name: (x.data, x.layout, b"") for name, x in encoded.items()})
+    earlier = _pack({name: (x.data, x.layout) for name, x in encoded.items()})
+    digests = tuple(blake2b(x, digest_size=8).digest() for x in (current, earlier))
+    return digests, encoder.steps + len(current) // CHARACTERS_PER_STEP

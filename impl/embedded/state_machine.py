@@ -281,9 +281,11 @@ class ObjectStateMachine(StateMachine):
         earlier = book.find(index, checksum)
         whole = sample if is_whole else b""
         if not whole and (earlier.state if earlier else book.can_afford_digest):
-            whole, work = digest_state(codec, form, attributes, None if earlier else book.credit)
+            digests, work = digest_state(codec, form, attributes, None if earlier else book.credit)
             if earlier is None:
-                book.charge(work, finished=bool(whole))
+                book.charge(work, finished=bool(digests))
+            book.state_digests[index] = digests
+            whole = earlier.state if earlier and earlier.state in digests else b"".join(digests[:1])
         receipt = Receipt(index, checksum, self._digest_results(answers, form), sample, whole)
         if earlier is None:
             book.add(receipt, durable=not self.is_in_doubt)

@@ -135,7 +135,7 @@ def test_a_sample_has_the_items_that_the_arguments_name() -> None:
     same, named, other = (digest_sample(definition.codec, FULL, x, calls) for x in states)
     assert named != same == other == (other[0], False)
     assert len({digest_state(definition.codec, FULL, x, None) for x in states}) == 3
-    assert digest_state(definition.codec, FULL, states[0], 10)[0] == b""
+    assert digest_state(definition.codec, FULL, states[0], 10)[0] == ()
 
 
 @pytest.mark.parametrize(
