@@ -258,7 +258,7 @@ class ModelRun:
         is_own = not model.protocol.__module__.startswith("ballotproof.")
         if not (self.method == "check" and is_own and is_cluster(model.protocol)):
             return self._search(model, deadline, report)
-        from .variant_checks import _long_searches as long  # noqa: PLC0415  # only for node code
+        from .variant_checks import long_searches as long  # noqa: PLC0415  # only for node code
 
         listed = long.list_models_of_class(found)
         quick = [x for x in listed if not x.model.slow] or listed

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.rounds.campaign import Campaign
-from ballotproof.model_check.runs.variant_checks import _long_searches
+from ballotproof.model_check.runs.variant_checks import long_searches
 
 TEXT = """
 import random
@@ -198,7 +198,7 @@ ENDLESS = (
 
 @pytest.mark.parametrize("command", ["check FILE", "ci FILE --jobs 1"])
 def test_a_search_that_never_ends_does_not_hide_a_bug(run, monkeypatch, command):
-    monkeypatch.setattr(_long_searches, "LONG_S", 0)
+    monkeypatch.setattr(long_searches, "LONG_S", 0)
     code, out = run(command, *ENDLESS)
     assert code == 12, out
     assert "Id=4" in out
@@ -211,7 +211,7 @@ def test_a_long_search_is_completed_after_one_sampling(run, monkeypatch):
     _, expected = run("check FILE", SAFE)
     calls, sample = [], Campaign.run
     monkeypatch.setattr(Campaign, "run", lambda *given: calls.append(sample(*given)))
-    monkeypatch.setattr(_long_searches, "LONG_S", 0)
+    monkeypatch.setattr(long_searches, "LONG_S", 0)
     code, out = run("check FILE", SAFE)
     assert (code, len(calls), counts(out)) == (0, 1, counts(expected))
     assert len(counts(out)) >= 3
