@@ -31,7 +31,7 @@ endif
 
 MUTATED := raft.election paxos.single_decree paxos.flexible paxos.multi paxos.fast raft.replication
 
-.PHONY: help help-all ci ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-long test-nightly journeys test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
+.PHONY: help help-all ci ci-rest ci-static ci-survey ci-quick ci-slow check survey test-changed zoo zoo-deployed prove mutate conform conform-deep mutants soak-sim soak-cluster test test-chosen test-release test-all durations quick-tests test-long test-nightly journeys test-arm test-versions test-lowest test-newest agree-tlc kill-test test-scale soak soak-text soak-tlc bench verify lint types mypy pyright pytest docs site translations player playground support fix coverage build lock venv clean
 
 describe = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
@@ -165,45 +165,80 @@ support: $(READY_DEV)  ## which lemma supports which, for the documentation: run
 # ONLY names folders or files of tests: frontend, impl/raft, tests/spec/test_models.py.
 find_tests = $(or $(firstword $(wildcard tests/$(1) $(addsuffix /$(1),tests/model_check tests/impl tests/impl/host) $(filter tests/%,$(1)))), \
 	$(error ONLY=$(1) is no folder or file below tests; try ONLY=frontend or ONLY=impl/raft))
-TESTS = $(or $(foreach name,$(ONLY),$(call find_tests,$(name))),--sample)
+TESTS = $(or $(foreach name,$(ONLY),$(call find_tests,$(name))),--level quick)
 
-# Tests read mypy's cache and the built documentation, so these come first.
-test: lint  ## lint, mypy, docs and the quick tests, sampled (ONLY=frontend tests one package)
-	$(if $(ONLY),,$(MAKE) --no-print-directory --jobs 2 mypy docs)
-	$(MAKE) --no-print-directory pytest
+# The three levels of tests/README.md are `make test`, `.ci/run` and `make test-release`.
+PYTEST := $(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -p tests.levels.plugin
 
-test-changed: lint kernels  ## the sampled tests that your uncommitted changes are likely to affect (SINCE=main)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --sample -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
-
-# All stages share the cache of tests/conftest.py, and the survey stands for one of the tests.
-ci ci-survey: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_cache/native
-# Huge pages and longer free lists in glibc's malloc save about 4 %.
-ci: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000
-UNSAMPLED := TESTS=--deselect=tests/spec/test_models.py::test_a_model_of_the_survey
-
-ci: lint player  ## all that CI runs: also pyright, `make survey`, every case and the slow tests
-	$(MAKE) --no-print-directory --jobs 2 --output-sync pyright docs mypy survey
-	$(MAKE) --no-print-directory pytest $(UNSAMPLED)
-	$(MAKE) --no-print-directory test-long
-
-# The same as four jobs for separate machines. One of them has time for `make check` too.
-ci-static: lint player mypy pyright
-ci-survey: survey check
-ci-quick: player docs mypy
-	$(MAKE) --no-print-directory pytest $(UNSAMPLED)
-ci-slow: player docs kernels test-long
+test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; ONLY=frontend tests one package)
+	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 --junitxml .pytest_cache/quick.xml $(TESTS)
+	$(PYTEST) $(TESTS)
 
-test-long: $(READY_DEV)  ## the slow, deterministic tests (up to half an hour on two cores)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --durations 30 --junitxml .pytest_cache/slow.xml -m "slow and not nightly"
+test-changed: lint kernels  ## the sampled tests that your uncommitted changes are likely to affect (SINCE=main)
+	$(PYTEST) --sample -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
 
-test-nightly: $(READY_SCALE)  ## all other tests but the journeys: real servers under faults (as root), Ray, kills, the longest searches (about two hours on two cores)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly" -k "not test_a_journey"
+# All stages share the cache of tests/conftest.py, and the survey stands for one of the tests.
+ci ci-rest ci-survey test-release: export BALLOTPROOF_CACHE ?= $(CURDIR)/.pytest_cache/native
+# Huge pages and longer free lists in glibc's malloc save about 4 %.
+ci ci-rest test-release: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=1000
+NOT_NIGHTLY := -m "not (slow and nightly)" --deselect tests/spec/test_models.py::test_a_model_of_the_survey
 
-journeys: $(READY_DEV) kernels  ## every base, edit and command of tests/journeys (hours; BASE=nodes.raft takes one base)
-	$(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -o faulthandler_timeout=1800 -m "" -k "$(BASE)" tests/journeys/test_journeys.py::test_a_journey
+# The processor minutes of the tests that CI chooses. In case the estimates are wrong, none starts
+# that would end later than STOP minutes after the start of CI.
+BUDGET := 8
+STOP := 23
+export CI_START := $(or $(CI_START),$(shell date +%s))
+
+ci: test  ## all that CI runs: also the manual, pyright, `make survey`, the wheel and the slow tests that matter most (BUDGET=8 processor minutes of those)
+	$(MAKE) --no-print-directory ci-rest
+
+# Tests read the built manual. The longest stages come first.
+ci-rest: playground kernels
+	$(MAKE) --no-print-directory --jobs 2 --output-sync $(CI_STAGES)
+	$(MAKE) --no-print-directory test-chosen
+CI_STAGES := docs test-wheel survey pyright player
+
+# The workers take the tests in order, so the rotation is the first to miss the time limit.
+test-chosen: $(READY_DEV) kernels
+	$(PYTEST) --dist load --maxschedchunk 4 --durations 10 $(NOT_NIGHTLY) \
+		--level ci --budget $(BUDGET) --stop-at $$(($(CI_START) + 60 * $(STOP)))
+
+# The same as four jobs for separate machines. One of them has time for `make check` too.
+ci-static: lint player pyright test-wheel
+ci-survey: survey check
+ci-quick: test
+ci-slow: player docs test-chosen
+
+# What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
+PARTS := lint mypy pyright player docs survey test-wheel test-all test-old-data test-wheel-versions test-nightly
+SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
+
+test-release: $(READY_DEV)  ## everything that a release must pass; resumes (hours; PARTS= takes some)
+	@passed=build/release/$$($(SOURCES_SUM)); mkdir -p $$passed; \
+	for part in $(PARTS); do \
+		test -f $$passed/$$part || $(MAKE) --no-print-directory $$part RESUME="--resume $$passed/cases" || exit; \
+		touch $$passed/$$part; echo "passed: $$part"; \
+	done
+
+test-all: $(READY_DEV) kernels
+	$(PYTEST) $(NOT_NIGHTLY) $(RESUME)
+
+test-nightly: $(READY_SCALE) kernels  ## the last part of a release's tests: journeys, real servers under faults (as root), Ray, kills, the longest searches
+	$(PYTEST) --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly" $(RESUME)
+
+test-long: $(READY_DEV)  ## all slow, deterministic tests (up to half an hour on two cores)
+	$(PYTEST) -m "slow and not nightly"
+
+journeys: $(READY_DEV) kernels  ## each pair of a base, an edit and a command of tests/journeys (BASE=nodes.raft takes one base)
+	$(PYTEST) -o faulthandler_timeout=1800 -m "" -k "$(BASE)" tests/journeys/test_journeys.py::test_a_journey
+
+durations: $(READY_DEV)  ## record how long each test took in the last runs, in tests/levels/durations.txt (1 s)
+	$(BIN)/python -m tests.levels.durations
+
+quick-tests: $(READY_DEV) kernels  ## choose the tests of `make test` by the branches that they cover (half an hour; resumes; needs an environment of Python 3.14)
+	$(BIN)/python -m tests.levels.cover
 
 test-arm: $(READY_DEV)  ## the README's example and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
 	tests/packaging/arm.sh
@@ -255,7 +290,7 @@ fix: $(READY_DEV)  ## rewrite the sources: ruff's safe repairs, then its format 
 	$(BIN)/ruff format .
 
 coverage: $(READY_DEV)  ## which branches `make test` misses (ONLY= as there)
-	$(BIN)/coverage run -m pytest --quiet $(TESTS)
+	$(BIN)/coverage run -m pytest --quiet -p tests.levels.plugin $(TESTS)
 	$(BIN)/coverage report
 
 build: $(READY_DEV)  ## the source distribution, and from it the wheel, into dist (15 s)

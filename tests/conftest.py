@@ -40,6 +40,7 @@ gc.set_threshold(50_000, 20, 20)
 CRITICAL_FOLDERS = ("tests/soundness/", "tests/model_check/validation/", "tests/impl/host/storage/")
 """Their tests count as marked `critical`."""
 MISMARKED = pytest.StashKey[str]()
+OUTSIDE_THE_SAMPLE = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser):
@@ -78,6 +79,10 @@ def marker_arguments(item, name):
     return () if marker is None else marker.args
 
 
+def is_critical(item):
+    return bool(item.get_closest_marker("critical")) or item.nodeid.startswith(CRITICAL_FOLDERS)
+
+
 def describe_wrong_markers(cases):
     test, ids = cases[0], {case_id(case) for case in cases}
     count, *named = marker_arguments(test, "sampled") or (1,)
@@ -85,8 +90,7 @@ def describe_wrong_markers(cases):
         return f"a marker names the case {min(unknown)!r}, which this test does not have"
     if count < max(1, len(named)):
         return "`sampled` takes a number of cases, at least 1, and then the ids of some of them"
-    is_critical = test.get_closest_marker("critical") or test.nodeid.startswith(CRITICAL_FOLDERS)
-    if is_critical and all(case.get_closest_marker("costly") for case in cases):
+    if is_critical(test) and all(case.get_closest_marker("costly") for case in cases):
         return "a critical test keeps a quick case; replace `costly` with `sampled(1)`"
     return None
 
@@ -126,8 +130,10 @@ def cases_outside_the_sample(items):
 
 @pytest.hookimpl(tryfirst=True)  # before `-k` selects
 def pytest_collection_modifyitems(config, items):
+    left_out = cases_outside_the_sample(items)
+    for item in left_out:
+        item.stash[OUTSIDE_THE_SAMPLE] = True
     if config.getoption("sample", False):
-        left_out = cases_outside_the_sample(items)
         config.hook.pytest_deselected(items=list(left_out))
         items[:] = [item for item in items if item not in left_out]
 

@@ -12,12 +12,13 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, ubuntu-24.04-arm]
-        part: [static, survey, quick, slow]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 51  # the last 50 commits choose the slow tests
       - uses: actions/setup-python@v5
         with:
           python-version: "3.13"
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run

@@ -1,5 +1,5 @@
-# The tests that .ci/run leaves out: real servers under faults, Ray, killed processes, and the
-# longest searches.
+# All that a release must pass: the tests that .ci/run leaves out, the journeys, real servers under
+# faults, Ray, killed processes, and the longest searches.
 name: nightly
 on:
   schedule:
@@ -10,35 +10,23 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # earlier releases write the old data
+      - uses: actions/setup-python@v5
+        with:
+          python-version: |
+            3.11
+            3.14
       - name: Install the programs that tests compare with
         run: |
           sudo apt-get update
           sudo apt-get install --yes etcd-server python3-venv rumur spin texlive-latex-extra
           sudo systemctl stop etcd
-      - run: make player
       # As root, because the tests cut the network between servers with network namespaces.
-      - run: sudo make test-nightly
-  journeys:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 300
-    strategy:
-      fail-fast: false
-      matrix:
-        base:
-          - nodes.paxos
-          - nodes.raft
-          - nodes.abd
-          - nodes.lease
-          - paxos.single_decree
-          - paxos.multi
-          - raft.election
-          - raft.replication
-    steps:
-      - uses: actions/checkout@v4
-      - run: make journeys BASE=${{ matrix.base }}
+      - run: sudo env "PATH=$PATH" make test-release
   arm:
     runs-on: ubuntu-24.04
     container: debian:12

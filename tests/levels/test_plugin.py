@@ -1,0 +1,98 @@
+"""The levels leave no test out: the Makefile's command lines run a test of each kind."""
+
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from ..affected import ROOT
+
+pytestmark = pytest.mark.skipif(
+    not (ROOT / "Makefile").exists(), reason="a source distribution has no levels"
+)
+
+SUITE = """
+import pytest
+def test_plain(): pass
+def test_deferred(): pass
+@pytest.mark.critical
+def test_critical(): pass
+def test_draws(sample): pass
+@pytest.mark.sampled(1, "1")
+@pytest.mark.parametrize("n", [1, 2])
+def test_sampled(n): pass
+@pytest.mark.costly
+def test_costly(): pass
+@pytest.mark.nightly
+def test_only_nightly(): pass
+@pytest.mark.slow
+@pytest.mark.nightly_cases("2")
+@pytest.mark.parametrize("n", [1, 2])
+def test_slow(n): pass
+"""
+QUICK = {"plain", "critical", "draws", "sampled[1]", "only_nightly"}
+CI = {"deferred", "draws", "sampled[2]", "costly", "slow[1]"}
+
+
+@pytest.fixture
+def suite(tmp_path):
+    shutil.copytree(ROOT / "tests/levels", tmp_path / "tests/levels", ignore=ignore_tests)
+    for name in ("pyproject.toml", "tests/conftest.py", "tests/affected.py"):
+        shutil.copy(ROOT / name, tmp_path / name)
+    (tmp_path / "tests/test_a.py").write_text(SUITE, "utf-8")
+    deferred = "tests/test_a.py\n  test_deferred\n  test_critical\n  test_gone\n"
+    (tmp_path / "tests/levels/deferred.txt").write_text(deferred, "utf-8")
+    return tmp_path
+
+
+def ignore_tests(_, names):
+    return [x for x in names if x.startswith("test_")]
+
+
+def run(suite, target, *more, **variables):
+    """Run the recipe of a target, and return the tests that pass and the output."""
+    makefile = (ROOT / "Makefile").read_text("utf-8").replace("\\\n", "")
+    (line,) = re.findall(rf"^{target}:.*\n\t(\$\(PYTEST\).*)$", makefile, re.MULTILINE)
+    variables = {**dict(re.findall(r"^(\w+) := (.*)", makefile, re.MULTILINE)), **variables}
+    line = re.sub(r"--stop-at .*", "", line)
+    line = re.sub(r"\$\((\w+)\)", lambda x: variables.get(x[1], ""), line)
+    command = [sys.executable, "-m", "pytest", *shlex.split(line)[1:], "-rp", *more, "tests"]
+    done = subprocess.run(command, cwd=suite, capture_output=True, text=True, check=False)
+    return set(re.findall(r"^PASSED \S+::test_(\S+)", done.stdout, re.MULTILINE)), done.stdout
+
+
+@pytest.mark.costly
+def test_each_test_has_its_level(suite):
+    assert run(suite, "pytest", "-n0", TESTS="--level quick")[0] == QUICK
+    assert run(suite, "test-chosen", "-n0")[0] == CI
+    assert run(suite, "test-all", "-n0")[0] == QUICK | CI
+    assert run(suite, "test-nightly", "-n0")[0] == {"slow[2]"}
+
+
+@pytest.mark.costly
+def test_ci_names_what_it_leaves_out(suite):
+    known = "".join(f"  test_{x.partition('[')[0]} quick ?\n" for x in CI)
+    (suite / "tests/levels/durations.txt").write_text(f"tests/test_a.py\n{known}", "utf-8")
+    passed, said = run(suite, "test-chosen", "--stop-at=1", BUDGET="0.2")
+    assert passed == set()
+    assert "left out: 1 cases" in said
+    assert "out of time: 4 of the chosen cases" in said
+    left_out = (suite / ".pytest_cache/left-out.txt").read_text("utf-8").splitlines()
+    assert left_out[0] == "tests/test_a.py::test_slow[1]"
+    assert {x.partition("::test_")[2] for x in left_out} == CI
+
+
+@pytest.mark.costly
+def test_a_release_resumes_with_what_has_not_passed(suite):
+    test = "import os\ndef test_flag(): assert os.path.exists('flag')\n"
+    (suite / "tests/test_b.py").write_text(test, "utf-8")
+    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == QUICK | CI
+    (suite / "flag").touch()
+    assert run(suite, "test-all", "-n0", RESUME="--resume=passed")[0] == {"flag"}
+    subprocess.run([sys.executable, "-m", "tests.levels.durations"], cwd=suite, check=True)
+    assert (
+        "tests/test_b.py\n  test_flag quick" in (suite / "tests/levels/durations.txt").read_text()
+    )
