@@ -19,9 +19,12 @@ from .native.machine.compiler import Program, compile_to_object
 from .native.machine.object_code import Tier
 from .native.program.batch_store import build_store_program
 from .native.search.fair_cycles import assemble_cycle_kernel
+from .native.step.linking import program_of_kernel, program_of_step
 from .native.tla import kernel_loader
 from .native.tla.kernel_parts import PARTS
 from .nodes import kernel
+from .rounds.python_steps import tables_source
+from .rounds.sampler import sampler_kernel
 
 __all__ = ["build_kernels", "list_kernels"]
 
@@ -35,6 +38,8 @@ def list_kernels() -> Iterator[tuple[str, Callable[[str], bytes]]]:
         assemble_cycle_kernel(),
         Program(kernel.assemble_kernel(), kernel.FUNCTIONS),
         Program(bit_parallel.assemble_kernels(), bit_parallel.FUNCTIONS),
+        program_of_kernel(sampler_kernel()),
+        program_of_step(tables_source()),
     )
     for program in programs:
         yield program.digest(), partial(compile_to_object, program, Tier.BEST)

@@ -10,19 +10,21 @@ from __future__ import annotations
 import gc
 import math
 from collections.abc import Callable, Generator, Sequence
-from contextlib import closing
+from contextlib import closing, contextmanager
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.phrases import pluralise
+from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
+from .compiled_steps import compile_steps
 from .confirmation import ConfirmedRun, confirm
-from .instances import Growth, overrides_between, why_not_sampled
-from .scripts import Cue, write_script
-from .search import RoundSearch
+from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
+from .scripts import Cue
+from .search import RoundSearch, WholeStateSearch
 from .shrinking import shrink
 from .simulator import Reading, simulating
 
@@ -57,6 +59,10 @@ class ShardResult(NamedTuple):
     longest: int = 0
     script: list[Cue] | None = None
     refusal: str = ""
+    deliveries: int = 0
+    validated: int = 0  # compiled steps that were repeated in Python
+    fallback: str = ""  # why the Python handlers ran, although the front end reads them
+    branches: Sequence[int] = ()  # the indices of those of the step program that have run
 
 
 Spread = Callable[["Campaign", Sequence[Shard]], Generator[ShardResult, None, None]]
@@ -69,8 +75,9 @@ class Sampling:
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self.runs = self.steps = self.longest = self.origin = 0
+        self.deliveries = self.validated = 0
         self.nodes = set[int]()
-        self.refusal = ""
+        self.refusal = self.fallback = ""
         self.failure: ConfirmedRun | None = None
 
     def describe(self) -> str:
@@ -102,6 +109,7 @@ class Campaign:
         self.reading, self.sampling = Reading(is_translated, not may_grow), Sampling(seed)
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
+        self._programs: dict[int, StepProgram | str] = {}
 
     def plan(self, effort: float) -> list[Shard]:
         """Return the next shards. An effort above 1 makes more of them, and none larger."""
@@ -131,15 +139,52 @@ class Campaign:
         assert model is not None, "only allowed instances are planned"
         return model
 
+    def program_of(self, origin: int) -> StepProgram | str:
+        """Return the compiled handlers, which serve all instances; or else the reason, if the front
+        end has accepted the code."""
+        if origin not in self._programs:
+            self._programs[origin] = ""
+            if self.reading.is_translated:
+                try:
+                    self._programs[origin] = compile_steps(self.growths[origin].model)
+                except (SpecError, Unsupported) as error:
+                    self._programs[origin] = getattr(error, "message", str(error))
+        return self._programs[origin]
+
+    @contextmanager
+    def _searching(self, shard: Shard) -> Generator[RoundSearch | WholeStateSearch]:
+        model, program = self.instance_of(shard), self.program_of(shard.origin)
+        if needs_whole_states(model):
+            if isinstance(program, str):
+                raise NotLocal(f"its own fields or actions need compiled code, and {program}")
+            whole = WholeStateSearch(model, self.reading, shard.seed, program)
+            with model.universe(), closing(whole):
+                yield whole
+            return
+        with simulating(model, self.reading) as simulator:
+            search = RoundSearch(
+                simulator, shard.seed, None if isinstance(program, str) else program
+            )
+            search.fallback = program if isinstance(program, str) else ""
+            with closing(search):
+                yield search
+
     def search_shard(self, shard: Shard) -> ShardResult:
         was_collecting = gc.isenabled()
         gc.disable()  # the tables only grow, so each collection would visit them in vain
         try:
-            with simulating(self.instance_of(shard), self.reading) as simulator:
-                search = RoundSearch(simulator, shard.seed)
+            with self._searching(shard) as search:
                 found = search.run(shard.work)
-                script = None if found is None else write_script(simulator, found.trail)
-                return ShardResult(search.runs, search.steps, search.longest, script)
+                return ShardResult(
+                    search.runs,
+                    search.steps,
+                    search.longest,
+                    None if found is None else found.script,
+                    deliveries=search.deliveries,
+                    validated=search.validated,
+                    fallback=search.fallback,
+                    branches=sorted(search.branches),
+                )
         except NotLocal as error:
             return ShardResult(refusal=str(error))
         except SpecError as error:  # outside a step, as in an init() for the written size
@@ -160,6 +205,9 @@ class Campaign:
             for shard, result in zip(shards, results, strict=True):
                 sampling.runs += result.runs
                 sampling.steps += result.steps
+                sampling.deliveries += result.deliveries
+                sampling.validated += result.validated
+                sampling.fallback = sampling.fallback or result.fallback
                 sampling.longest = max(sampling.longest, result.longest)
                 sampling.refusal = sampling.refusal or result.refusal
                 if result.runs:

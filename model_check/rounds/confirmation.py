@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import closing
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import action_parameters
 from ...spec.lang.model import Model
+from ...spec.lang.node import node_types
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.protocol import methods_of
+from ...spec.lang.values import Sort, current_universe
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
 from ..answers.node_steps import format_node_step
 from ..answers.verdict import Violation
@@ -19,9 +24,12 @@ from ..explore.search import Path
 from ..explore.system import Transition
 from ..nodes.replay import replay_on_live_nodes, take_snapshot
 from ..nodes.system import Move, TabulatedSystem
+from .compiled_steps import Disagreement
+from .instances import list_exceeded_constraints, needs_whole_states
 from .scripts import Cue, Played, format_script, play, write_script
-from .shrinking import exceeded_constraints, split_into_rounds
+from .shrinking import split_into_rounds
 from .simulator import ERROR, Reading, Simulator, Tick, simulating
+from .whole_states import WholeStatePlayer
 
 __all__ = ["ConfirmedRun", "confirm"]
 
@@ -40,6 +48,8 @@ class ConfirmedRun(NamedTuple):
 
 def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedRun:
     """**Errors** InternalError if plain Python disagrees with the tables."""
+    if needs_whole_states(model):
+        return _confirm_on_whole_states(model, reading, script)
     with simulating(model, reading) as simulator:
         played, tables = play(simulator, script, thorough=True), simulator.system
         path, failing, name = _build_path(simulator, played), None, played.failure
@@ -56,10 +66,7 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
                     replayed = replayed.extended_by(_take(system, tables, replayed.last, step))
             else:
                 replay_on_live_nodes(tables, path, failing)
-            names = model.properties if name in (None, ERROR) else [name]
-            broken += system.broken_invariants(replayed.last, names)
-            if replayed.steps:
-                broken += system.broken_step_invariants(*replayed.states()[-2:], names)
+            broken += _list_broken(model, system, replayed, name)
         except SpecError as raised:
             error = raised
         if error is None and failing is not None:  # one that only the tables notice
@@ -67,23 +74,67 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
         if error is None and name is not None and name not in broken:
             raise InternalError(f"plain Python does not confirm {name} after a sampled run")
         script = write_script(simulator, played.trail)
-        rounds = split_into_rounds(script[: len(replayed.steps)])
-        behaviour = replace(
-            behaviour_from_path(system, replayed),
-            rounds=tuple((tables.graph.ids[x.actor], len(x.cues)) for x in rounds),
-        )
+        behaviour = _show_in_rounds(system, replayed, script, tables.graph.ids)
         if failing is not None and len(replayed.steps) == len(path.steps):
             said = format_node_step(failing.action, tables.arguments_by_name(failing))
             behaviour = replace(behaviour, _failing=said)
-        violation = None
-        if error is None and name is not None:
-            kind = (
-                PropertyKind.INVARIANT if name in tables.invariants else PropertyKind.STEP_INVARIANT
-            )
-            claim = describe_violated_property(model, tables.universe, kind, name, behaviour)
-            violation = Violation(kind, name, Counterexample(claim, behaviour))
-        exceeded = exceeded_constraints(simulator, played)
+        violation = None if error else _describe_violation(model, name, behaviour)
+        wholes = [*map(tables.whole, played.states[:-1])]
+        exceeded = list_exceeded_constraints(model.protocol, wholes)
         return ConfirmedRun(model, behaviour, violation, error, exceeded, format_script(script))
+
+
+def _confirm_on_whole_states(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedRun:
+    with (
+        model.universe() as universe,
+        closing(WholeStatePlayer.load(model, universe, reading)) as player,
+    ):
+        name, write_taken = player.play(script, thorough=True)
+        script, system = write_taken(), PlainPythonSystem(model)
+        try:
+            path, error, failing = player.repeat_in_python()
+        except Disagreement as reason:
+            raise InternalError(str(reason)) from None
+        try:
+            is_confirmed = error or name is None or name in _list_broken(model, system, path, name)
+        except SpecError as raised:
+            is_confirmed = error = raised
+        if not is_confirmed:
+            raise InternalError(f"plain Python does not confirm {name} after a sampled run")
+        ids = [x for cls in roles_of(model.protocol) for x in node_types(cls).id]
+        behaviour = _show_in_rounds(system, path, script, ids)
+        if failing is not None:
+            said = format_node_step(failing.action, system.arguments_by_name(failing))
+            behaviour = replace(behaviour, _failing=said or failing.action)
+        violation = None if error else _describe_violation(model, name, behaviour)
+        exceeded = player.list_exceeded(script)
+        return ConfirmedRun(model, behaviour, violation, error, exceeded, format_script(script))
+
+
+def _list_broken(model: Model, system: Any, path: Path, name: str | None) -> list[str]:
+    """Judge the end of a path: by the named property, or else by all. **Errors** SpecError."""
+    names = model.properties if name in (None, ERROR) else [name]
+    broken = [*system.broken_invariants(path.last, names)]
+    if path.steps:
+        broken += system.broken_step_invariants(*path.states()[-2:], names)
+    return broken
+
+
+def _show_in_rounds(
+    system: Any, path: Path, script: Sequence[Cue], ids: Sequence[Sort]
+) -> Behaviour:
+    rounds = split_into_rounds(script[: len(path.steps)])
+    shown = tuple((ids[x.actor], len(x.cues)) for x in rounds)
+    return replace(behaviour_from_path(system, path), rounds=shown)
+
+
+def _describe_violation(model: Model, name: str | None, behaviour: Behaviour) -> Violation | None:
+    if name is None:
+        return None
+    is_of_states = name in methods_of(model.protocol, "invariant")
+    kind = PropertyKind.INVARIANT if is_of_states else PropertyKind.STEP_INVARIANT
+    claim = describe_violated_property(model, current_universe(), kind, name, behaviour)
+    return Violation(kind, name, Counterexample(claim, behaviour))
 
 
 def _build_path(simulator: Simulator, played: Played) -> Path:

@@ -11,7 +11,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import roles_of
 from ..nodes.shared_state import SharedState
 
-__all__ = ["find_durations", "shortest_tick_for"]
+__all__ = ["find_durations"]
 
 LEAST_MS = 5
 """A smaller number in the code is more likely a count."""
@@ -33,12 +33,3 @@ def find_durations(model: Model) -> list[int]:
 def _list_literals(code: CodeType) -> Iterator[object]:
     for x in code.co_consts:
         yield from _list_literals(x) if isinstance(x, CodeType) else [x]
-
-
-def shortest_tick_for(ms: int, drift_percent: int) -> int:
-    """Return the shortest tick in which a fast clock counts ``ms``.
-
-    >>> shortest_tick_for(1050, 10)
-    955
-    """
-    return -(-ms * 100 // (100 + drift_percent))

@@ -7,17 +7,18 @@ protocol, and keeps its value. No instance is made in which an ``@assumption`` i
 from __future__ import annotations
 
 import ast
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
 from ...spec.lang.callees import names_in
 from ...spec.lang.errors import SpecError
+from ...spec.lang.execute import parameter_names
 from ...spec.lang.model import Model, constants_of, evaluate_assumptions
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
-from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.description import description_of, roles_of
 from ...spec.lang.protocol import methods_of, require
 from ...spec.lang.quorum import majority
 from ...spec.lang.source import method_ast
@@ -29,8 +30,11 @@ from ..nodes.shared_state import SharedState
 
 __all__ = [
     "Growth",
+    "applied_constraints",
     "assumed_constraints",
     "is_admissible",
+    "list_exceeded_constraints",
+    "needs_whole_states",
     "overrides_between",
     "safety_names",
     "why_not_sampled",
@@ -48,7 +52,15 @@ def why_not_sampled(model: Model) -> str | None:
     """Say what a model has that the search by rounds cannot respect; None if it has nothing."""
     if not isinstance(model.network, SetNetwork | None):
         return "the model has its own network"
-    return why_not_tabulated(replace(model, lengths=None, integers=None))
+    if description_of(model.protocol).has_network:
+        return "the cluster has the field `network`"
+    return "init() has parameters" if parameter_names(model.protocol.init) else None
+
+
+def needs_whole_states(model: Model) -> bool:
+    """Whether a cluster has something that is not a step of one node, so that only compiled code
+    can sample it."""
+    return why_not_tabulated(replace(model, lengths=None, integers=None)) is not None
 
 
 def safety_names(model: Model) -> list[str]:
@@ -61,8 +73,32 @@ def safety_names(model: Model) -> list[str]:
 
 
 def assumed_constraints(protocol: type[Any]) -> list[Callable[..., Any]]:
-    """Return the constraints that are marked ``assumed=True``."""
-    return [x for x in methods_of(protocol, "constraint").values() if vars(x).get("__assumed__")]
+    """Return the constraints that are marked ``assumed=True``, or that read a field which the user
+    has added to the cluster. Such a field usually counts faults."""
+    own = {*description_of(protocol).own_fields}
+    return [
+        x
+        for x in methods_of(protocol, "constraint").values()
+        if vars(x).get("__assumed__") or own.intersection(names_in(x.__code__))
+    ]
+
+
+def applied_constraints(model: Model, is_bounded: bool) -> list[Callable[..., Any]]:
+    """Return the constraints within which runs stay."""
+    every = [*methods_of(model.protocol, "constraint").values()]
+    return every if is_bounded else assumed_constraints(model.protocol)
+
+
+def list_exceeded_constraints(protocol: type[Any], states: Sequence[Any]) -> list[str]:
+    """Return the constraints that are false in some of these instances of a cluster."""
+
+    def allows(constraint: Any) -> bool:
+        try:
+            return all(map(constraint, states))
+        except Exception:  # it was not written for such states
+            return False
+
+    return [x for x, f in methods_of(protocol, "constraint").items() if not allows(f)]
 
 
 def is_admissible(model: Model) -> bool:

@@ -7,7 +7,7 @@ instance, and in another process. Its text is the argument of ``check --run``.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from ...spec.lang.errors import UsageError
@@ -15,10 +15,21 @@ from ..answers.value_formatting import render
 from ..nodes.system import ClusterState
 from .simulator import ERROR, LocalStep, Simulator, Tick
 
-__all__ = ["Cue", "Played", "format_script", "parse_script", "play", "write_script"]
+__all__ = [
+    "OWN",
+    "Cue",
+    "Outcome",
+    "Played",
+    "format_script",
+    "parse_script",
+    "play",
+    "write_script",
+]
 
-LETTERS = {"start": "S", "restart": "X", "timeout": "T", "request": "R", "tick": "W"}
-CUE = re.compile(r"(z*[a-y])(?:([SXTRW])|([0-9]{1,9}))(?:\.([0-9]{1,15}))?(?:_([0-9]{1,15}))?")
+OWN = "own"
+"""Stands for any action that the user has added. The choice counts among the steps of all."""
+LETTERS = {"start": "S", "restart": "X", "timeout": "T", "request": "R", "tick": "W", OWN: "A"}
+CUE = re.compile(r"(z*[a-y])(?:([SXTRWA])|([0-9]{1,9}))(?:\.([0-9]{1,15}))?(?:_([0-9]{1,15}))?")
 
 
 class Cue(NamedTuple):
@@ -45,6 +56,13 @@ class Played(NamedTuple):
     trail: list[LocalStep | Tick]
     states: list[ClusterState]  # only of a thorough replay, from the initial state on
     failure: str | None
+
+
+class Outcome(NamedTuple):
+    """What fails after a script, if anything, and a function that returns the steps taken."""
+
+    failure: str | None
+    write_script: Callable[[], list[Cue]]
 
 
 def format_script(script: Sequence[Cue]) -> str:

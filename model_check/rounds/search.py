@@ -1,197 +1,289 @@
-"""Search one instance by rounds: play a few from a rare state, and keep the rare states on the way.
-
-Several guides say what is rare, and take turns, because each is blind to some bugs.
-"""
+"""Search one instance by rounds: give the kernel its work, and confirm what it finds."""
 
 from __future__ import annotations
 
-import heapq
-from collections.abc import Callable, Hashable
-from random import Random
-from typing import NamedTuple
+from abc import ABC, abstractmethod
+from collections.abc import Iterator
+from typing import NamedTuple, cast
 
-from .archive import OutlineArchive, TraitArchive
-from .columns import Columns, Kind, Part
-from .copies import Copies
-from .outlines import Outliner
-from .runs import Failure, Runner, Snapshot
-from .simulator import ERROR, LocalStep, Simulator, Tick
-from .traits import Traits
+from ...spec.lang.errors import InternalError, SpecError, Unsupported
+from ...spec.lang.execute import Execution, Snapshot
+from ...spec.lang.model import Model
+from ...spec.lang.protocol import methods_of
+from ...spec.lang.values import current_universe
+from ..native.step import heap
+from ..native.step import layout as at
+from ..native.step.linking import has_llvm
+from ..native.step.program import StepProgram
+from ..nodes.local_graph import NotLocal
+from ..support.time_limit import poll_deadline
+from .comparison import Comparison
+from .compiled_steps import CompiledSteps, Disagreement
+from .instances import safety_names
+from .kernel import memory as mem
+from .python_steps import PythonSteps
+from .sampler import Capacity, Sampler, Trail
+from .scripts import Cue, play, write_script
+from .simulator import ERROR, Reading, Simulator
+from .whole_states import WholeStatePlayer
 
-__all__ = ["FailingRun", "RoundSearch"]
+__all__ = ["FailingRun", "RoundSearch", "WholeStateSearch"]
 
-GUIDES = (0, 0, 0, 1, 2, 3, 3, 4, 4)
-"""Whose turn it is: the outlines of stored data, of that with modes and ballots, and of all fields;
-rare traits; the states with the fewest copies of an output."""
-RARE, PROBES = 12, 0.15
-"""At a new outline each old message is tried, and kept if it has a trait that has occurred fewer
-times. That gets this part of the work."""
-ROUNDS = (1, 2, 2, 3, 5)
-"""A run continues for this many rounds, not counting those that only win an election."""
-MOST_GROWTH = (2, 2, 3, 5)
-"""It ends sooner if it makes a sequence longer than this, not counting the initial length."""
-CONFLICT = 5
-"""A state whose nodes store conflicting data is chosen up to this many times as often."""
-PATIENCE = 1000
-"""A search ends if no outline was new for this many rounds, nor for half of all."""
-ROUND, ENTRY, LOCAL, WHOLE_STATE = 30, 15, 40, 300
-"""The work of a round, of a new entry and a new local state in the tables, and of evaluating a
-property on a copy of the whole state. The unit is a step that is only looked up."""
+COMPILED_GAIN = 2
+"""Compiled handlers get this many times the work of the plan, whose unit is a step that the tables
+only look up. Their work has no entries of tables in it, so it makes many more steps."""
+INTERPRETED_SHARE, INTERPRETED_SHARE_OF_TABLES = 1 / 9, 1 / 2
+"""Without LLVM, as in a browser, Python runs the kernel too. It does this part of the work."""
+SLICE = 100_000
+"""After this much work the kernel returns, so that Python sees Ctrl-C and the time limit."""
 AFTER_ERROR = 400_000
-LIBRARY = 3
-"""A call into a library copies a graph of objects, and costs this much more."""
+"""After a run-time error the search goes on for this much work, since the violation that causes the
+error explains more."""
+MOST_CAPACITY = Capacity(values=1 << 19, keys=1 << 18, heap_words=12 << 20)
+"""112 MiB, of which only the pages that a search fills are used."""
+LEAST_CAPACITY = Capacity(values=1 << 15, keys=1 << 14, heap_words=1 << 19)
+LEAST_WORK = 100
+"""A search that fills its memory with less work than this cannot be done."""
+VALIDATED_STEPS, VALIDATED_SHARE = 250, 0.01
+"""About so many compiled steps of a search are repeated in Python before it passes; at most this
+part of all, but at least one run."""
+WHOLE_STEP_COST = 4
+"""A step that Python takes on whole states counts as this many."""
 
 
 class FailingRun(NamedTuple):
     """The name of a violated property or ``ERROR``, and the steps that lead to it."""
 
     name: str
-    trail: list[LocalStep | Tick]
+    script: list[Cue]
 
 
-class RoundSearch:
-    """One search. Its course depends only on the instance and the seed."""
+def _capacity_for(work: float) -> Capacity:
+    """Small tables stay in the processor's cache, and a browser has to clear all that it gets."""
+    wanted = (work / 4, work / 8, work * 4)
+    bounds = zip(LEAST_CAPACITY, wanted, MOST_CAPACITY, strict=True)
+    return Capacity(*(int(max(least, min(x, most))) for least, x, most in bounds))
 
-    def __init__(self, simulator: Simulator, seed: int) -> None:
-        self._simulator, self._graph = simulator, simulator.graph
-        rng, columns = Random(seed), Columns(simulator)
-        self._runner = Runner(simulator, columns, rng)
-        self._traits, self._copies = Traits(simulator, columns), Copies(columns)
 
-        def is_stored(part: Part, kind: Kind = Kind.DATA) -> bool:
-            return part.kind is kind and (part.column[0] in columns.durable or not columns.durable)
+class _Search(ABC):
+    """One search. Its course depends only on the instance, the seed and the work."""
 
-        def is_lasting(part: Part) -> bool:
-            return part.kind is Kind.MODE or is_stored(part) or is_stored(part, Kind.BALLOT)
+    def __init__(self, seed: int, is_native: bool | None) -> None:
+        self._seed, self._is_native = seed, has_llvm() if is_native is None else is_native
+        self._sampler: Sampler | None = None
+        self.runs = self.steps = self.deliveries = self.longest = self.validated = 0
+        self.branches = set[int]()
+        """The indices of those of the step program's ``branches`` that have run."""
+        self.fallback = ""
 
-        selections: list[Callable[[Part], bool]] = [is_stored, is_lasting, lambda _: True]
-        least_time = min(self._runner.durations, default=0) / 2
-        self._outliners = [Outliner(columns, x, least_time) for x in selections]
-        self._archives = [OutlineArchive(rng.random) for _ in selections]
-        self._random, self._rare = rng.random, TraitArchive(rng.random)
-        self._by_copies: dict[int, OutlineArchive] = {}
-        self._unprobed: list[tuple[int, int, Snapshot]] = []
-        self._probing = self._order = 0
-        self._described = set[tuple[LocalStep, bool]]()
-        self.rounds = self.runs = self.steps = self.longest = self._last_new = self._length = 0
-        self._record(self._runner.initial)
-        self._first_length = self._length
+    @abstractmethod
+    def _make_sampler(self, capacity: Capacity) -> Sampler: ...
 
-    @property
-    def work(self) -> int:
-        """An estimate of the time so far, which is the same on every machine."""
-        simulator = self._simulator
-        tables = ENTRY * len(simulator.known) + LOCAL * len(self._graph.states)
-        if self._graph.checks.wraps_library:
-            tables *= LIBRARY
-        return (
-            self._runner.attempts
-            + ROUND * self.rounds
-            + tables
-            + WHOLE_STATE * simulator.evaluations
-        )
+    @abstractmethod
+    def _repeat_current_run(self) -> FailingRun | None:
+        """Repeat the kernel's current run in Python, and return it if it fails there."""
+
+    @abstractmethod
+    def _validate_current_run(self) -> None:
+        """Compare it with Python, and add to ``validated``. **Errors** Disagreement."""
+
+    def close(self) -> None:
+        if self._sampler is not None:
+            self._sampler.machine.close()
+        self._sampler = None
+
+    def _start(self, work: float) -> Sampler:
+        self.close()
+        self._sampler = self._make_sampler(_capacity_for(work))
+        self._sampler.words[mem.RANDOM] = heap.mix(heap.mix(0, self._seed), self.runs)
+        if self._sampler.machine.call("begin_search"):
+            raise NotLocal("its initial state is too large")
+        return self._sampler
+
+    def _search_compiled(self, work: float) -> FailingRun | None:
+        return self._search(work * (COMPILED_GAIN if self._is_native else INTERPRETED_SHARE))
+
+    def _search(self, work: float) -> FailingRun | None:
+        """When the memory is full, a new search takes the rest of the work."""
+        error: FailingRun | None = None
+        while True:
+            sampler = self._start(work)
+            words, goes_on = sampler.words, True
+            try:
+                while goes_on and words[mem.WORK] < work and words[at.STATUS] != at.FULL:
+                    poll_deadline()
+                    limit = int(min(work + 1, words[mem.WORK] + SLICE))
+                    goes_on = bool(sampler.machine.call("search", limit))
+                    if words[at.STATUS] == at.ERROR and error is not None:
+                        words[at.STATUS] = 0
+                    elif words[at.STATUS] not in (0, at.FULL):
+                        if (found := self._confirm(sampler)).name != ERROR:
+                            return found
+                        error, work = found, min(work, words[mem.WORK] + AFTER_ERROR)
+            finally:
+                self._add_counts(sampler)
+            is_full, done = words[at.STATUS] == at.FULL, words[mem.WORK]
+            if error is None and not self.validated and isinstance(sampler, CompiledSteps):
+                self._validate(sampler)
+            if not is_full:
+                return error
+            if done < LEAST_WORK:
+                raise self._limit_error(sampler)
+            work = max(work - done, LEAST_WORK)
+
+    @staticmethod
+    def _limit_error(sampler: Sampler) -> Exception:
+        if isinstance(sampler, CompiledSteps):
+            return Disagreement("a value or a loop is too large for compiled code")
+        return NotLocal("its states are too large")
+
+    def _add_counts(self, sampler: Sampler) -> None:
+        words = sampler.words
+        self.runs += words[mem.RUNS]
+        self.steps += words[mem.STEPS_TAKEN]
+        self.deliveries += words[mem.DELIVERIES]
+        self.longest = max(self.longest, words[mem.LONGEST_RUN])
+        if isinstance(sampler, CompiledSteps):
+            self.branches.update(sampler.list_taken_branches())
+
+    def _confirm(self, sampler: Sampler) -> FailingRun:
+        """Return the current run, which has failed in the kernel, if it fails in Python too."""
+        is_limit = sampler.words[at.STATUS] == at.BEYOND
+        sampler.use_reserve()
+        found = self._repeat_current_run()
+        sampler.words[at.STATUS] = sampler.words[mem.ORIGIN] = 0
+        if found is not None:
+            return found
+        if is_limit:
+            raise self._limit_error(sampler)
+        if isinstance(sampler, CompiledSteps):
+            raise Disagreement("a run fails in compiled code, but not in Python")
+        raise InternalError("a run of the search by rounds does not fail when it is repeated")
+
+    def _validate(self, sampler: CompiledSteps) -> None:
+        """Repeat some of the runs in which the handlers first took a path, from the latest on: the
+        rarest paths come last, and their runs pass through the common ones."""
+        words = sampler.words
+        sampler.use_reserve()
+        first, wanted = words[mem.NEW_PATHS + 2], min(VALIDATED_STEPS, self.steps * VALIDATED_SHARE)
+        for snapshot in reversed(words[first : first + words[mem.NEW_PATHS]].tolist()):
+            if snapshot and self.validated <= wanted:
+                sampler.machine.call("go_back_to", snapshot)
+                self._validate_current_run()
+
+
+class RoundSearch(_Search):
+    """The search of a cluster that has tables, with its compiled ``program`` if there is one.
+
+    If compiled code cannot go on, Python's handlers take over, and ``fallback`` says why.
+    """
+
+    def __init__(
+        self,
+        simulator: Simulator,
+        seed: int,
+        program: StepProgram | None = None,
+        *,
+        is_native: bool | None = None,
+    ) -> None:
+        super().__init__(seed, is_native)
+        self._simulator, self._program = simulator, program
+        self._comparison: Comparison | None = None
 
     def run(self, work: float) -> FailingRun | None:
-        """Search until this much work is done. After a run-time error the search goes on for a
-        while, since the violation that causes it explains more."""
-        error: FailingRun | None = None
-        while self.work < work and self.rounds < max(2 * self._last_new, self._last_new + PATIENCE):
+        """Search until this much work is done. **Errors** NotLocal, SpecError."""
+        if self._program is not None:
             try:
-                if self._unprobed and self._probing < PROBES * (before := self.work):
-                    self._probe(heapq.heappop(self._unprobed)[-1])
-                    self._probing += self.work - before
-                else:
-                    self.runs += 1
-                    self._continue(self._choose(GUIDES[self.runs % len(GUIDES)]))
-            except Failure as failure:
-                found = FailingRun(failure.name, self._runner.trail)
-                if found.name != ERROR:
-                    return found
-                error, work = error or found, min(work, self.work + AFTER_ERROR)
-        return error
+                return self._search_compiled(work)
+            except NotLocal:
+                raise
+            except (Disagreement, Unsupported) as reason:
+                self._program, self.fallback = None, str(reason)
+        return self._search(work if self._is_native else work * INTERPRETED_SHARE_OF_TABLES)
 
-    def _choose(self, guide: int) -> Snapshot:
-        counts = sorted(self._by_copies)[:2]
-        fragile = self._by_copies[counts[0 if self._random() < 0.7 else -1]]
-        guides: list[OutlineArchive | TraitArchive] = [*self._archives, self._rare, fragile]
-        chosen = (x.choose() for x in (guides[guide], *self._archives))
-        return next(filter(None, chosen), self._runner.initial)
+    def _make_sampler(self, capacity: Capacity) -> Sampler:
+        simulator = self._simulator
+        if self._program is None:
+            return PythonSteps(simulator, capacity, is_native=self._is_native)
+        given = simulator.model, simulator.system.universe, simulator.reading, self._program
+        sampler = CompiledSteps(*given, capacity, is_native=self._is_native)
+        self._comparison = Comparison(sampler, simulator)
+        return sampler
 
-    def _probe(self, snapshot: Snapshot) -> None:
-        """Try each old message in a state, since a random run seldom picks the one that matters."""
-        runner, graph, counts = self._runner, self._graph, self._rare.counts
-        runner.attempts += snapshot.sent_count
-        for message in dict.fromkeys(snapshot.sent[: snapshot.sent_count]):
-            local = snapshot.locals[graph.messages[message].to]
-            for step in self._simulator.steps(local, message)[:1]:
-                if step.target == local:
+    def _take_current_run(self) -> Trail:
+        """The machine may then be in any state of that run. **Errors** Disagreement."""
+        if isinstance(self._sampler, PythonSteps):
+            return self._sampler.take_current_run()
+        assert self._sampler is not None
+        assert self._comparison is not None
+        return self._comparison.repeat(self._sampler.read_trail())
+
+    def _repeat_current_run(self) -> FailingRun | None:
+        simulator = self._simulator
+        played = play(simulator, write_script(simulator, self._take_current_run()), thorough=True)
+        if played.failure is None:
+            return None
+        return FailingRun(played.failure, write_script(simulator, played.trail))
+
+    def _validate_current_run(self) -> None:
+        assert self._comparison is not None
+        before = self._comparison.steps
+        self._take_current_run()
+        self._comparison.compare_next_steps()
+        self.validated += self._comparison.steps - before
+
+    def continue_rare_runs(self, count: int, rounds: int) -> Iterator[Trail]:
+        """After :meth:`run`, yield some runs that the guides choose, each with further rounds."""
+        sampler = self._sampler
+        assert sampler is not None
+        sampler.use_reserve()
+        for _ in range(count):
+            sampler.words[at.STATUS] = sampler.words[mem.ORIGIN] = 0
+            if (status := sampler.machine.call("play_from_rare_state", rounds)) == at.FULL:
+                return
+            if not status:
+                try:
+                    yield self._take_current_run()
+                except (Disagreement, SpecError):  # such a run is only left out
                     continue
-                traits = [
-                    (x, bool(snapshot.outputs)) for x in self._traits.of_step(step, snapshot.locals)
-                ]
-                is_news = self._copies.with_outputs(snapshot.outputs, step) != snapshot.outputs
-                if is_news or any(counts.get(x, 0) < RARE for x in traits):
-                    self.rounds += 1
-                    runner.resume(snapshot)
-                    runner.deliver(message)
-                    self._record(snapshot)
 
-    def _continue(self, snapshot: Snapshot) -> None:
-        runner = self._runner
-        runner.resume(snapshot)
-        left = ROUNDS[self.runs % len(ROUNDS)]
-        most = self._first_length + MOST_GROWTH[self.runs % len(MOST_GROWTH)]
-        most = max(most, self._outliners[0].outline(snapshot.locals).length + self.runs % 2)
-        while left:
-            self.rounds += 1
-            runner.play_round()
-            if not runner.has_won:
-                left -= 1
-            if len(runner.trail) > snapshot.steps:
-                snapshot = self._record(snapshot)
-                if self._length > most:
-                    break
-        self.longest = max(self.longest, snapshot.steps)
 
-    def _record(self, before: Snapshot) -> Snapshot:
-        """Show the guides the state after a round."""
-        runner, traits = self._runner, list[Hashable]()
-        for step in runner.trail[before.steps :]:
-            if isinstance(step, LocalStep) and step.source != step.target:
-                has_outputs = bool(runner.outputs)
-                runner.outputs = self._copies.with_outputs(runner.outputs, step)
-                if (step, has_outputs) not in self._described:
-                    self._described.add((step, has_outputs))
-                    traits += [(x, has_outputs) for x in self._traits.of_step(step, runner.locals)]
-        self.steps += len(runner.trail) - before.steps
-        if news := runner.outputs - before.outputs:
-            traits.append(self._copies.least(news, runner.locals))
-        snapshot, public = runner.snapshot(), self._outline_outputs()
-        self._rare.add(traits, snapshot)
-        calls = public[1] if self._graph.max_calls else 0
-        outlines = [x.outline(runner.locals) for x in self._outliners]
-        pairs = zip(outlines, self._archives, strict=True)
-        outline, self._length, conflicts = outlines[0]
-        weight = CONFLICT if conflicts else 1
-        are_new = [
-            x.add(max(y.length, calls), (y.number, public), snapshot, weight) for y, x in pairs
-        ]
-        if any(are_new):
-            self._last_new = self.rounds
-        if are_new[0] or are_new[1]:
-            self._order += 1
-            cost = snapshot.steps * max(2, self._length) * (1 if are_new[0] else 2) // weight
-            heapq.heappush(self._unprobed, (cost, self._order, snapshot))
-        if (copies := self._copies.least(runner.outputs, runner.locals)) not in self._by_copies:
-            self._by_copies[copies] = OutlineArchive(self._random)
-        self._by_copies[copies].add(max(self._length, calls), (outline, public), snapshot, weight)
-        return snapshot
+class WholeStateSearch(_Search):
+    """The search of a cluster that has no tables. Use it inside the model's universe."""
 
-    def _outline_outputs(self) -> tuple[int, ...]:
-        """Count the distinct outputs, and the calls that have begun, returned and are pending."""
-        graph, runner = self._graph, self._runner
-        if not graph.max_calls:
-            return (len(runner.outputs),)
-        histories = [graph.values.packed[graph.states[x][graph.history]] for x in runner.locals]
-        counts = [(len(x.calls), len(x.returns), x.pending is not None) for x in histories]
-        return len(runner.outputs), *map(sum, zip(*counts, strict=True))
+    def __init__(self, model: Model, reading: Reading, seed: int, program: StepProgram) -> None:
+        super().__init__(seed, None)
+        self._model, self._reading, self._program = model, reading, program
+
+    def run(self, work: float) -> FailingRun | None:
+        """Search until this much work is done. **Errors** NotLocal, SpecError."""
+        try:
+            return self._search_compiled(work)
+        except (Disagreement, Unsupported) as reason:
+            raise NotLocal(str(reason)) from None
+
+    def _make_sampler(self, capacity: Capacity) -> Sampler:
+        given = self._model, current_universe(), self._reading, self._program
+        return CompiledSteps(*given, capacity, is_native=self._is_native)
+
+    def _load_current_run(self) -> tuple[WholeStatePlayer, list[Cue]]:
+        assert isinstance(self._sampler, CompiledSteps)
+        player = WholeStatePlayer(self._sampler)
+        return player, player.write_script(self._sampler.read_trail())
+
+    def _repeat_current_run(self) -> FailingRun | None:
+        player, script = self._load_current_run()
+        played = player.play(script, thorough=True)
+        player.repeat_in_python()
+        return None if played.failure is None else FailingRun(played.failure, played.write_script())
+
+    def _validate_current_run(self) -> None:
+        player, _ = self._load_current_run()
+        path, error, _ = player.repeat_in_python()
+        execution, last = Execution(self._model), cast("Snapshot", path.last)
+        invariants = methods_of(self._model.protocol, "invariant").keys() & safety_names(
+            self._model
+        )
+        if error is not None or not all(execution.holds(x, last) for x in invariants):
+            raise Disagreement("a run fails in Python, but not in compiled code")
+        self.validated += WHOLE_STEP_COST * len(path.steps)

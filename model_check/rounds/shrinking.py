@@ -11,15 +11,14 @@ from dataclasses import replace
 from itertools import combinations, permutations
 from typing import Any, NamedTuple
 
-from ...spec.lang.errors import InternalError, SpecError
+from ...spec.lang.errors import InternalError, SpecError, Unsupported
 from ...spec.lang.model import Model
-from ...spec.lang.protocol import methods_of
-from ..nodes.local_graph import NotLocal
 from .instances import Growth, is_admissible
-from .scripts import Cue, Played, play, write_script
-from .simulator import Reading, Simulator, simulating
+from .players import Player, playing
+from .scripts import OWN, Cue
+from .simulator import Reading
 
-__all__ = ["Round", "exceeded_constraints", "shrink", "split_into_rounds"]
+__all__ = ["Round", "shrink", "split_into_rounds"]
 
 MOST_STEPS = 150_000
 """The steps of all attempts to shorten a run in one instance."""
@@ -42,7 +41,7 @@ def split_into_rounds(script: Sequence[Cue]) -> list[Round]:
     for cue in script:
         actor = actors[cue.number] = actors.get(cue.cause, cue.node)
         waiting.append(cue)
-        if cue.action in ("start", "restart", "tick") and cue.number not in causes:
+        if cue.action in ("start", "restart", "tick", OWN) and cue.number not in causes:
             continue
         if not rounds or rounds[-1].actor not in (actor, cue.node, cue.sender):
             rounds.append(Round(actor, []))
@@ -56,8 +55,8 @@ def split_into_rounds(script: Sequence[Cue]) -> list[Round]:
 class _Shortener:
     """Shortens a script within one instance. ``script`` always fails with ``name``."""
 
-    def __init__(self, simulator: Simulator, script: Sequence[Cue], name: str) -> None:
-        self._simulator, self.script, self._name = simulator, list(script), name
+    def __init__(self, player: Player, script: Sequence[Cue], name: str) -> None:
+        self._player, self.script, self._name = player, list(script), name
         self._left = MOST_STEPS
 
     @staticmethod
@@ -69,10 +68,10 @@ class _Shortener:
         self._left -= len(script)
         if self._left < 0:
             return False
-        played = play(self._simulator, script, lenient=lenient)
+        played = self._player.play(script, lenient=lenient)
         if played.failure != self._name:
             return False
-        script = write_script(self._simulator, played.trail)
+        script = played.write_script()
         if is_better := self._cost(script) < self._cost(self.script):
             self.script = script
         return is_better
@@ -124,11 +123,11 @@ def shrink(
     growth: Growth, model: Model, reading: Reading, script: list[Cue]
 ) -> tuple[Model, list[Cue]]:
     """Return a short failing run, and the least instance that it is known to fit."""
-    with simulating(model, reading) as simulator:
-        played = play(simulator, script, thorough=True)
+    with playing(model, reading) as player:
+        played = player.play(script, thorough=True)
         if (name := played.failure) is None:
             raise InternalError("a run of the search by rounds does not fail on new tables")
-        shortener = _Shortener(simulator, write_script(simulator, played.trail), name)
+        shortener = _Shortener(player, played.write_script(), name)
         shortener.polish()
     script = shortener.script
     while smaller := _find_smaller_instance(growth, model, reading, script, name):
@@ -150,13 +149,11 @@ def _find_smaller_instance(
                 scripts = [_without_nodes(script, x) for x in choices]
                 pairs = permutations(range(first, first + size), 2) if fewer == size - 1 else ()
                 scripts += [_without_nodes(_handed_over(script, *x), x[:1]) for x in pairs]
-            with suppress(SpecError), simulating(smaller, reading) as simulator:
+            with suppress(SpecError, Unsupported), playing(smaller, reading) as player:
                 for each in scripts:
-                    played = play(simulator, each, thorough=True, lenient=True)
+                    played = player.play(each, thorough=True, lenient=True)
                     if played.failure == name:
-                        shortener = _Shortener(
-                            simulator, write_script(simulator, played.trail), name
-                        )
+                        shortener = _Shortener(player, played.write_script(), name)
                         shortener.polish()
                         return smaller, shortener.script
     return None
@@ -187,32 +184,15 @@ def _without_nodes(script: Sequence[Cue], gone: Sequence[int]) -> list[Cue]:
     return kept
 
 
-def exceeded_constraints(simulator: Simulator, played: Played) -> list[str]:
-    """Return the constraints that would have cut a run off."""
-    states = [simulator.system.whole(x) for x in played.states[:-1]]
-
-    def allows(constraint: Any) -> bool:
-        try:
-            return all(map(constraint, states))
-        except Exception:  # it was not written for such states
-            return False
-
-    return [
-        x for x, f in methods_of(simulator.model.protocol, "constraint").items() if not allows(f)
-    ]
-
-
 def _fit_bounds(
     growth: Growth, model: Model, reading: Reading, script: list[Cue]
 ) -> tuple[Model, list[Cue]]:
     """Lower each bound towards its written value, as far as the run stays within it."""
 
     def replay(model: Model) -> tuple[list[Cue], set[str]] | None:
-        with suppress(NotLocal), simulating(model, reading) as simulator:
-            if (played := play(simulator, script, thorough=True)).failure is not None:
-                return write_script(simulator, played.trail), {
-                    *exceeded_constraints(simulator, played)
-                }
+        with suppress(Unsupported), playing(model, reading) as player:
+            if (played := player.play(script, thorough=True)).failure is not None:
+                return played.write_script(), {*player.list_exceeded(script)}
         return None
 
     written = growth.written.constants

@@ -13,12 +13,11 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_model_method
-from ...spec.lang.protocol import methods_of
 from ..nodes.loading import tabulate
 from ..nodes.local_graph import Label, NotLocal
 from ..nodes.predicates import Predicate
 from ..nodes.system import ClusterState, TabulatedSystem
-from .instances import assumed_constraints, safety_names
+from .instances import applied_constraints, safety_names
 from .linearizability import Linearizability
 
 __all__ = ["ERROR", "LIMITS", "LocalStep", "Reading", "Simulator", "Tick", "simulating"]
@@ -94,10 +93,8 @@ class Simulator:
         self._advanced: dict[tuple[int, int], dict[bool, int]] = {}
         self._invariants = [system.predicates[x] for x in names if x in system.invariants]
         self.step_invariants = [system.predicates[x] for x in names if x in system.step_invariants]
-        constraints = assumed_constraints(graph.cluster)
-        if reading.is_bounded:
-            constraints = [*methods_of(graph.cluster, "constraint").values()]
-        self._assumed = [Predicate(graph, x.__name__, [x]) for x in constraints]
+        constraints = applied_constraints(model, reading.is_bounded)
+        self.constraints = [Predicate(graph, x.__name__, [x]) for x in constraints]
         self._reading_sent = set[Predicate]()
         self._histories: dict[tuple[int, ...], bool] = {}
         self._linearizability: Linearizability | None = None
@@ -137,7 +134,7 @@ class Simulator:
                     continue
                 before, after = graph.states[local], graph.states[target]
                 is_plain = (
-                    not (error or self._assumed or self.step_invariants)
+                    not (error or self.constraints or self.step_invariants)
                     and before[graph.history] == after[graph.history]
                     and before[graph.crashes] == after[graph.crashes]
                 )
@@ -155,7 +152,7 @@ class Simulator:
             after[step.node] = step.target
             if step.is_plain or (
                 self.graph.admits(step.source, step.node, after)
-                and all(self.holds(x, after, [*sent, *step.sends]) for x in self._assumed)
+                and all(self.holds(x, after, [*sent, *step.sends]) for x in self.constraints)
             ):
                 found.append(step)
         return found
@@ -173,7 +170,7 @@ class Simulator:
             if not outcomes:
                 return None
             after.append(outcomes.get(bool(tick.fast >> node & 1), outcomes[False]))
-        return after if all(self.holds(x, after, sent) for x in self._assumed) else None
+        return after if all(self.holds(x, after, sent) for x in self.constraints) else None
 
     # ------------------------------------------------------------------------------ properties
     def holds(self, predicate: Predicate, locals_: Sequence[int], sent: Iterable[int]) -> bool:

@@ -13,13 +13,14 @@ from __future__ import annotations
 import ast
 import warnings
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from random import Random
 from unittest.mock import patch
 
+from ballotproof.model_check.backends.interpret import Interpreter
 from ballotproof.model_check.backends.plain_python import PlainPythonSystem
 from ballotproof.model_check.explore.search import Limits
 from ballotproof.model_check.frontend.read import read
@@ -37,6 +38,7 @@ from ..diagnostics.mutants import mutant, specifications
 from . import first_order_forms
 from .random_python import written
 from .settings import quickly
+from .step_engine import compare_steps
 from .test_native import agree
 from .two_engines import Disagreement, Stricter, compare, loaded
 
@@ -117,6 +119,8 @@ def outcomes(seed: int) -> Iterator[str]:
         except Stricter:
             yield "stricter"
             return
+        with suppress(Unsupported):  # such code stays in Python
+            compare_steps(spec, Interpreter(spec, model), STATES)
         if seed % NATIVELY == 0:
             with quickly(seed):
                 agree(model, Limits(states=2 * STATES), InterpretedProgram)

@@ -34,6 +34,8 @@ from ballotproof.spec.lang import Model, Proof
 from ballotproof.spec.lang.errors import InternalError, SpecError, Unsupported
 from ballotproof.spec.lang.execute import Execution, Snapshot
 
+from .step_engine import StepEngine
+
 __all__ = ["ENGINES", "RAISES", "UNSUPPORTED", "plain_python", "sample_states"]
 
 RAISES, UNSUPPORTED = "raises", "unsupported"
@@ -114,6 +116,18 @@ def _native(spec: n.Spec, model: Model, count: int, *, compiled: bool = False) -
     return _tabulate(model, count, run)
 
 
+def _step(spec: n.Spec, model: Model, count: int) -> Results:
+    program = StepEngine(spec, Interpreter(spec, model))
+
+    def run(_: int, state: Snapshot) -> object:
+        if (steps := program.successors(program.codec.encode_state(state))) is None:
+            return RAISES
+        ((*_, target),) = steps
+        return bool(target[OUT])
+
+    return _tabulate(model, count, run)
+
+
 def _circuit(spec: n.Spec, model: Model, count: int) -> Results:
     """Encode each action for a state that inputs select, so that not everything is a constant."""
     plain, codec, circuit = inline(inline_effects(spec)), Interpreter(spec, model).codec, Circuit()
@@ -171,6 +185,7 @@ ENGINES: dict[str, Callable[[n.Spec, Model, int], Results]] = {
     "inlined": _inlined,
     "native": _native,
     "compiled": partial(_native, compiled=True),
+    "step": _step,
     "circuit": _circuit,
     "first-order": _first_order,
 }

@@ -25,7 +25,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -42,6 +42,7 @@ from . import from_text, large, random_expanded
 from .formulas import by_formulas
 from .random_specs import from_seed
 from .settings import quickly
+from .step_engine import compare_steps
 from .test_native import CHECKED, agree
 from .two_engines import Explored, loaded
 from .two_engines import compare as compare_with_python
@@ -97,6 +98,8 @@ def compare(
                 made.explored = compare_with_python(
                     model, lambda *_: system, spec=spec, states=python, steps=10 * python
                 )
+                with suppress(Unsupported):  # such code stays in Python
+                    compare_steps(spec, system, python, is_native=seed % BY_MACHINE == 0)
             if formulas:
                 made.lengths = by_formulas(spec, model, system, also_native=seed % 11 == 0)
             agree(model, Limits(states=states), code, None if seed % 2 else (), system=system)

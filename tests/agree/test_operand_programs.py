@@ -8,7 +8,7 @@ import pytest
 
 from .operand_programs import FAMILIES, STRIDE, check_programs, family_size, programs_of
 
-ENGINES = ["interpreter", "inlined", "native", "circuit"]
+ENGINES = ["interpreter", "inlined", "native", "step", "circuit"]
 SAMPLE = 200
 COUNTS = {
     "unary": (72, 51),

@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 from functools import cache
 from typing import Any, NamedTuple, get_args
 
-from ....spec.lang.errors import SpecError
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model, constants_of
 from ....spec.lang.quorum import majority
 from ....spec.lang.values import TotalOrder
 from ...nodes.local_graph import NotLocal
-from ...rounds.instances import Growth, is_admissible, why_not_sampled
-from ...rounds.runs import Failure
-from ...rounds.search import GUIDES, RoundSearch
+from ...rounds.compiled_steps import compile_steps
+from ...rounds.instances import Growth, is_admissible, needs_whole_states, why_not_sampled
+from ...rounds.search import RoundSearch
 from ...rounds.simulator import LocalStep, Reading, simulating
 
 __all__ = ["Handler", "Run", "Step", "sample_runs"]
@@ -57,19 +57,10 @@ class Run(NamedTuple):
     steps: Sequence[Step]
 
 
-class _Sampler(RoundSearch):
-    def continue_rare_runs(self, count: int) -> Iterator[list[LocalStep]]:
-        for i in range(count):
-            self._runner.resume(self._choose(GUIDES[i % len(GUIDES)]))
-            with suppress(Failure):
-                for _ in range(MORE_ROUNDS):
-                    self._runner.play_round()
-                yield [x for x in self._runner.trail if isinstance(x, LocalStep)]
-
-
 def sample_runs(models: Sequence[Model]) -> list[Run]:
     """Return runs on one to five nodes, as far as the models' assumptions allow."""
-    growths, runs = [Growth(x) for x in models if not why_not_sampled(x)], list[Run]()
+    sampled = (x for x in models if not (why_not_sampled(x) or needs_whole_states(x)))
+    growths, runs = [*map(Growth, sampled)], list[Run]()
     for nodes, work, count in PLAN:
         nearest = sorted(growths, key=lambda x: abs(x.count_nodes(x.written) - nodes))
         if model := next(filter(None, (_instance(x, nodes) for x in nearest)), None):
@@ -108,8 +99,14 @@ def _parameters_for(growth: Growth, nodes: int) -> Iterator[tuple[str, Any]]:
 
 
 def _sample(model: Model, work: int, count: int) -> list[Run]:
-    with simulating(model, Reading(is_translated=True)) as simulator:
-        graph, search = simulator.graph, _Sampler(simulator, seed=0)
+    program = None
+    with suppress(Unsupported):  # the Python handlers then run
+        program = compile_steps(model)
+    with (
+        simulating(model, Reading(is_translated=True)) as simulator,
+        closing(RoundSearch(simulator, 0, program)) as search,
+    ):
+        graph = simulator.graph
         search.run(work)
 
         @cache
@@ -131,5 +128,6 @@ def _sample(model: Model, work: int, count: int) -> list[Run]:
             return Step(handler, node, sender, given, state, (*map(envelope, step.sends),), *rows)
 
         initial = dict(graph.build_cluster(graph.initial, ()).nodes.items())
-        trails = search.continue_rare_runs(count)
-        return [Run(simulator.system.universe, initial, [*map(convert, x)]) for x in trails]
+        trails = search.continue_rare_runs(count, MORE_ROUNDS)
+        runs = ([convert(x) for x in trail if isinstance(x, LocalStep)] for trail in trails)
+        return [Run(simulator.system.universe, initial, x) for x in runs]

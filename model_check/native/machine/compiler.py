@@ -20,12 +20,14 @@ loops, in the word at that address."""
 
 class Program(NamedTuple):
     """A text, and those of its functions that are to be compiled with all that they call.
-    ``parameters`` are the constants that it leaves open."""
+    ``parameters`` are the constants that it leaves open. The functions ``apart`` are never
+    inlined."""
 
     source: str
     exported: tuple[str, ...]
     parameters: tuple[str, ...] = ()
     checked: bool = False
+    apart: tuple[str, ...] = ()
 
     def digest(self) -> str:
         return hash_key_parts([self.source, repr(self[1:])])
@@ -48,7 +50,7 @@ def compile_to_object(program: Program, tier: Tier, cpu: str | None = None) -> b
         program.exported,
         checked=program.checked,
         inlined=SWITCHES,
-        apart=LOOPS,
+        apart=(*LOOPS, *program.apart),
         parameters=program.parameters,
         cpu=cpu,
     )

@@ -4,9 +4,10 @@ A program is a module of constants, constant tables (tuples of ints), and functi
 int. The statements are ``=`` and ``+=`` (with any operator) on a local, ``if``/``else``, ``while``,
 ``for`` over a ``range`` without a step, ``break``, ``continue``, ``return`` and calls. Comparisons
 may be chained, and ``in`` takes a tuple. Annotations are ignored, and ``module.NAME`` is the
-constant ``NAME``. Every value is a signed 64-bit integer, and a local is 0 until it is assigned.
-The same text runs in CPython (:mod:`.runtime`). Native code behaves like CPython as long as no
-number exceeds 64 bits, and otherwise wraps around, which only hashing does.
+constant ``NAME``. If ``M`` is a parameter of the program, ``M[i]`` is the word ``i`` of the memory
+at that address, and can be assigned. Every value is a signed 64-bit integer, and a local is 0 until
+it is assigned. The same text runs in CPython (:mod:`.runtime`). Native code behaves like CPython as
+long as no number exceeds 64 bits, and otherwise wraps around, which only hashing does.
 
 A *numbered* local, such as ``x1``, that is mentioned only within a loop does not keep its value
 from one iteration to the next. Otherwise LLVM would carry thousands of them around every loop,
@@ -277,6 +278,14 @@ class _FunctionTranslator:
             case ast.AugAssign(target=ast.Name(id=name)):
                 updated = ast.copy_location(ast.BinOp(s.target, s.op, s.value), s)
                 self.out.assign_local(name, self.emit_expression(updated))
+            case ast.Assign(targets=[ast.Subscript() as word]):
+                value = self.emit_expression(s.value)  # before the index, as in Python
+                self.emit_load_or_store(64, 64, [*self.emit_place(word), value], word)
+            case ast.AugAssign(target=ast.Subscript() as word) if type(s.op) in ARITHMETIC:
+                place = self.emit_place(word)
+                old = self.emit_load_or_store(64, 64, place, word)
+                new = self.emit_arithmetic(s.op, old, self.emit_expression(s.value), word)
+                self.emit_load_or_store(64, 64, [*place, new], word)
             case ast.If():
                 self.emit_if(s)
             case ast.Expr(value=ast.Call()):
@@ -458,11 +467,9 @@ class _FunctionTranslator:
             return _format_signed_64_bit_literal(e.value)
         if type(e) is ast.Name and e.id in self.locals:
             return out.read_local(e.id)
-        if type(e) is ast.BinOp and (op := ARITHMETIC.get(type(e.op))):
+        if type(e) is ast.BinOp and type(e.op) in ARITHMETIC:
             left, right = self.emit_expression(e.left), self.emit_expression(e.right)
-            if op in ("shl", "ashr"):
-                right = self.emit_shift_distance_limit(right, e)
-            return out.emit_pure(f"{op} i64 {left}, {right}")
+            return self.emit_arithmetic(e.op, left, right, e)
         match e:
             case ast.IfExp():
                 if self.can_evaluate_eagerly(e.body, e.body) and self.can_evaluate_eagerly(
@@ -492,6 +499,8 @@ class _FunctionTranslator:
                 return out.emit_pure(f"xor i64 {self.emit_expression(e.operand)}, -1")
             case ast.Compare() | ast.UnaryOp(op=ast.Not()) | ast.BoolOp():
                 return out.emit_pure(f"zext i1 {self.emit_condition(e)} to i64")
+            case ast.Subscript(value=ast.Name(id=name)) if name in self.module.constants:
+                return self.emit_load_or_store(64, 64, self.emit_place(e), e)
             case ast.Subscript(value=ast.Name(id=table)):
                 index = self.emit_expression(e.slice)
                 if self.module.checked:
@@ -500,6 +509,15 @@ class _FunctionTranslator:
                 return out.emit_pure(f"load i64, ptr {place}")
             case _:
                 raise self.unsupported_syntax_error(e)
+
+    def emit_arithmetic(self, op: ast.operator, left: str, right: str, e: ast.expr) -> str:
+        if isinstance(op, ast.LShift | ast.RShift):
+            right = self.emit_shift_distance_limit(right, e)
+        return self.out.emit_pure(f"{ARITHMETIC[type(op)]} i64 {left}, {right}")
+
+    def emit_place(self, word: ast.Subscript) -> list[str]:
+        """Return the memory and the index of ``M[i]``."""
+        return [self.emit_expression(word.value), self.emit_expression(word.slice)]
 
     def emit_select(self, truth: str, yes: str, no: str) -> str:
         return self.out.emit_pure(f"select i1 {truth}, i64 {yes}, i64 {no}")

@@ -183,9 +183,9 @@ def test_a_written_proof_that_fails_ends_with_a_run(run, monkeypatch):
 @pytest.mark.costly
 def test_a_pass_says_if_nothing_was_sampled(run):
     small = "Id: 3", "Id: 2"
-    field = "ghost: bool\n    def init(self) -> None: super().init(); self.ghost = False"
+    field = "ghost: bool\n    def init(self, x: bool) -> None: super().init(); self.ghost = x"
     code, out = run("check FILE", SAFE, small, ("# cluster", field))
-    assert (code, "sampled: nothing, since the cluster has the field `ghost`" in out) == (0, True)
+    assert (code, "sampled: nothing, since init() has parameters" in out) == (0, True)
     code, out = run("check FILE --network bag:2", SAFE, small)
     assert (code, "sampled: nothing, since --network" in out) == (0, True)
 

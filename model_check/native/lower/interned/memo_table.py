@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import ctypes
-import sys
 import weakref
 from collections.abc import Callable, Hashable, Iterable
 from functools import partial
-from threading import Lock, current_thread, main_thread
+from threading import Lock
 from typing import TYPE_CHECKING, Any, cast
 
 from ....backends.codec import Value
+from ...machine.callbacks import Interruption
 from ..static_evaluation import EVALUATION_ERRORS
 
 if TYPE_CHECKING:
@@ -56,7 +56,7 @@ class MemoTable:
         self._functions: list[Callable[[Value, Value], Value]] = []
         self._sites: dict[Hashable, int] = {}
         self._lock = Lock()
-        self._interruption: BaseException | None = None
+        self._interruption = Interruption()
         self._tables: list[NativeMemory] = []  # another thread may still be reading an old one
         self._context = self._memory(5)
         self._direct = self._memory(DIRECT_ENTRIES, half=True, sparse=True)
@@ -107,7 +107,7 @@ class MemoTable:
         except EVALUATION_ERRORS:
             pass
         except BaseException as stop:
-            self._interruption = stop
+            self._interruption.error = stop
         return -1
 
     def _allocate(self, entries: int) -> int:
@@ -115,7 +115,7 @@ class MemoTable:
         try:
             table = self._memory(2 * entries + 2)
         except (OSError, MemoryError):
-            self._interruption = MemoryError()
+            self._interruption.error = MemoryError()
             return 0
         table[0] = entries - 1
         self._tables.append(table)
@@ -130,27 +130,8 @@ class MemoTable:
         return cast("Code", _LinkedCode(code, self))
 
     def call(self, function: Function, *args: Any) -> int:
-        """Call native code, and raise what could not be raised through it. A signal handler may
-        raise before a callback's first line, and ctypes then calls the unraisable hook."""
-        hook, is_main = sys.unraisablehook, current_thread() is main_thread()
-
-        def keep(raised: sys.UnraisableHookArgs) -> None:
-            if "ctypes callback" in (raised.err_msg or ""):
-                self._interruption = raised.exc_value
-            else:
-                hook(raised)
-
-        try:
-            if is_main:
-                sys.unraisablehook = keep
-            result = function(*args)
-        finally:
-            if is_main:
-                sys.unraisablehook = hook
-        if (stop := self._interruption) is not None:
-            self._interruption = None
-            raise stop
-        return result
+        """Call native code, and raise what could not be raised through it."""
+        return self._interruption.call(function, *args)
 
 
 class _LinkedCode:

@@ -1,0 +1,202 @@
+"""Set up the kernel with the compiled handlers of a protocol."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterator, Sequence
+from itertools import islice
+from typing import assert_never
+from zlib import crc32
+
+from ...spec.lang.errors import Unsupported
+from ...spec.lang.execute import Execution
+from ...spec.lang.model import Model
+from ...spec.lang.node import durable_fields
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.roles import node_fields
+from ...spec.lang.reflection_cache import cached_during_run
+from ...spec.lang.values import Universe
+from ..backends.codec import Codec, Value
+from ..frontend.read import read
+from ..ir import sorts as ir
+from ..native.step import layout as at
+from ..native.step.program import StepProgram, lower_cluster
+from ..native.step.words import Words
+from ..native.step.writer import Parameter, ParameterKind, is_mask, is_record
+from .instances import needs_whole_states, safety_names
+from .kernel import memory as mem
+from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler
+from .simulator import Reading
+
+__all__ = ["CompiledSteps", "Disagreement", "compile_steps"]
+
+
+def compile_steps(model: Model) -> StepProgram:
+    """Return the step program of a model's protocol. **Errors** SpecError, Unsupported."""
+    spec, known = read(model.protocol, model), _programs_of(model.protocol)
+    if not known or known[0].spec is not spec:
+        known[:] = [lower_cluster(spec, [*node_fields(roles_of(model.protocol)).values()])]
+    return known[0]
+
+
+@cached_during_run
+def _programs_of(_: type) -> list[StepProgram]:
+    return []
+
+
+class Disagreement(Exception):
+    """Compiled code and Python differ, or compiled code has met one of its limits."""
+
+
+class CompiledSteps(Sampler):
+    """A sampler for node code that the front end reads."""
+
+    def __init__(
+        self,
+        model: Model,
+        universe: Universe,
+        reading: Reading,
+        program: StepProgram,
+        capacity: Capacity,
+        *,
+        is_native: bool,
+    ) -> None:
+        super().__init__(model, reading, program.source, capacity, is_native=is_native)
+        self.program, self.codec = program, Codec(program.spec, model, universe=universe)
+        self.values = Words(self.codec, self.machine)
+        self._node_sorts = {x.id for x in program.roles}
+        self._decoded: dict[tuple[Hashable, int], Value] = {}
+        self.set_rows(program.first_row, program.row_width)
+        self._describe_sorts()
+        self._describe_roles()
+        self.machine.write(at.PARAMETERS, [*map(self._bind, program.parameters)])
+        self.words[mem.OWN_ACTIONS] = len(program.own_actions)
+        self.words[mem.CHANGES_ALL] = needs_whole_states(model)
+        if (initial := next(Execution(model, universe).initial(), None)) is None:
+            raise Unsupported("the instance has no initial state")
+        self._write_state(self.codec.encode_state(initial))
+        if self.words[at.STATUS]:
+            raise Unsupported("its constants do not fit the heap")
+
+    def _bind(self, parameter: Parameter) -> int:
+        kind, sort, name = parameter
+        match kind:
+            case ParameterKind.FIRST_NODE:
+                return [type(x).__name__ for x in self.ids].index(str(sort))
+            case ParameterKind.DESCRIPTOR:
+                return self._describe(sort)
+            case ParameterKind.IS_SELECTED:
+                return name in (*self.constraints, *safety_names(self.model))
+            case _:
+                return self.values.of_universe(parameter)
+
+    def list_taken_branches(self) -> list[int]:
+        """Return the indices of those of the program's ``branches`` that have run."""
+        taken = self.words[at.TAKEN : at.TAKEN + len(self.program.branches)]
+        return [i for i, x in enumerate(taken) if x]
+
+    # ------------------------------------------------------------------------------------- states
+    def _write_state(self, state: Sequence[Value]) -> None:
+        program, words, encode = self.program, self.words, self.values.encode
+        fields = dict(zip((x.name for x in program.spec.fields), state, strict=False))
+        records = [(x.record, value) for x in program.roles for value in fields[x.field]]
+        for node, (sort, value) in enumerate(records):
+            record = encode(sort, value)
+            self.machine.write(self.row_of(node), [words[record], *self.machine.items(record)])
+            me = self.codec.encode(program.node_sort, self.ids[node])
+            words[at.NODE_WORDS + node] = encode(program.node_sort, me)
+        for name, address in program.addresses.items():
+            words[address] = encode(program.spec.field(name).sort, fields[name])
+        if fields["sent"]:
+            raise Unsupported("init() sends a message")
+
+    def read_state(self) -> tuple[Value, ...]:
+        """Return the value of each field of the cluster."""
+        program, words = self.program, self.words
+        rows = map(self.row_of, range(len(self.ids)))
+        fields: dict[str, Value] = {
+            x.field: tuple(
+                self.values.decode(x.record, row)
+                for row in islice(rows, self.codec.sort_size(x.id))
+            )
+            for x in program.roles
+        }
+        for name, address in program.addresses.items():
+            fields[name] = self.decode(name, program.spec.field(name).sort, words[address])
+        nodes = [self.codec.encode(program.node_sort, x) for x in self.ids]
+        events = map(Event.unpack, words[at.SENT : at.SENT + words[at.SENT_COUNT]])
+        fields["sent"] = frozenset(
+            (nodes[x.sender], nodes[x.node], self.read_payload(at.RECEIVE, x.payload))
+            for x in events
+        )
+        return tuple(fields[x.name] for x in program.spec.fields)
+
+    def decode(self, key: Hashable, sort: ir.Sort, word: int) -> Value:
+        """Decode an interned value once. ``key`` stands for the sort, which is slow to hash."""
+        if (key, word) not in self._decoded:
+            self._decoded[key, word] = self.values.decode(sort, word)
+        return self._decoded[key, word]
+
+    def read_payload(self, action: int, payload: int) -> Value:
+        sort = self.program.payload_sorts[action]
+        return self.decode(action, sort, payload if is_record(sort) else self.words[payload + 2])
+
+    # ------------------------------------------------------------------------- what the guides see
+    def _describe_sorts(self) -> None:
+        intern = self.machine.intern
+        fields = [intern([self._describe(x) for _, x in r.fields]) for r in self.codec.records]
+        self.words[mem.RECORD_SORTS] = intern(fields)
+        for action, sort in self.program.payload_sorts.items():
+            descriptor = intern([mem.AS_RECORD if is_record(sort) else mem.AS_BOX])
+            self.words[mem.PAYLOAD_SORTS + action] = descriptor
+
+    def _describe(self, sort: ir.Sort) -> int:
+        return self.machine.intern(self._list_descriptor(sort))
+
+    def _list_descriptor(self, sort: ir.Sort) -> list[int]:
+        if sort is ir.NEVER:
+            return [mem.AS_NOTHING]
+        match sort:
+            case ir.ElementSort() if sort in self._node_sorts:
+                return [mem.AS_NODE, sort.ordered]
+            case ir.IntSort() | ir.ElementSort(ordered=True):
+                return [mem.AS_NUMBER]
+            case ir.ElementSort():
+                return [mem.AS_ELEMENT, crc32(sort.name.encode())]
+            case ir.BoolSort() | ir.EnumSort():
+                return [mem.AS_MODE]
+            case ir.SubsetSort():
+                return [mem.AS_NOTHING]
+            case ir.RecordSort() | ir.UnionSort():
+                is_node = all(ir.untag(x) in self._node_sorts for x in ir.record_alternatives(sort))
+                return [mem.AS_NODE, False] if is_node else [mem.AS_RECORD]
+            case ir.OptionSort():
+                return [mem.AS_OPTION, self._describe(sort.of)]
+            case ir.TupleSort():
+                return [mem.AS_TUPLE, *map(self._describe, sort.items)]
+            case ir.SeqSort():
+                return [mem.AS_SEQUENCE, self._describe(sort.of)]
+            case ir.SetSort() | ir.BagSort():
+                return [mem.AS_MASK if is_mask(sort) else mem.AS_SET, self._describe(sort.of)]
+            case ir.MapSort():
+                kind = mem.AS_MAP_BY_NODE if sort.key in self._node_sorts else mem.AS_TUPLE
+                repeats = self.codec.sort_size(sort.key) if kind == mem.AS_TUPLE else 1
+                return [kind, *[self._describe(sort.value)] * repeats]
+            case _:
+                assert_never(sort)
+
+    def _describe_roles(self) -> None:
+        durable = {x for cls in self.description.roles for x in durable_fields(cls)}
+        records = [x.record for x in self.program.roles]
+        names = [[name for name, _ in x.fields] for x in records]
+        clocks = [2 + x.index("now") if "now" in x else 0 for x in names]
+        self.set_roles([[*self._list_columns(x, durable)] for x in records], clocks)
+
+    def _list_columns(self, node: ir.RecordSort, durable: set[str]) -> Iterator[Column]:
+        """Yield a column for each field but ``me``. If none is durable, all count as stored."""
+        for offset, (name, sort) in enumerate(node.fields[1:], start=3):
+            is_stored = name in durable or not durable
+            if isinstance(sort, ir.RecordSort) and len(sort.fields) > MOST_RECORD_FIELDS:
+                for item, (_, part) in enumerate(sort.fields, start=2):
+                    yield Column(offset, item, self._describe(part), is_stored)
+            else:
+                yield Column(offset, 0, self._describe(sort), is_stored)

@@ -1,0 +1,112 @@
+"""Lists, vectors, a priority queue (a binary heap), a hash map and a Bloom filter."""
+
+from __future__ import annotations
+
+from ...native.step import layout as at
+from ...native.step.heap import allocate, copy, count, fail, mix
+from ...native.step.layout import M
+from . import memory as mem
+
+PRIORITY_SHIFT = 32
+"""An entry of a queue is ``priority << PRIORITY_SHIFT | address``."""
+MOST_PRIORITY = (1 << 30) - 1
+
+
+def append(items: int, word: int) -> int:
+    """A full list drops the word. Lists only steer the search, so that loses nothing else."""
+    if M[items] < mem.MOST_LISTED:
+        M[items] += 1
+        M[items + M[items]] = word
+    return 0
+
+
+def append_once(items: int, word: int) -> int:
+    if not count(items, word):
+        append(items, word)
+    return 0
+
+
+def reverse(items: int) -> int:
+    size = M[items]
+    for i in range(size >> 1):
+        word = M[items + 1 + i]
+        M[items + 1 + i] = M[items + size - i]
+        M[items + size - i] = word
+    return 0
+
+
+def extend_vector(vector: int, word: int) -> int:
+    """Add a word to a vector, and return whether there was room."""
+    size = M[vector]
+    if size == M[vector + 1]:
+        larger = allocate(2 * size + 4)
+        if not larger:
+            return 0
+        copy(M[vector + 2], larger, size)
+        M[vector + 1] = 2 * size + 4
+        M[vector + 2] = larger
+    M[M[vector + 2] + size] = word
+    M[vector] = size + 1
+    return 1
+
+
+def enqueue(queue: int, priority: int, address: int) -> int:
+    entry = min(priority, MOST_PRIORITY) << PRIORITY_SHIFT | address
+    place = M[queue]
+    if extend_vector(queue, entry):
+        entries = M[queue + 2]
+        while place and M[entries + (place - 1 >> 1)] > entry:
+            M[entries + place] = M[entries + (place - 1 >> 1)]
+            place = place - 1 >> 1
+        M[entries + place] = entry
+    return 0
+
+
+def least_priority(queue: int) -> int:
+    return M[M[queue + 2]] >> PRIORITY_SHIFT
+
+
+def dequeue(queue: int) -> int:
+    """Remove the entry with the least priority, and return its address."""
+    entries = M[queue + 2]
+    first = M[entries]
+    M[queue] -= 1
+    last = M[entries + M[queue]]
+    place = 0
+    while 2 * place + 1 < M[queue]:
+        child = 2 * place + 1
+        if child + 1 < M[queue] and M[entries + child + 1] < M[entries + child]:
+            child += 1
+        if M[entries + child] >= last:
+            break
+        M[entries + place] = M[entries + child]
+        place = child
+    M[entries + place] = last
+    return first & (1 << PRIORITY_SHIFT) - 1
+
+
+def find_slot(kind: int, code: int, adds: int) -> int:
+    """Return the address of the value for a key, which is 0 until it is set. Only the low 60 bits
+    of the code count. If the key is unknown and is not to be added, the slot is a spare one."""
+    key = (code & (1 << 60) - 1) << 3 | kind
+    slot = mix(0, key) >> 63 - M[mem.MAP_BITS]
+    while M[M[mem.MAP] + 2 * slot]:
+        if M[M[mem.MAP] + 2 * slot] == key:
+            return M[mem.MAP] + 2 * slot + 1
+        slot = slot + 1 & (1 << M[mem.MAP_BITS]) - 1
+    if adds and M[mem.MAP_ROOM]:
+        M[mem.MAP_ROOM] -= 1
+        M[M[mem.MAP] + 2 * slot] = key
+        return M[mem.MAP] + 2 * slot + 1
+    if adds:
+        fail(at.FULL)
+    M[mem.SPARE_SLOT] = 0
+    return mem.SPARE_SLOT
+
+
+def is_unseen(code: int) -> int:
+    """Whether a hash is given for the first time. A few new ones are taken for old."""
+    bit = code >> 63 - mem.SEEN_BITS
+    word = M[mem.SEEN + (bit >> 5)]
+    M[mem.SEEN + (bit >> 5)] = word | 1 << (bit & 31)
+    return word >> (bit & 31) & 1 == 0

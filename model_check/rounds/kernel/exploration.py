@@ -1,0 +1,245 @@
+"""Search one instance by rounds: play a few from a rare state, and keep the rare states on the way.
+
+Several guides say what is rare, and take turns, because each is blind to some bugs.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from ...native.kernels.intrinsics import ctz, div, mod
+from ...native.step import layout as at
+from ...native.step.heap import mix, select
+from ...native.step.layout import M
+from . import memory as mem
+from .archives import (
+    VISIT,
+    add_outline,
+    choose_by_feature,
+    choose_by_outline,
+    count_feature,
+    occurrences_of,
+)
+from .choices import chance
+from .containers import dequeue, enqueue, extend_vector
+from .copies import least_copies
+from .features import OF_COPIES, add_features_of_step
+from .late_messages import MOST_RECALLED, list_inbox
+from .outlines import outline_state
+from .schedule import play_round, resume
+from .state import describe_all_nodes, restore, restore_logs, save
+from .steps import CHANGES, attempt, deliver, describe_step, is_unchanged, undo_described
+from .stimuli import hold
+
+if TYPE_CHECKING:
+    from ...native.step.generated import admit_step, judge_state, query
+
+BY_FEATURE, BY_COPIES = mem.DETAILS, mem.DETAILS + 1
+GUIDES, GUIDE_TURNS = 0x443321000, 9
+"""A digit for each turn: an outline's detail, ``BY_FEATURE`` or ``BY_COPIES``."""
+RUN_ROUNDS, RUN_ROUND_TURNS = 0x53221, 5
+"""A run continues for one of these numbers of rounds, not counting those that only win an
+election."""
+MOST_GROWTH, GROWTH_TURNS = 0x5322, 4
+"""It ends sooner if it makes a sequence longer than one of these, not counting the initial
+length."""
+FEWEST_COPIES = 70
+"""In percent, how often the guide ``BY_COPIES`` takes the fewest, and not the next number."""
+RARE, PROBING_PERCENT = 12 * VISIT, 15
+"""At a new outline each old message is tried, and kept if it has a feature that has occurred fewer
+times. That gets this part of the work."""
+CONFLICT = 5
+"""A state whose nodes store conflicting data is chosen up to this many times as often."""
+PATIENCE = 1000
+"""A search ends if no outline was new for this many rounds, nor for half of all."""
+WORK_OF_ROUND = 30
+"""The unit of work is a step that is only looked up in a table."""
+
+
+def digit(digits: int, turns: int) -> int:
+    """Return the hexadecimal digit of a number whose turn it is in this run."""
+    return digits >> 4 * mod(M[mem.RUNS], turns) & 15
+
+
+def summarise_calls() -> int:
+    history = 0
+    if M[mem.COUNTS_CALLS]:
+        for node in range(M[at.NODE_COUNT]):
+            history += query(at.HISTORY, node)
+    return history
+
+
+def record(announced: int) -> int:
+    """Show the guides the state after a round, before which these outputs had been given."""
+    if M[at.ANNOUNCED] != announced:
+        count_feature(mix(OF_COPIES, least_copies(select(M[at.ANNOUNCED], announced, 0))))
+    for i in range(M[mem.FEATURES]):
+        count_feature(M[mem.FEATURES + 1 + i])
+    M[mem.FEATURES] = 0
+    if M[mem.HAS_NEW_PATH]:
+        M[mem.HAS_NEW_PATH] = False
+        extend_vector(mem.NEW_PATHS, save())
+    history = summarise_calls()
+    calls = history & (1 << at.HISTORY_BITS) - 1
+    public = mix(history, M[M[at.ANNOUNCED]])
+    news = 0
+    weight = 1
+    for detail in range(mem.DETAILS):
+        outline_state(detail)
+        weight = CONFLICT if M[mem.HAS_CONFLICT] else 1
+        length = max(M[mem.OUTLINE_LENGTHS + detail], calls)
+        news |= add_outline(detail, length, mix(M[mem.OUTLINES + detail], public), weight) << detail
+    length = M[mem.OUTLINE_LENGTHS]
+    if news & 3:  # short runs with little data are probed first, and the coarsest outlines
+        cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
+        enqueue(mem.UNPROBED, div(cost, weight), save())
+    copies = least_copies(M[at.ANNOUNCED])
+    if add_outline(mem.DETAILS + copies, max(length, calls), mix(M[mem.OUTLINES], public), weight):
+        M[mem.COPIES_SEEN] |= 1 << copies
+    M[mem.LONGEST_RUN] = max(M[mem.LONGEST_RUN], M[mem.STEPS])
+    return 0
+
+
+def begin_search() -> int:
+    """For Python: take the state in the memory as the initial one."""
+    M[mem.ACTOR] = -1
+    M[mem.RIVAL] = -1
+    describe_all_nodes()
+    M[mem.ROOT] = save()
+    record(0)
+    M[mem.FIRST_LENGTH] = M[mem.OUTLINE_LENGTHS]
+    return M[at.STATUS]
+
+
+def choose_start() -> int:
+    """Return the snapshot from which the next run continues."""
+    guide = digit(GUIDES, GUIDE_TURNS)
+    if guide == BY_FEATURE:
+        snapshot = choose_by_feature()
+    elif guide == BY_COPIES:
+        copies = M[mem.COPIES_SEEN]
+        if copies & copies - 1 and not chance(FEWEST_COPIES):
+            copies &= copies - 1
+        snapshot = choose_by_outline(mem.DETAILS + ctz(copies))
+    else:
+        snapshot = choose_by_outline(guide)
+    for detail in range(mem.DETAILS):
+        if not snapshot:
+            snapshot = choose_by_outline(detail)
+    return snapshot if snapshot else M[mem.ROOT]
+
+
+def count_round() -> int:
+    M[mem.ROUNDS] += 1
+    M[mem.WORK] += WORK_OF_ROUND
+    return 0
+
+
+def continue_run() -> int:
+    M[mem.RUNS] += 1
+    resume(choose_start())
+    outline_state(0)
+    most = M[mem.FIRST_LENGTH] + digit(MOST_GROWTH, GROWTH_TURNS)
+    most = max(most, M[mem.OUTLINE_LENGTHS] + (M[mem.RUNS] & 1))
+    left = digit(RUN_ROUNDS, RUN_ROUND_TURNS)
+    while left and not M[at.STATUS]:
+        steps = M[mem.STEPS]
+        announced = M[at.ANNOUNCED]
+        count_round()
+        play_round()
+        left -= not M[mem.HAS_WON]
+        if M[mem.STEPS] > steps and not M[at.STATUS]:
+            record(announced)
+            if M[mem.OUTLINE_LENGTHS] > most:
+                break
+    return 0
+
+
+def is_worth_keeping(message: int) -> int:
+    """Whether a message would give a new output, raise an error, or have a rare feature."""
+    effects = attempt(message)
+    if not effects:
+        return 0
+    is_worth = M[at.STATUS] or not is_unchanged(at.ANNOUNCED, 1)
+    describe_step(message & at.NODE_MASK)
+    if effects & CHANGES and not is_worth:
+        add_features_of_step(message)
+        for i in range(M[mem.FEATURES]):
+            is_worth = is_worth or occurrences_of(M[mem.FEATURES + 1 + i]) < RARE
+        M[mem.FEATURES] = 0
+    undo_described(message)
+    return is_worth
+
+
+def probe(snapshot: int) -> int:
+    """Try each old message in a state, since a random run seldom picks the one that matters."""
+    resume(snapshot)
+    announced = M[at.ANNOUNCED]
+    for node in range(M[at.NODE_COUNT]):
+        list_inbox(node, MOST_RECALLED, mem.PROBED)
+        for i in range(M[mem.PROBED]):
+            message = M[mem.PROBED + 1 + i]
+            if is_worth_keeping(message) and deliver(message, mem.DELAYED):
+                count_round()
+                hold(mem.DELAYED)
+                judge_state()
+                if not M[at.STATUS]:
+                    record(announced)
+                if not M[at.STATUS]:
+                    resume(snapshot)
+    return 0
+
+
+def search(work: int) -> int:
+    """For Python: search until this much work is done in all, or ``STATUS`` is set. Return whether
+    new states are still being found."""
+    while M[mem.WORK] < work and not M[at.STATUS]:
+        last_new = M[mem.LAST_NEW_ROUND]
+        if M[mem.ROUNDS] >= max(2 * last_new, last_new + PATIENCE):
+            return 0
+        before = M[mem.WORK]
+        if M[mem.UNPROBED] and 100 * M[mem.PROBING_WORK] < PROBING_PERCENT * before:
+            probe(dequeue(mem.UNPROBED))
+            M[mem.PROBING_WORK] += M[mem.WORK] - before
+        else:
+            continue_run()
+    return 1
+
+
+def play_from_rare_state(rounds: int) -> int:
+    """For Python: continue a run that the guides choose, without showing it to them."""
+    M[mem.RUNS] += 1
+    resume(choose_start())
+    for _ in range(rounds):
+        play_round()
+    return M[at.STATUS]
+
+
+def complete_trail() -> int:
+    """For Python: fill ``TRAIL`` with all steps of the current run, and return their number."""
+    restore_logs(M[mem.ORIGIN], True)
+    return M[mem.STEPS]
+
+
+def go_back_to(snapshot: int) -> int:
+    """For Python: make a snapshot the current run."""
+    M[at.STATUS] = 0
+    M[mem.ORIGIN] = 0
+    return restore(snapshot)
+
+
+def ask_program(question: int, node: int) -> int:
+    """For Python: the step program's ``query``."""
+    return query(question, node)
+
+
+def judge_current_state() -> int:
+    """For Python: the step program's ``judge_state``. Return the status."""
+    judge_state()
+    return M[at.STATUS]
+
+
+def judge_current_step(event: int) -> int:
+    """For Python: the step program's ``admit_step``. Return the status."""
+    admit_step(event)
+    return M[at.STATUS]

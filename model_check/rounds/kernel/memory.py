@@ -1,0 +1,152 @@
+"""The words of the search by rounds. They follow those of :mod:`...native.step.layout`.
+
+A *list* has the form of a value, ``size, item, ...``, but a fixed address, and changes in place.
+A *structure* is a block of the heap, whose fields are given here as offsets.
+"""
+
+from __future__ import annotations
+
+from ...native.step import layout as at
+
+allocator = at.Allocator(at.allocator.end)
+reserve = allocator.reserve
+
+# -------------------------------------------------------------------------- descriptors of sorts
+# A descriptor is the value `(kind, ...)`. It tells the guides how to read a word.
+SORT_KIND, SORT_OF = 1, 2
+AS_NUMBER = 1  # an int, or an element of a total order
+AS_MODE = 2  # a bool, a member of an enumeration or a string
+AS_NODE = 3  # (kind, whether the nodes are ordered)
+AS_ELEMENT = 4  # (kind, a number for the sort): an uninterpreted value, such as a command
+AS_NOTHING = 5  # what the guides ignore
+AS_OPTION = 6  # (kind, descriptor of the value), and likewise the next four
+AS_SEQUENCE = 7
+AS_SET = 8
+AS_MASK = 9
+AS_MAP_BY_NODE = 10
+AS_TUPLE = 11  # (kind, descriptor of each item, ...)
+AS_RECORD = 12  # its fields are described by RECORD_SORTS
+AS_BOX = 13  # the value `(descriptor, word, ...)`
+RECORD_SORTS = reserve()  # for each tag, the descriptors of the fields; 0 if all fields are boxes
+BOX_SORT = reserve()  # the descriptor `(AS_BOX,)`
+PAYLOAD_SORTS = reserve(at.ACTION_MASK + 1)  # a descriptor for each action, or 0
+
+# ------------------------------------------------------------------------------------ the instance
+ROLES = reserve()  # a sequence of the following structures
+ROLE_FIRST, ROLE_SIZE, ROLE_COLUMNS, ROLE_STORED = 1, 2, 3, 4  # the last lists indices of columns
+ROLE_CLOCK = 5  # the offset of the field `now` in a row, or 0
+ROLE_OF = reserve(at.MOST_MEMBERS)
+
+# A column is a field of a node, or a field of a large record in one.
+MOST_COLUMNS = 64
+COLUMN_OFFSET = 1  # in the row
+COLUMN_ITEM = 2  # the offset in the record there, or 0 for the whole field
+COLUMN_SORT, COLUMN_IS_STORED = 3, 4
+
+DURATIONS = reserve()  # a sorted sequence of the ms that matter to the protocol; 0 without time
+DRIFT_PERCENT = reserve()
+COUNTS_CALLS = reserve()  # whether requests are the calls of a linearizable object
+OWN_ACTIONS = reserve()  # how many actions the user has added to the cluster
+CHANGES_ALL = reserve()  # whether any step may change any node
+
+# ------------------------------------------------------------------- parameters of the schedule
+PROFILES = reserve()  # see `..schedule_parameters`, which also says what each of these means
+SCHEDULE_PARAMETERS = 15
+SCHEDULE = reserve(SCHEDULE_PARAMETERS)
+(
+    RESTARTS, TICKS, LATE, REQUESTS, STAYS, CATCHES_UP, PERSISTS, REGROUPS, EVERYONE, SHIFTS, NOISE,
+    FLOODS, OWN_STEPS, ECHOES, HOPS,
+) = range(SCHEDULE, SCHEDULE + SCHEDULE_PARAMETERS)  # fmt: skip
+RANDOM = reserve()  # the state of the generator
+
+# ---------------------------------------------------------------------------------- the current run
+RUN_WORDS = 7
+RUN = reserve(RUN_WORDS)  # with the state and the three logs, these words are a snapshot
+STEPS = RUN  # the length of TRAIL
+HELD_COUNT = RUN + 1
+ACTOR = RUN + 2  # the node that got the stimulus of the last round; -1 before the first
+RIVAL = RUN + 3  # the actor before that one, or -1
+GROUP = RUN + 4  # a bit for each node that the messages of this round reach
+TURN = RUN + 5  # which of two values the next request is likely to have
+MARKED = RUN + 6  # a bit for each node that an action of the user's has changed or spoken for
+
+MOST_STEPS = 1 << 12
+TRAIL = reserve(2 * MOST_STEPS)  # the event and the draw of each step
+HELD = reserve(at.MOST_SENT)  # `event << 1 | is the first of its hop`, for each delayed message
+ORIGIN = reserve()  # the latest snapshot of this run
+
+HAS_WON = reserve()  # the last round began with a timeout that sent something, as an election does
+WAS_REQUEST = reserve()  # the last stimulus was a request
+HAS_ASKED = reserve()  # this round has used TURN
+STORED_NEW_DATA = reserve()  # the last step changed stored data
+FIRST_SENT = reserve()  # where the messages of the last step begin in SENT
+
+PARTS = reserve(at.MOST_MEMBERS * MOST_COLUMNS)  # the description of each column of each node
+OLD_PARTS = reserve(MOST_COLUMNS)  # those of one node before its step
+
+MOST_LISTED = 255
+FLYING = reserve(MOST_LISTED + 1)  # the messages of the current hop
+ANSWERS = reserve(MOST_LISTED + 1)  # those of the next
+DELAYED = reserve(MOST_LISTED + 1)  # those that are about to be held
+INBOX = reserve(MOST_LISTED + 1)
+PROBED = reserve(MOST_LISTED + 1)
+OPTIONS = reserve(MOST_LISTED + 1)  # from which the next random choice is made
+RANKED = reserve(MOST_LISTED + 1)  # the nodes in the order in which the next group takes them
+NUMBERS = reserve(MOST_LISTED + 1)  # those of the value that is being described
+FEATURES = reserve(MOST_LISTED + 1)  # those that this round has had
+MEASURES = reserve(MOST_LISTED + 1)
+OLD_MEASURES = reserve(MOST_LISTED + 1)
+LONGEST_SEQUENCE = reserve()  # in the value that is being described
+
+# The description of the value in a column.
+PART_WORD, PART_SHAPE, PART_KIND, PART_LENGTH, PART_LARGEST, PART_DETAIL, PART_ITEMS = range(7)
+PART_MEASURES = 7  # a list of at most two numbers, which are compared with others
+PART_NUMBERS = 10  # a list
+IS_MODE, IS_NUMBER, IS_BALLOT, IS_NODES, IS_DATA = range(1, 6)  # the kinds
+NUMBER_SHIFT = 6
+"""Numbers are shifted by this much, which leaves room for a node that breaks ties in a ballot."""
+
+# --------------------------------------------------------------------------------------- the guides
+MAP = reserve()  # the address of a hash table of pairs `key, value`
+MAP_BITS = reserve()
+MAP_ROOM = reserve()
+KEY_OF_PART, KEY_OF_FEATURE, KEY_OF_OUTLINE, KEY_OF_ITEMS, KEY_OF_ANSWER = range(1, 6)
+SPARE_SLOT = reserve()  # stands in for a slot of a full table
+
+SEEN_BITS = 22
+SEEN = reserve(1 << SEEN_BITS - 5)  # a Bloom filter with one hash, and 32 bits in each word
+
+DETAILS = 3  # the outlines have: stored data; also modes and stored ballots; all fields
+OUTLINES = reserve(DETAILS)
+OUTLINE_LENGTHS = reserve(DETAILS)  # of the longest sequence in each
+HAS_CONFLICT = reserve()  # whether the stored data of two nodes differ before one of them ends
+FIRST_LENGTH = reserve()  # the longest sequence in the stored data of the initial state
+
+# A vector grows in the heap: `size, capacity, address of the items`.
+VECTOR_WORDS = 3
+LENGTHS = 32
+ARCHIVE_WORDS = 1 + LENGTHS * VECTOR_WORDS  # a bit for each length that occurs, and its cells
+ARCHIVES = reserve((DETAILS + at.MOST_MEMBERS + 1) * ARCHIVE_WORDS)  # by detail, then by copies
+COPIES_SEEN = reserve()  # a bit for each number of copies that has an archive
+RARE_FEATURES = reserve(VECTOR_WORDS)  # a priority queue
+UNPROBED = reserve(VECTOR_WORDS)  # a priority queue of snapshots
+NEW_PATHS = reserve(VECTOR_WORDS)  # for each way through the handlers, the first snapshot after it
+HAS_NEW_PATH = reserve()
+ROOT = reserve()  # the snapshot of the initial state
+
+# ----------------------------------------------------------------------------------------- counters
+WORK = reserve()  # an estimate of the time so far, which is the same on every machine
+PROBING_WORK = reserve()
+RUNS = reserve()
+ROUNDS = reserve()
+LAST_NEW_ROUND = reserve()
+STEPS_TAKEN = reserve()
+DELIVERIES = reserve()  # messages that a handler got in a run, with or without an effect
+LONGEST_RUN = reserve()
+
+# ------------------------------------------------------------------------------ the tables' program
+IS_ANSWERED = reserve()  # Python sets this as the last thing that it does for a question
+ASK_OUTCOMES, ASK_QUERY, ASK_CHOICE, ASK_TICK, ASK_ADMISSION, ASK_VERDICT = range(6)
+ROW_LOCAL = 1  # in place of a tag, a row has the number of its local state
+OUTCOME_NUMBER, OUTCOME_ROW, OUTCOME_SENDS, OUTCOME_BOXES, OUTCOME_STATUS = 1, 2, 3, 4, 5
+OUTCOME_IS_LOCAL = 6  # whether the step is possible whatever the other nodes have done

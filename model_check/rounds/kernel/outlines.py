@@ -1,0 +1,99 @@
+"""The outline of a state: some columns of all nodes, without the nodes' names, and with each number
+replaced by its rank. States with one outline count as one kind.
+
+There are three, in rising detail. The first has the stored data, such as logs. The second adds the
+modes and the stored ballots, and the third has every column.
+"""
+
+from __future__ import annotations
+
+from ...native.step import layout as at
+from ...native.step.heap import insert, mix
+from ...native.step.layout import M
+from . import memory as mem
+from .containers import append
+from .parts import LARGEST_NUMBER
+from .state import clock_of, columns_of, parts_of
+
+
+def list_outlined(node: int, detail: int) -> int:
+    """Append the numbers of a node to ``NUMBERS``, and return its shape. Of a time, the shape says
+    only whether it has passed. A number is taken for a time from half the shortest duration on."""
+    parts = parts_of(node)
+    now = clock_of(node)
+    least_time = at.LARGEST
+    if now != at.NONE and M[mem.DURATIONS]:
+        least_time = M[M[mem.DURATIONS] + 1] << mem.NUMBER_SHIFT - 1
+        now = max(min(now, LARGEST_NUMBER), 0) << mem.NUMBER_SHIFT
+    shape = M[mem.ROLE_OF + node]
+    for i in range(M[columns_of(node)]):
+        part = M[parts + i]
+        if M[part + mem.PART_DETAIL] > detail:
+            continue
+        shape = mix(shape, M[part + mem.PART_SHAPE])
+        numbers = M[part + mem.PART_NUMBERS]
+        if M[part + mem.PART_LENGTH]:
+            longest = max(M[mem.OUTLINE_LENGTHS + detail], M[part + mem.PART_LENGTH])
+            M[mem.OUTLINE_LENGTHS + detail] = longest
+        elif M[part + mem.PART_KIND] != mem.IS_NODES:
+            numbers = min(numbers, 1)
+        for j in range(numbers):
+            number = M[part + mem.PART_NUMBERS + 1 + j]
+            if number < least_time:
+                append(mem.NUMBERS, number)
+            else:
+                shape = mix(shape, number > now)
+    return shape
+
+
+def find_conflict(ends: int) -> int:
+    """Whether the numbers of some node are not the beginning of the longest list, as with logs that
+    contradict each other. ``ends`` lists where the numbers of each node end."""
+    longest = 0
+    most = 0
+    start = 0
+    for node in range(M[ends]):
+        if M[ends + 1 + node] - start > most:
+            longest = start
+            most = M[ends + 1 + node] - start
+        start = M[ends + 1 + node]
+    start = 0
+    for node in range(M[ends]):
+        for i in range(M[ends + 1 + node] - start):
+            if M[mem.NUMBERS + 1 + start + i] != M[mem.NUMBERS + 1 + longest + i]:
+                return 1
+        start = M[ends + 1 + node]
+    return 0
+
+
+def outline_state(detail: int) -> int:
+    """Set ``OUTLINES`` and ``OUTLINE_LENGTHS`` for one detail, and for the first
+    ``HAS_CONFLICT``."""
+    shapes = mem.MEASURES  # two lists that are not in use now
+    ends = mem.OLD_MEASURES
+    M[mem.NUMBERS] = 0
+    M[shapes] = 0
+    M[ends] = 0
+    M[mem.OUTLINE_LENGTHS + detail] = 0
+    for node in range(M[at.NODE_COUNT]):
+        append(shapes, list_outlined(node, detail))
+        append(ends, M[mem.NUMBERS])
+    distinct = M[at.TOP]
+    for i in range(M[mem.NUMBERS]):
+        insert(distinct, M[mem.NUMBERS + 1 + i], 0)
+    outline = 0
+    start = 0
+    for node in range(M[at.NODE_COUNT]):
+        code = M[shapes + 1 + node]
+        for i in range(start, M[ends + 1 + node]):
+            rank = 0
+            for j in range(distinct, M[at.TOP]):
+                rank += M[j] < M[mem.NUMBERS + 1 + i]
+            code = mix(code, rank)
+        outline = outline + mix(code, 0) & at.HASH_MASK  # a sum ignores the order of the nodes
+        start = M[ends + 1 + node]
+    M[at.TOP] = distinct
+    M[mem.OUTLINES + detail] = outline
+    if detail == 0:
+        M[mem.HAS_CONFLICT] = find_conflict(ends)
+    return 0
