@@ -12,6 +12,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.model import Model
 from ...spec.lang.network import SetNetwork, has_network_field
 from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.nodes.overrides import describe_overrides
 from ...spec.lang.protocol import Protocol, can_restart, methods_of
 from ...spec.lang.restriction import restrictions_of
 from ...spec.lang.values import SubsetOf, Universe
@@ -107,6 +108,7 @@ def instance_bounds_of(
             sizes.append((sort.__name__, len(members)))
     has_network = has_network_field(model.protocol)
     fixed, conditions = restrictions_of(model.protocol)
+    conditions += describe_overrides(model.protocol)
     return InstanceBounds(
         sizes=tuple(sizes),
         quorums=tuple(quorums),

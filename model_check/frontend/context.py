@@ -16,6 +16,7 @@ from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_cluster, is_node_class
 from ...spec.lang.nodes.extensions import signature_of
+from ...spec.lang.nodes.output_class import OutputClass
 from ...spec.lang.protocol import Protocol
 from ...spec.lang.resolution import (
     Missing,
@@ -394,6 +395,11 @@ class MethodContext:
 
     def resolve_object(self, node: ast.expr, scope: Scope) -> Any:
         """Return the Python object that ``name`` or ``module.name`` refers to, or ``Missing``."""
+        if isinstance(node, ast.Attribute) and _is_unshadowed_name(
+            node.value, self.self_name, scope
+        ):
+            if isinstance(getattr_static(self.declared.protocol, node.attr), OutputClass):
+                return getattr(self.declared.protocol, node.attr)
         root = node
         while isinstance(root, ast.Attribute):
             root = root.value

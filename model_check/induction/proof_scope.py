@@ -12,6 +12,7 @@ from ...spec.lang.errors import BallotproofError, Unsupported
 from ...spec.lang.fairness import Strength
 from ...spec.lang.model import Model, evaluate_assumptions, sorts_of
 from ...spec.lang.network import SetNetwork
+from ...spec.lang.nodes.overrides import describe_overrides
 from ...spec.lang.protocol import can_restart, fields_of, methods_of, persistence
 from ...spec.lang.restriction import contracts_of, restrictions_of
 from ...spec.lang.values import Sort, SubsetOf
@@ -201,6 +202,7 @@ def compute_proof_scope(conditions: VerificationConditions, *, cache: bool = Fal
     refined = refinement_targets(proof.protocol)
     abstract = [refined[r.name] for r in conditions.refinements]
     fixed, restrictions = restrictions_of(proof.of, proof.protocol, *abstract)
+    restrictions += describe_overrides(proof.of)
     for x in find_cross_step_aliases(model_without_sort_sizes(proof, proof.of), abstract):
         restrictions += (f"the {x.shown} that line {x.stored.line} stores is copied, not shared",)
     specs = (spec, conditions.original or spec, *(r.abstract for r in conditions.refinements))

@@ -88,11 +88,13 @@ class NonVacuityEvidence:
     untriggered: tuple[str, ...] = ()
     broken: InvariantViolation | None = None
     enabling: dict[str, tuple[Interpreter, State]] = field(default_factory=dict, compare=False)
+    unmeetable: tuple[str, ...] = ()
+    """The inherited goals whose premise is false in every reachable state of every instance."""
 
     @property
     def is_vacuity_ruled_out(self) -> bool:
         """Whether the assumptions hold, every action was taken, and no invariant was violated."""
-        missing = self.dead or self.untriggered
+        missing = self.dead or self.untriggered or self.unmeetable
         return bool(self.instances) and not (self.false or missing or self.broken)
 
 

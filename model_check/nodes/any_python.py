@@ -126,9 +126,11 @@ class PythonChecks(DeterminismChecks):
 
         def take_observations() -> Hashable:
             seen = self.probes.take_observations(settled), sandbox.omission, *sandbox.readings_ms
+            clocks = tuple(sorted(sandbox.clocks_read))
+            sandbox.clocks_read.clear()
             sandbox.omission = None
             sandbox.readings_ms.clear()
-            return seen
+            return seen, clocks
 
         take_observations()
         return take_observations

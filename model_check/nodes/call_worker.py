@@ -6,12 +6,11 @@ import gc
 from collections.abc import Hashable, Iterator
 from concurrent.futures import Future, wait
 from contextlib import suppress
-from multiprocessing import parent_process
 from typing import Any, NamedTuple, Protocol
 
 from msgspec import msgpack
 
-from ..support.worker_pool import can_fork, create_forked_process_pool
+from ..support.worker_pool import can_fork, create_forked_process_pool, is_one_of_several_jobs
 from .effects import Call, Effects, Fields, Input
 from .local_graph import LocalGraph
 from .portable_values import import_value
@@ -136,7 +135,7 @@ class ForkedLink:
 
 def fork_workers(count: int, graph: LocalGraph) -> Iterator[ForkedLink]:
     """Start workers, unless this process is itself one of several jobs."""
-    if can_fork() and parent_process() is None:
+    if can_fork() and not is_one_of_several_jobs():
         with suppress(OSError, RuntimeError):  # the system has no further process or thread
             for _ in range(min(count, MOST_FORKED)):
                 yield ForkedLink(graph)

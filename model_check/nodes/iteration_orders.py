@@ -1,7 +1,8 @@
 """Run code under several orders of its sets and dicts, to see whether it can observe them.
 
 The functions are recompiled so that each place which may iterate over a collection asks
-:class:`Orders` for its elements. All collections of one size get the same permutation in one run.
+:class:`Orders` for its elements. Code that is not recompiled gets a copy of a set that does so.
+All collections of one size get the same permutation in one run.
 Every permutation is tried up to ``EXHAUSTIVE`` elements, and the rotations in both directions
 above that.
 """
@@ -12,16 +13,18 @@ import ast
 import itertools
 import math
 import sys
-from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections import Counter, deque
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from copy import deepcopy
 from functools import cache
-from types import FunctionType
-from typing import Any, NamedTuple
+from typing import Any
 
 from ...spec.lang.errors import Span
 from ...spec.lang.model import is_class
-from ...spec.lang.nodes.shapes import rank
+from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.nodes.shapes import SHAPES, Instance, rank
 from ...spec.lang.values import Sort, TotalOrder
+from .foreign_calls import Use, use_of_sets
 
 __all__ = ["ORDERS", "AskForOrder", "Orders", "ask_for_order_at"]
 
@@ -29,26 +32,45 @@ EXHAUSTIVE = 4
 LEAST_TABLE = 8
 """CPython's smallest set has this many places, so smaller numbers never collide."""
 ORDERS = "__iteration_orders__"
-ITERATING = frozenset({
-    "list", "tuple", "iter", "enumerate", "zip", "map", "filter", "reversed", "deque", "join",
-    "extend", "extendleft", "fromkeys", "reduce", "nlargest", "nsmallest", "chain", "islice",
-    "accumulate", "combinations", "permutations", "product", "pairwise", "groupby", "takewhile",
-    "dropwhile", "zip_longest", "cycle", "batched", "starmap", "compress", "Counter", "dict",
-    "OrderedDict", "from_iterable", "mode", "multimode",
-})  # fmt: skip
-"""The functions and methods of the standard library whose results depend on an argument's order."""
-CHOOSING = frozenset({"min", "max", "sorted", "sum"})
-"""Those that iterate over their first argument, and depend on its order for ties or a sum of lists.
-"""
+SETS = set, frozenset
+NEVER_ITERATING = frozenset({"len", "isinstance", "range", "super"})
+"""Calls of these are so frequent that they are not rewritten."""
 EMPTY: dict[object, object] = {}
 DICTS: tuple[type, ...] = (dict, type(EMPTY.keys()), type(EMPTY.values()), type(EMPTY.items()))
 
 
-class _Text(NamedTuple):
-    text: str
+class _OrderedFrozenset(frozenset[Any]):
+    """A copy of a set for code that is not recompiled. It iterates in the current order."""
+
+    __slots__ = ("orders",)
+    orders: Orders
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self.orders.items(frozenset(self)))
 
     def __repr__(self) -> str:
-        return self.text
+        return f"frozenset({self.orders.show(frozenset(self))})"
+
+    def __reduce_ex__(self, _: object) -> Any:
+        return frozenset, ([*self],)
+
+
+class _OrderedSet(set[Any]):
+    __slots__ = ("orders",)
+    orders: Orders
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self.orders.items(frozenset(self)))
+
+    def __repr__(self) -> str:
+        return self.orders.show(frozenset(self))
+
+    def __reduce_ex__(self, _: object) -> Any:
+        return set, ([*self],)
+
+
+# If a library puts such a copy into a node, the state has a plain set.
+SHAPES[_OrderedFrozenset], SHAPES[_OrderedSet] = SHAPES[frozenset], Instance(set, set)
 
 
 class Orders:
@@ -61,7 +83,6 @@ class Orders:
         self.files: set[str] = set()
         """The files whose code has iterated over such a collection, since this was cleared."""
         self.rank: Callable[[Any], str] = rank
-        self._wrappers: dict[int, Any] = {}
 
     def further_turns(self) -> Iterator[int]:
         """After a first run, set each other order that can make a difference."""
@@ -77,19 +98,35 @@ class Orders:
         if not isinstance(collection, self._unordered) or len(collection) < 2:
             return collection
         frame: Any = sys._getframe(1)
-        while frame.f_globals is globals():
+        while frame.f_back and _is_between(frame.f_globals.get("__name__", "")):
             frame = frame.f_back
         self.files.add(frame.f_code.co_filename)
         return self._arrange(collection)
 
+    def show(self, members: frozenset[Any]) -> str:
+        """Each text is a possible outcome, also in the user's own file."""
+        is_fixed = all(type(x) is int and 0 <= x < LEAST_TABLE for x in members)
+        return "{" + ", ".join(map(repr, members if is_fixed else self._arrange(members))) + "}"
+
+    def ordered(self, value: Any) -> Any:
+        """Return a copy of a set that iterates in the current order, and other values unchanged."""
+        if not isinstance(value, SETS) or len(value) < 2:
+            return value
+        made = (_OrderedSet if isinstance(value, set) else _OrderedFrozenset)(value)
+        made.orders = self
+        return made
+
     def text(self, value: Any) -> Any:
-        """Return what shows a set in the current order, and other values unchanged."""
-        if type(value) not in (set, frozenset) or len(value) < 2:
+        """Return a value whose sets, at any depth, are shown in the current order."""
+        if type(value) in (int, str):
             return value
-        if all(type(x) is int and 0 <= x < LEAST_TABLE for x in value):
-            return value
-        shown = "{" + ", ".join(map(repr, self._arrange(value))) + "}"
-        return _Text(shown if type(value) is set else f"frozenset({shown})")
+        copies: dict[int, Any] = {}
+        try:
+            for x in _list_inner_sets(value, set()):
+                copies[id(x)] = self.ordered(type(x)(deepcopy(y, copies) for y in x))
+            return deepcopy(value, copies) if copies else value
+        except (TypeError, RecursionError):  # some part cannot be copied
+            return self.ordered(value)
 
     def _arrange(self, collection: Any) -> list[Any]:
         items, size = sorted(collection, key=self.rank), len(collection)
@@ -116,24 +153,43 @@ class Orders:
         """Like :meth:`items`, for the right side of ``+=``."""
         return collection if isinstance(collection, Counter) else self.items(collection)
 
+    def unpack(self, value: Any, nested: tuple[int, ...]) -> Any:
+        """Like :meth:`items`, for a target that unpacks the parts at the places ``nested`` again.
+        For ``(a, b), c`` that is 0."""
+        value = self.items(value)
+        if nested and type(value) in (tuple, list):
+            places = {x + len(value) * (x < 0) for x in nested}
+            return [self.ordered(x) if i in places else x for i, x in enumerate(value)]
+        return value
+
+    def rows(self, collection: Any) -> Any:
+        """Prepare the elements of a loop whose target unpacks them."""
+        return map(self.ordered, collection)
+
     def builtin(self, function: Any) -> Any:
-        """Return a function that gets its arguments in the current order, unless it is the user's
-        own function of that name."""
-        if (known := self._wrappers.get(id(function))) is not None:
-            return known
-        if isinstance(getattr(function, "__func__", function), FunctionType):
-            if function.__module__ not in ("heapq", "statistics"):
-                return function
-        unordered = self._unordered
+        """Return a function that gets its sets in the current order, if it may observe that."""
+        if (use := use_of_sets(function)) is Use.NONE:
+            return function
 
         def call_in_order(*given: Any, **named: Any) -> Any:
-            for argument in given:
-                if isinstance(argument, unordered):
-                    return function(*map(self.items, given), **named)
-            return function(*given, **named)
+            if use is Use.SHOWS:
+                texts = {name: self.text(x) for name, x in named.items()}
+                return function(*map(self.text, given), **texts)
+            if "key" in named and callable(named["key"]):
+                named["key"] = self.builtin(named["key"])
+            if use is Use.CHOOSES and given[1:]:
+                return function(*given, **named)
+            arguments = [*map(self.ordered, given)]
+            if use is Use.APPLIES:
+                arguments = [self.builtin(x) for x in arguments]
+            elif use is Use.FOLDS:
+                arguments = [*map(self.builtin, arguments[:2]), *given[2:]]
+            elif use is Use.ITERATES_FIRST:
+                arguments[1:] = given[1:]
+            elif use is Use.FLATTENS and given and not hasattr(given[0], "keys"):
+                arguments[0] = self.rows(arguments[0])
+            return function(*arguments, **named)
 
-        if getattr(function, "__module__", None) == "builtins":  # and not a bound method
-            self._wrappers[id(function)] = call_in_order
         return call_in_order
 
     def pop(self, collection: Any, method: str) -> Any:
@@ -145,6 +201,31 @@ class Orders:
             collection.remove(items[-1])
             return items[-1]
         return items[-1], collection.pop(items[-1])
+
+
+def _is_between(module: str) -> bool:
+    """Whether code of this module runs on behalf of recompiled code."""
+    return module == __name__ or module.partition(".")[0] in sys.stdlib_module_names
+
+
+def _list_inner_sets(value: Any, seen: set[int]) -> Iterator[Any]:
+    """Yield the sets of several elements within containers and records, the innermost first."""
+    if id(value) in seen or is_node_class(type(value)):
+        return
+    seen.add(id(value))
+    parts: Iterable[Any] = ()
+    if isinstance(value, dict):
+        parts = (*value, *value.values())
+    elif isinstance(value, tuple | list | deque | set | frozenset):
+        parts = value
+    elif not isinstance(value, type):
+        names: Iterable[str] = getattr(type(value), "__dataclass_fields__", ())
+        names = names or getattr(type(value), "__struct_fields__", ())
+        parts = [getattr(value, x, None) for x in names]
+    inner = [x for part in parts for x in _list_inner_sets(part, seen)]
+    yield from inner
+    if type(value) in SETS and (inner or len(value) > 1):
+        yield value
 
 
 def _count_orders(size: int) -> int:
@@ -169,6 +250,20 @@ def _ask(method: str, collection: ast.expr, *more: ast.expr) -> ast.expr:
     return ast.fix_missing_locations(call)
 
 
+def _ask_for_rows(target: ast.expr, collection: ast.expr) -> ast.expr:
+    return _ask("rows", collection) if isinstance(target, ast.Tuple | ast.List) else collection
+
+
+def _list_nested_places(target: ast.expr) -> Iterator[int]:
+    """Yield the indices of the parts that a target unpacks again; after a star, from the end."""
+    parts, offset = getattr(target, "elts", ()), 0
+    for i, part in enumerate(parts):
+        if isinstance(part, ast.Starred):
+            offset = len(parts)
+        elif isinstance(part, ast.Tuple | ast.List):
+            yield i - offset
+
+
 def ask_for_order_at(places: Sequence[Span], tree: ast.Module) -> None:
     """Rewrite only the loops and comprehensions in the lines of some places."""
     for node in ast.walk(tree):
@@ -182,12 +277,13 @@ class AskForOrder(ast.NodeTransformer):
 
     def visit_For(self, node: ast.For) -> ast.AST:
         self.generic_visit(node)
-        node.iter = _ask("loop", node.iter)
+        node.iter = _ask_for_rows(node.target, _ask("loop", node.iter))
         return node
 
     def visit_comprehension(self, node: ast.comprehension) -> ast.AST:
         self.generic_visit(node)
-        node.iter = _ask("items", node.iter)
+        if not node.is_async:
+            node.iter = _ask_for_rows(node.target, _ask("items", node.iter))
         return node
 
     def visit_Starred(self, node: ast.Starred) -> ast.AST:
@@ -209,7 +305,14 @@ class AskForOrder(ast.NodeTransformer):
     def visit_Assign(self, node: ast.Assign) -> ast.AST:
         self.generic_visit(node)
         if all(isinstance(x, ast.Tuple | ast.List) or _is_slice(x) for x in node.targets):
-            node.value = _ask("items", node.value)
+            nested = [ast.Constant(i) for x in node.targets for i in _list_nested_places(x)]
+            node.value = _ask("unpack", node.value, ast.Tuple([*nested], ast.Load()))
+        return node
+
+    def visit_BinOp(self, node: ast.BinOp) -> ast.AST:
+        self.generic_visit(node)
+        if isinstance(node.op, ast.Mod) and not isinstance(node.right, ast.Constant):
+            node.right = _ask("text", node.right)
         return node
 
     def visit_AugAssign(self, node: ast.AugAssign) -> ast.AST:
@@ -224,10 +327,8 @@ class AskForOrder(ast.NodeTransformer):
         if isinstance(node.func, ast.Attribute) and name in ("pop", "popitem") and not node.args:
             if not node.keywords:
                 return ast.copy_location(_ask("pop", node.func.value, ast.Constant(name)), node)
-        if name in ("str", "repr") and isinstance(node.func, ast.Name) and len(node.args) == 1:
-            node.args = [_ask("text", *node.args)]
-        is_single = name in CHOOSING and (len(node.args) == 1 or name == "sum")
-        if name in ITERATING or is_single:
+        is_known = isinstance(node.func, ast.Name) and name in NEVER_ITERATING
+        if (node.args or node.keywords) and not is_known:
             node.func = _ask("builtin", node.func)
         return node
 

@@ -313,7 +313,7 @@ class AddProbes(ast.NodeTransformer):
         self._ends: list[int | str] = []
 
     def _add_site(self, node: ast.expr) -> int:
-        _sites.append((self._file, node))
+        _sites.append((self._file, copy.copy(node)))  # later passes change the node
         return len(_sites) - 1
 
     def _probe(

@@ -26,6 +26,7 @@ from ...spec.lang.nodes.life_cycle import is_user_module
 from ...spec.lang.nodes.random_outcomes import MAX_OUTCOMES
 from ...spec.lang.nodes.shapes import SEEDED, Unique, describe_class, shape_of
 from ...spec.lang.source import tree_of
+from . import iteration_orders
 from .effects import Surroundings
 
 __all__ = [
@@ -73,6 +74,8 @@ ASYNCIO_ADVICE = (
 )
 INFRASTRUCTURE = frozenset({"importlib", "_frozen_importlib", "linecache", "weakref", "coverage"})
 """What these modules do in the middle of a handler is not a part of it."""
+PASSING_ON = __name__, iteration_orders.__name__
+"""Our modules that make a call for a handler."""
 
 
 class Refused(BaseException):
@@ -108,6 +111,8 @@ class Sandbox:
         self.printed: list[str] = []
         self.omission: SpecError | None = None
         self.readings_ms: set[int] = set()
+        self.clocks_read: set[str] = set()
+        """``wall`` and ``monotonic``, once a handler has read such a clock."""
         self._refusal: SpecError | None = None
         self._around: Surroundings | None = None
         self._draws = 0
@@ -148,6 +153,7 @@ class Sandbox:
                 "handlers get the model's clock; or only `now`, and advance that yourself",
             )
         self.readings_ms.add(ms or 0)
+        self.clocks_read.add("wall" if is_wall else "monotonic")
         place = 0 if around is None else around.place
         return 1000 * (WALL_ORIGIN_S if is_wall else MONOTONIC_ORIGIN_S * (1 + place)) + (ms or 0)
 
@@ -201,7 +207,7 @@ def _is_called_by_node(frame: FrameType | None) -> bool:
         if module.partition(".")[0] in INFRASTRUCTURE or frame.f_code.co_name == "__del__":
             return False
         is_own = is_own or is_user_module(module)
-        if not is_own and module != __name__ and module.startswith("ballotproof."):
+        if not is_own and module not in PASSING_ON and module.startswith("ballotproof."):
             return False
         frame = frame.f_back
     return is_own

@@ -147,6 +147,7 @@ class InputRecorder:
 
             observe(builtins, "__import__", self._note_import_statement)
             observe(importlib, "import_module", self._note_import)
+            observe(os, "stat", self._note_stat)  # as in `exists`; it has no audit event
             observe(environment, "__getitem__", lambda _, x: self.note("variable", os.fsdecode(x)))
             observe(environment, "__iter__", lambda _: self.note("other", "the environment"))
             IMPORT_OBSERVERS.append(self._note_module)
@@ -160,6 +161,10 @@ class InputRecorder:
     def note(self, kind: Kind, name: str) -> None:
         if (kind, name) not in self.found:
             self.found[kind, name] = self._inputs.read(kind, name)
+
+    def _note_stat(self, path: Any, **_: object) -> None:
+        if not isinstance(path, int):
+            self.note("file", os.fsdecode(path))
 
     def _note_module(self, module: ModuleType) -> None:
         for x in project_modules_of(module):

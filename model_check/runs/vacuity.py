@@ -13,9 +13,10 @@ from collections.abc import Iterator
 from itertools import chain
 from typing import TYPE_CHECKING
 
+from ...spec.lang.classes import dataclass
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import is_cluster
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ...spec.lang.restriction import IMPORTED_FROM
 from ..answers.evidence import Evidence
 from ..discovery.discover import SPEC, FoundProof
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from .proving.prove import ProofResult
 
 __all__ = [
+    "LostProperty",
     "warn_of_unchecked_parts",
     "warn_of_vacuous_model",
     "warn_of_vacuous_proof",
@@ -46,6 +48,13 @@ __all__ = [
 
 SHIPPED = (f"{SPEC}.", "ballotproof.proofs.")
 """The packages of the shipped protocols."""
+
+
+@dataclass(frozen=True, slots=True)
+class LostProperty(UnusedCodeWarning):
+    """A variant has a property of its base, whose premise it never meets."""
+
+    name: str = ""
 
 
 def warn_of_vacuous_model(
@@ -106,13 +115,21 @@ def warn_of_vacuous_properties(
 
 
 def _warn_of_vacuous_properties(conditions: VerificationConditions) -> Iterator[UnusedCodeWarning]:
+    from ..induction.unmeetable_premises import is_premise_unmeetable  # noqa: PLC0415  # likewise
     from ..induction.vacuity_witnesses import find_unmet_premises  # noqa: PLC0415  # for proofs only
 
     proof = conditions.proof
     unmet, complete = find_unmet_premises(conditions)
     for name in unmet:
+        if _is_written_for_other_nodes(proof.of, name) and is_premise_unmeetable(conditions, name):
+            yield LostProperty(
+                f"{name} is vacuous: no run of {proof.of.__name__} can meet its premise",
+                conditions.invariants_by_name[name].span,
+                "let the nodes produce what it speaks of, or override it for what they do produce",
+                name=name,
+            )
         # A short search says little of a shipped property, whose premise may need a long run.
-        if complete or not getattr(proof.of, name).__module__.startswith(SHIPPED):
+        elif complete or not getattr(proof.of, name).__module__.startswith(SHIPPED):
             yield UnusedCodeWarning(
                 f"{name} is vacuous{' so far' * (not complete)}: its premise never holds",
                 conditions.invariants_by_name[name].span,
@@ -121,6 +138,12 @@ def _warn_of_vacuous_properties(conditions: VerificationConditions) -> Iterator[
     for model in proof.instances[:1]:
         yield from warn_of_misspelt_strings(model)
         yield from warn_of_tautologies(model, [x for x in conditions.goals if x not in unmet])
+
+
+def _is_written_for_other_nodes(protocol: type, name: str) -> bool:
+    """Whether a cluster inherits a property from a class that does not run the same nodes."""
+    home = next(x for x in protocol.__mro__ if name in vars(x))
+    return roles_of(home) != roles_of(protocol)
 
 
 def _collect_until(

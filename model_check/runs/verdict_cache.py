@@ -150,9 +150,10 @@ def _renumber(text: str, moves: Sequence[_Move]) -> str:
             return f"{found['file']}:{by_name[found['file']].lines[int(found['at'])]}"
         line, quote = int(found["line"]), found["quote"]
         moved = [x for x in moves if x.lines.get(line, line) != line]
-        if len(moved) > 1 or (moved and not (quote and quote in moved[0].text[line])):
+        meant = {x.lines[line] for x in moved if quote and quote in x.text[line]}
+        if moved and len(meant) != 1:
             raise LookupError(line)  # the report does not say of which file it speaks
-        return f"line {moved[0].lines[line] if moved else line}"
+        return f"line {next(iter(meant), line)}"
 
     place = rf"(?<![\w./\\-])(?P<file>{names}):(?P<at>\d+)"
     return re.sub(rf"{place}|\bline (?P<line>\d+)(?=[:,] (?P<quote>.+)|)", renumber, text)

@@ -12,8 +12,8 @@ import os
 import signal
 import time
 from collections.abc import Callable, Generator, Iterator, Sequence
-from concurrent.futures import Executor, Future, wait
-from contextlib import contextmanager, suppress
+from concurrent.futures import BrokenExecutor, Executor, Future, wait
+from contextlib import ExitStack, contextmanager, suppress
 from queue import Empty, SimpleQueue
 from threading import Thread, main_thread
 from types import FrameType, TracebackType
@@ -31,7 +31,10 @@ __all__ = [
     "can_fork",
     "create_forked_process_pool",
     "forked_pool_running_tasks",
+    "is_one_of_several_jobs",
+    "note_several_jobs",
     "run_beside",
+    "run_in_copy_of_process",
     "run_in_parallel",
     "run_until_deadline",
 ]
@@ -49,6 +52,19 @@ def can_fork() -> bool:
     """Return whether this platform can fork a process. Python's pools take no work once the
     main thread has returned."""
     return "fork" in multiprocessing.get_all_start_methods() and main_thread().is_alive()
+
+
+_has_siblings = [False]
+
+
+def note_several_jobs() -> None:
+    """Say that this process runs beside others like it, although it belongs to no pool."""
+    _has_siblings[0] = True
+
+
+def is_one_of_several_jobs() -> bool:
+    """Return whether the processors are shared out already, so that no workers should start."""
+    return _has_siblings[0] or multiprocessing.parent_process() is not None
 
 
 def create_forked_process_pool(number: int, *, patient: bool = False) -> ProcessPoolExecutor:
@@ -169,6 +185,22 @@ def run_until_deadline(
                 raise _Abandoned
 
 
+def run_in_copy_of_process(task: Callable[[], T], seconds: float) -> T | None:
+    """Run a task whose side effects must not last. Return None if it fails or is late, or if this
+    platform cannot fork."""
+
+    def attempt() -> T | None:
+        with suppress(Exception):
+            return task()
+        return None
+
+    if can_fork():
+        with suppress(BrokenExecutor, BlockingIOError, MemoryError):  # no further process
+            (result,) = run_until_deadline([attempt], 1, Deadline(seconds))
+            return result
+    return None
+
+
 def run_beside(task: Callable[[], T], work: Callable[[], R]) -> tuple[T, R]:
     """Run ``task`` in a forked worker, and meanwhile ``work`` in this process. An error of ``work``
     kills the worker. Requires :func:`can_fork`."""
@@ -192,8 +224,10 @@ def forked_pool_running_tasks(
     tasks: Sequence[Callable[[], T]], jobs: int, *, patient: bool = False
 ) -> Generator[list[Future[T]]]:
     """Submit the tasks to a pool of ``jobs`` workers. After an error, no further task starts."""
-    _tasks[:] = tasks
-    with create_forked_process_pool(jobs, patient=patient) as pool:
+    with ExitStack() as stack:
+        stack.callback(_tasks.__setitem__, slice(None), _tasks[:])  # a worker has further tasks
+        _tasks[:] = tasks
+        pool = stack.enter_context(create_forked_process_pool(jobs, patient=patient))
         waiting = [pool.submit(_run_task_by_index, number) for number in range(len(tasks))]
         try:
             yield waiting

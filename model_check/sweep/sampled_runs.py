@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import multiprocessing
 from collections.abc import Generator, Sequence
 from functools import partial
 
@@ -14,7 +13,7 @@ from ..discovery.discover import FoundModel
 from ..explore.search import Limits
 from ..rounds.campaign import Campaign, Shard, ShardResult
 from ..rounds.instances import Growth, is_admissible, safety_names
-from ..support.worker_pool import run_in_parallel
+from ..support.worker_pool import is_one_of_several_jobs, run_in_parallel
 
 __all__ = ["choose_origins", "is_translated", "spread_over_processes"]
 
@@ -63,4 +62,4 @@ def spread_over_processes(
     processes; 0 means one for each processor. A worker, as of ``ci``, starts no further ones."""
     yield from map(campaign.search_shard, shards[:1])
     tasks = [partial(campaign.search_shard, x) for x in shards[1:]]
-    yield from run_in_parallel(tasks, 1 if multiprocessing.parent_process() else jobs)
+    yield from run_in_parallel(tasks, 1 if is_one_of_several_jobs() else jobs)

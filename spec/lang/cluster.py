@@ -32,6 +32,8 @@ WITHOUT_ACTION = {
     "timeout": "no timer expires",
     "request": "clients send no request",
     "tick": "no time passes",
+    "receive": "no message arrives",
+    "start": "no node starts",
 }
 
 

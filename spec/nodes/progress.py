@@ -29,6 +29,7 @@ from ..lang import (
     leads_to,
     random_timing,
 )
+from ..lang.nodes.output_class import OutputClass
 from . import paxos, raft
 
 
@@ -39,6 +40,7 @@ class PaxosProgress(paxos.PaxosCluster):
     absent = Const[frozenset[paxos.Id]]()  # the nodes that take no step until then
 
     loses_outputs = False  # an output stands for what its node has learned
+    ValueOutput = OutputClass(paxos.Value)  # as in the base, since an older copy of it has none
 
     @constraint
     def before_faults_end(self) -> bool:
@@ -53,7 +55,8 @@ class PaxosProgress(paxos.PaxosCluster):
     @eventually
     def majority_learns(self) -> bool:
         """A majority of the nodes learns the chosen value, each by proposing."""
-        return 2 * len({n for n, v in self.outputs if isinstance(v, paxos.Value)}) > len(paxos.Id)
+        learners = {n for n, v in self.outputs if isinstance(v, self.ValueOutput)}
+        return 2 * len(learners) > len(paxos.Id)
 
 
 class PaxosRivalsProgress(PaxosProgress):
@@ -84,6 +87,7 @@ class RaftProgress(raft.RaftCluster):
     absent = Const[frozenset[raft.Id]]()  # the servers that do not start until then
 
     loses_outputs = False  # an output stands for what its server has applied
+    AppliedOutput = OutputClass(raft.Applied)  # as in the base, since an older copy of it has none
 
     def is_below(self, term: int, log: int) -> bool:
         return all(
@@ -94,7 +98,7 @@ class RaftProgress(raft.RaftCluster):
         return frozenset(
             s
             for s, x in self.outputs
-            if isinstance(s, raft.Id) and isinstance(x, raft.Applied) and x.index == index
+            if isinstance(s, raft.Id) and isinstance(x, self.AppliedOutput) and x.index == index
         )
 
     @constraint

@@ -75,11 +75,11 @@ class Peer(Node[Id, tuple[str, int], int]):
             loop.run_until_idle()
         for effect in effects:
             effect()
-        for task in tasks:
-            if not task.cancel():
-                task.result()  # raises the exception that has ended the task, if any
+        ended = [task for task in tasks if not task.cancel()]
         loop.run_until_idle()
         loop.close()
+        for task in ended:
+            task.result()  # raises the exception that has ended the task, if any
 
 
 class Peers(Cluster[Peer]):

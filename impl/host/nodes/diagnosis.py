@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Any
 
 from ....model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.model import evaluate_assumptions
+from ....spec.lang.network import BagNetwork, FifoNetwork
+from ....spec.lang.nodes.description import description_of
+from ....spec.lang.nodes.overrides import list_restricting_overrides
 from ....spec.lang.nodes.roles import prepares_nodes
-from ....spec.lang.protocol import Protocol, methods_of
+from ....spec.lang.protocol import Protocol
 from ....spec.lang.source import class_span
+from .assumptions import judge_assumptions
 from .node_class import NodeClass
 
 __all__ = ["list_warnings"]
@@ -42,12 +45,31 @@ def _warn_of_conditions(code: NodeClass, cluster: Any) -> Iterator[str]:
         yield f"{at} without restarts; do not restart a node, or remove `restart = None`"
     if prepares_nodes(cluster):
         yield f"{at} after its init(), which no host runs; move that code to on_start()"
+    for name in (x for x in description_of(cluster).removed if x != "restart"):
+        yield f"{at} without the step `{name}`, which a host takes; remove `{name} = None`"
+    for name in list_restricting_overrides(cluster):
+        yield f"{at} with its own {name}(), which no host runs; remove that override"
+    networks = [x.network for x in code.list_models()]
+    if networks and not any(map(_has_all_faults, networks)):
+        yield (
+            f"{at} on the network `{networks[0]}`, but a host may lose, repeat and reorder "
+            "messages; add a model without `network`"
+        )
     holds = evaluate_assumptions(Protocol, code.universe)  # those of the quorums
-    for assumption, method in methods_of(cluster, "assumption").items():
-        with code.universe, suppress(Exception):  # only a model has the cluster's constants
-            holds[assumption] = method(cluster.__new__(cluster))
-    for assumption in (x for x in holds if not holds[x]):
+    false, undecided = judge_assumptions(code, cluster)
+    for assumption in (*(x for x in holds if not holds[x]), *false):
         yield (
             f"{at} under the assumption {assumption}, which is false with {len(code.ids)} "
             "nodes; run a number of nodes that satisfies it"
         )
+    for assumption in undecided:
+        yield (
+            f"{at} under the assumption {assumption}, which could not be evaluated with "
+            f"{len(code.ids)} nodes; check a model of that size"
+        )
+
+
+def _has_all_faults(network: object) -> bool:
+    if isinstance(network, BagNetwork):
+        return network.loses and network.duplicates
+    return not isinstance(network, FifoNetwork)

@@ -235,9 +235,13 @@ class NodeClass:
 
     def find_model(self) -> Model | None:
         """Return the first model of the cluster, if there is one. **Errors** SpecError."""
+        return next(iter(self.list_models()), None)
+
+    def list_models(self) -> list[Model]:
+        """Return the models of the cluster. **Errors** SpecError."""
         with suppress(UsageError):
-            return find_models(self.cluster)[0].model if self.cluster else None
-        return None
+            return [x.model for x in find_models(self.cluster)] if self.cluster else []
+        return []
 
     def _make_universe(self) -> Universe:
         """Size every sort. Quorums and constants are as in the first model of the cluster."""

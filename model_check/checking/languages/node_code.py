@@ -60,6 +60,9 @@ SMALL_STATES, SMALL_STEPS = 50_000, 400_000
 """A search within both numbers is not reduced, so it has exact counts and shortest counterexamples.
 """
 
+GROWTH_S = 5.0
+"""A reduced search waits at most so long, or half of its time, to hear what grows without bound."""
+
 MOST_TRANSLATED_CALLS = 5
 """Six calls have 46,656 sequences."""
 LONG_HISTORY = SpecError(
@@ -278,6 +281,16 @@ class LoadedCluster(LoadedProtocol):
         self.engine, self.search_name = "tables", "decoupled"
         return found
 
+    def _look_for_growth_during_search(self) -> tuple[str, ...]:
+        """A walk adds to the tables, and the clock decides when it starts. So beside a reduced
+        search on those tables it runs in another process, and the search takes the same course."""
+        look = super()._look_for_growth_during_search
+        if self._reduced is None or self._reduced.system is not self.system:
+            return look()
+        from ...support.worker_pool import run_in_copy_of_process  # noqa: PLC0415  # seldom needed
+
+        return run_in_copy_of_process(look, self.context.deadline.cap(2 * GROWTH_S) / 2) or ()
+
     def _look_for_premise(
         self, tables: TabulatedSystem, execution: Execution, name: str, locals_: Sequence[int]
     ) -> None:
@@ -372,6 +385,9 @@ class LoadedCluster(LoadedProtocol):
     # ---------------------------------------------------------------------------------- report
     def build_search_evidence(self, found: Exploration) -> Evidence:
         evidence = self._build_evidence_of_engine(found)
+        if not found.findings:
+            restrictions = (*evidence.bounds.restrictions, *self._describe_idealisations(found))
+            evidence = replace(evidence, bounds=replace(evidence.bounds, restrictions=restrictions))
         if not found.complete or found.findings or self.plan.most_work is not None:
             return evidence
         local_states = None if self._reduced is None else self._reduced.system.show_local_states
@@ -383,6 +399,17 @@ class LoadedCluster(LoadedProtocol):
         except LimitReached:
             warnings = [OUT_OF_TIME]
         return replace(evidence, warnings=(*evidence.warnings, *warnings))
+
+    def _describe_idealisations(self, found: Exploration) -> Iterator[str]:
+        """Yield what this search has assumed of a host, and a real one does not promise."""
+        if self._tables is not None and self._refusal is not None:
+            from .untranslated import describe_clocks  # noqa: PLC0415  # only for such code
+
+            yield from describe_clocks(self._tables.graph)
+        protocol = self.model.protocol
+        if found.long_run and self.claims.liveness and getattr(protocol, "restart", None):
+            if not getattr(protocol, "loses_outputs", True):
+                yield "no crash loses an output"
 
     def _build_evidence_of_engine(self, found: Exploration) -> Evidence:
         if self._tables is None or (self._reduced is None and self._refusal is None):

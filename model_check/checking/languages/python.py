@@ -163,11 +163,14 @@ class LoadedProtocol(SearchableProtocolModel):
         """Report progress, and after some seconds also what seems to grow without bound."""
         assert self.plan.report is not None
         if self._growing is None and so_far.seconds >= LOOK_S:
-            from ...explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
-
-            self._growing = describe_unbounded_growth(self.system)
+            self._growing = self._look_for_growth_during_search()
         so_far.growing = self._growing or ()
         self.plan.report(so_far)
+
+    def _look_for_growth_during_search(self) -> tuple[str, ...]:
+        from ...explore.unbounded_growth import describe_unbounded_growth  # noqa: PLC0415  # seldom needed
+
+        return describe_unbounded_growth(self.system)
 
     # -------------------------------------------------------------------------------- validate
     def cross_check_search(self, found: Exploration) -> None:

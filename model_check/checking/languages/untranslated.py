@@ -26,7 +26,7 @@ from ...nodes.any_python import PythonChecks, own_files
 from ...nodes.declared_types import find_type_error
 from ...nodes.local_graph import LocalGraph
 
-__all__ = ["Review", "raise_mistakes", "review_search"]
+__all__ = ["Review", "describe_clocks", "raise_mistakes", "review_search"]
 
 TYPED_VALUES = 100
 """This many values of a durable field are compared with its type."""
@@ -103,6 +103,16 @@ def review_search(
             f"a wide random draw gives only {', '.join(map(str, sandbox.samples))} of its range"
         )
     return Review(tuple(x for x in invariants if probes.is_vacuous(cluster, x)), warnings, notes)
+
+
+def describe_clocks(graph: LocalGraph) -> Iterator[str]:
+    """Say how the clocks that the handlers have read are more regular than real ones."""
+    assert isinstance(graph.checks, PythonChecks)
+    read, has_peers = graph.checks.sandbox.clocks_read, len(graph.ids) > 1
+    if "wall" in read:
+        yield f"the wall clocks {'begin equal and ' * has_peers}never jump"
+    if "monotonic" in read and has_peers:
+        yield "the monotonic clocks begin at fixed readings"
 
 
 def _warn_of_mistyped_durable_fields(graph: LocalGraph) -> Iterator[UnusedCodeWarning]:

@@ -24,6 +24,7 @@ import msgspec
 
 from ...answers.verdict import ExitCode
 from ...support.supervision import connect_to_supervisor, tell_supervisor
+from ...support.worker_pool import note_several_jobs
 from .overrun_text import describe_overrun
 from .processes import list_family
 from .watch import MOST_POLL_S, Facts, Overrun, Watch, end_when_closed
@@ -65,7 +66,7 @@ def run_supervised_jobs(
                 first = started.popleft()
                 is_stopped = isinstance(first.end, Stopped)
                 yield first.end if is_stopped else msgspec.convert(first.end, kind)
-            elif waiting and len(running) < processes and (new := _start(waiting[0])):
+            elif waiting and len(running) < processes and (new := _start(waiting[0], processes)):
                 waiting.popleft()
                 started.append(new)
             elif running:
@@ -80,7 +81,7 @@ def run_supervised_jobs(
             one.abandon()
 
 
-def _start(job: Job) -> _JobProcess | None:
+def _start(job: Job, processes: int) -> _JobProcess | None:
     if not hasattr(os, "fork") or sys.platform == "emscripten":
         return None
     sys.stdout.flush()
@@ -98,6 +99,8 @@ def _start(job: Job) -> _JobProcess | None:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
             faulthandler.register(signal.SIGUSR1, stacks[1])
             connect_to_supervisor(news[1])
+            if processes > 1:
+                note_several_jobs()
             _work_and_exit(job, limit_s)
     except OSError as error:
         print(f"warning: the limits may be exceeded: {error.strerror}", file=sys.stderr)

@@ -414,7 +414,12 @@ class _InferenceRun:
             return settled
         if may_suffice and not self.prove(source, self.settings).unproved:
             return self.build_incomplete_result("")
-        if self.start.inherited and (violation := self.refuter.continue_swarm_search(FIRST_TURNS)):
+        # A variant that its base's proof does not fit has had no search yet.
+        is_unfit = is_node_code and bool(self.start.note) and not self.start.inherited
+        if is_unfit and (violation := self.refuter.check_models_briefly()):
+            return self.build_refuted_result(violation)
+        turns = FIRST_TURNS if self.start.inherited or is_unfit else 0
+        if violation := self.refuter.continue_swarm_search(turns):
             return self.build_refuted_result(violation)
         return None
 

@@ -98,6 +98,9 @@ def _describe_verdict(p: ProofResult, paint: Colouriser) -> str:
             what = paint("bad", "an assumption is false: " + ", ".join(p.witnesses.false))
         case ExitCode.VACUOUS if not p.conditions.goals:
             what = paint("open", "no properties, so nothing is proved")
+        case ExitCode.VACUOUS if p.witnesses.unmeetable:
+            lost = ", ".join(p.witnesses.unmeetable)
+            what = paint("open", f"vacuous: no run meets the premise of {lost}")
         case ExitCode.VACUOUS:
             what = paint("open", f"proved, but possibly vacuous (for {p.scope})")
         case _ if p.partial and not p.results:

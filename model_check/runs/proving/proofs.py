@@ -33,7 +33,7 @@ from ...support.resources import count_processors
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
 from ..settings import effort_from_options
-from ..vacuity import warn_of_unchecked_parts, warn_of_vacuous_proof
+from ..vacuity import LostProperty, warn_of_unchecked_parts, warn_of_vacuous_proof
 from .certify import Certifier
 from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
@@ -129,6 +129,9 @@ class ProofRun:
                     cti = self._find_cti(result)
                 else:
                     candidate = self._find_candidate_model(result)
+        if lost := tuple(x.name for x in warnings if isinstance(x, LostProperty)):
+            result = replace(result, witnesses=replace(result.witnesses, unmeetable=lost))
+            code = ExitCode.VACUOUS if code is ExitCode.HOLDS else code
         if not self._certify(found, result) and code is ExitCode.HOLDS:
             code = ExitCode.INCONCLUSIVE
         if self.options.strict and warnings and code is ExitCode.HOLDS:

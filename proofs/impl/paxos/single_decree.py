@@ -42,6 +42,7 @@ from ....spec.lang import (
 from ....spec.lang.cluster import Cluster
 from ....spec.lang.instantiation import instantiate
 from ....spec.lang.node import Node
+from ....spec.lang.nodes.overrides import declare_abstraction
 from ....spec.lang.restriction import trust
 from .single_decree_comparison import compare_steps
 
@@ -161,6 +162,7 @@ class PaxosCore(Cluster[CoreNode]):
         return all(v in self.requested for _, v in self.outputs)
 
 
+declare_abstraction(PaxosCore.send, PaxosCore.inbox)  # every message may reach every server
 trust(PaxosCore, send_to_all="its effects only send the message that it is given")
 
 

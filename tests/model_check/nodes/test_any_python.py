@@ -54,6 +54,26 @@ STATE = [
     case(65, "a lock that is held in `self.x`", "self.x = threading.Lock()\nself.x.acquire()"),
     case(65, "a threading.Thread in `self.x`", "self.x = threading.Thread()"),
 ]  # fmt: skip
+PAIR = "import collections, heapq, json, pprint\nfrom itertools import chain as joined\nfrom functools import reduce\nAB = frozenset('ab')\n@record\nclass Box:\n    of: frozenset[str]"
+ORDERED = [
+    case(65, "order", f"self.x = {x}", before=PAIR)
+    for x in (
+        "(c := collections.Counter()).update(AB) or c.most_common(1)[0][0]",
+        "next(itertools.chain.from_iterable([AB]))", "next(joined(AB))", "next(map(tuple, [AB]))[0]",
+        "next(itertools.filterfalse(str.isdigit, AB))", "next(itertools.tee(AB)[0])", "next(heapq.merge(AB))",
+        "json.dumps([AB], default=list)",
+        "[a for a, _ in [AB]][0]", "min([AB, frozenset(['am'])], key=tuple) == AB", "[*dict([AB])][0]",
+        "0\n*_, (self.x, _) = 1, 2, AB", "reduce(lambda x, y: x + y, AB)",
+    )
+] + [
+    case(12, "", f"self.x = {x}", X, f"not n.x or {first!r} in n.x", PAIR)
+    for x in ("repr((AB,))", "f'{[Box(AB)]}'", "'%s' % (AB,)", "'{x}'.format(x={1: AB})")
+    for first in ("{'a'", "{'b'")
+] + [
+    case(0, "", f"self.x = {x}", X, "n.x is None or type(n.x) in (frozenset, set)", PAIR)
+    for x in ("max(AB, AB)", "next(itertools.repeat(AB))", "dict.fromkeys('a', set(AB))['a']", "set(sorted(AB))",
+              "0\n(_, _), self.x = (1, 2), set(AB)", "reduce(lambda x, _: x, 'a', set(AB))")
+]  # fmt: skip
 SHARED = [
     case(65, "changes `Peer.seen`", "self.seen[sender] = 1", "seen: ClassVar[dict] = {}", before="from typing import ClassVar"),
     case(65, "sqlite3.Connection", "DB.execute('select 1')", before="import sqlite3\nDB = sqlite3.connect(':memory:'); DB.close()"),
@@ -123,6 +143,22 @@ def test_the_result_is_that_of_real_processes(run, text, code, said):
     result = run(text, "--strict", "--no-grow", nodes=2)
     assert (result.exit_code, said in result.output) == (code, True), result.output
     assert repr(real) == repr((time.time, random.random, open, os.stat, dict(vars(random.Random))))
+
+
+@pytest.mark.sampled(3)
+@pytest.mark.parametrize(("text", "code", "said"), ORDERED)
+def test_the_order_of_a_set_is_seen_wherever_it_is_passed(run, text, code, said):
+    result = run(text, "--no-grow", nodes=1)
+    assert (result.exit_code, said in result.output) == (code, True), result.output
+
+
+@pytest.mark.parametrize(
+    ("clock", "said"),
+    [("time.time", "the wall clocks begin equal and never jump"), ("monotonic", "begin at fixed")],
+)
+def test_a_verdict_says_how_the_clocks_begin(run, clock, said):
+    result = run(plain(f"self.x = {clock}()", NOW, before=IMPORTS), "--no-grow", nodes=2)
+    assert (result.exit_code, said in result.stdout.partition("\n")[0]) == (0, True)
 
 
 @pytest.mark.parametrize("kind", ["invariant", "constraint", "reachable", "eventually"])

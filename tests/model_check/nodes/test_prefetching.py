@@ -10,8 +10,9 @@ from types import SimpleNamespace
 import pytest
 from click.testing import CliRunner
 
-from ballotproof.model_check.checking.languages import node_code
+from ballotproof.model_check.checking.languages import node_code, python
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.explore import search as any_search
 from ballotproof.model_check.explore.property_checks import PropertyChecker
 from ballotproof.model_check.explore.search import RuntimeErrorFound, SearchContext
 from ballotproof.model_check.nodes import call_worker, prefetching
@@ -137,6 +138,16 @@ def test_a_rare_call_has_its_verdict(check, log, rare, code):
     assert (alone[0], log.used) == (code, 0)
     assert check("--threads=2", rare=rare) == alone
     assert log.used
+
+
+def test_the_look_for_unbounded_growth_leaves_the_course_as_it_is(check, monkeypatch):
+    monkeypatch.setattr(python, "LOOK_S", 0)
+    monkeypatch.setattr(any_search, "REPORT_EVERY_S", 0)
+    monkeypatch.setattr(node_code, "GROWTH_S", 300)
+    monkeypatch.setattr(node_code, "search_within_budget", lambda *_, **__: None)
+    early = check("--threads=1")
+    monkeypatch.setattr(python, "LOOK_S", 1e9)
+    assert early == check("--threads=1")
 
 
 def test_a_killed_worker_loses_nothing(check, log, monkeypatch):

@@ -1,9 +1,12 @@
 """A warm `ci` says what a cold one says, and keeps only finished results."""
 
+import sys
 from random import Random
+from types import ModuleType
 
 import pytest
 
+from ballotproof.model_check.runs import run_inputs
 from ballotproof.model_check.runs.module_digests import read_code
 from ballotproof.model_check.runs.variant_checks import progress
 from ballotproof.model_check.runs.variant_checks.variants import VariantCheck
@@ -72,6 +75,21 @@ def test_nor_is_one_whose_check_of_progress_ran_out_of_time(here, monkeypatch):
         code, said = afresh("ci", "specs/lock.py", "-j1")
     assert (code, "progress is unknown" in said) == (0, True)
     assert afresh("ci", "specs/lock.py", "-j1")[0] == 13
+
+
+def test_a_file_whose_absence_a_search_has_seen_is_an_input(tmp_path, monkeypatch):
+    rules = ModuleType("rules")
+    rules.__file__, rules.flag = str(tmp_path / "rules.py"), tmp_path / "flag"
+    exec("def is_on(): return flag.exists()", vars(rules))
+    monkeypatch.setitem(sys.modules, "rules", rules)
+    monkeypatch.setattr(run_inputs, "is_project_module", lambda x: x is rules)
+    monkeypatch.setattr(run_inputs, "_list_library_files", tuple)
+    recorder = run_inputs.InputRecorder(inputs := run_inputs.Inputs())
+    with recorder.recording():
+        assert not rules.is_on()
+    assert inputs.are_unchanged(recorder.found.values())
+    rules.flag.touch()
+    assert not inputs.are_unchanged(recorder.found.values())
 
 
 def test_what_looks_like_a_comment_in_a_string_is_code(tmp_path):
