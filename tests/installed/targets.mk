@@ -29,5 +29,5 @@ test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and
 		$(call test_wheel,"$$python",$(WHEEL)/environment,) || exit; \
 	done
 
-test-old-data: $(READY_DEV)  ## earlier releases write objects and stores anew, today's code opens them, and their clusters are upgraded under load (ten minutes; needs the git history)
+test-old-data: $(READY_DEV)  ## earlier releases write objects and stores anew, today's code opens them, and their clusters are upgraded under load (about twenty minutes; needs the git history)
 	$(BIN)/python -m tests.old_data.generate $(if $(SEED),--seed $(SEED))
