@@ -245,6 +245,8 @@ class Counterexample:
                 )
             case PropertyKind.DEADLOCK:
                 head = f"nothing can happen any more {after}"
+            case PropertyKind.LIVENESS if self.behaviour is None:
+                head = f"the goal of {claim.name} is out of reach after some faults"
             case PropertyKind.LIVENESS if self.cycle is None:
                 head = f"the goal of {claim.name} is out of reach {after}"
             case PropertyKind.LIVENESS:

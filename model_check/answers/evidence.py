@@ -12,6 +12,7 @@ from ..explore.fingerprint_statistics import FingerprintStatistics
 from ..explore.property_checks import PropertyKind
 from ..explore.system import GuardStatistics, UnusedCodeWarning
 from .instance_bounds import InstanceBounds
+from .stages import StageRecord
 
 __all__ = [
     "ActionCoverage",
@@ -120,6 +121,9 @@ class Evidence:
     specification that had no effect. ``not_seen`` counts the blocks that a sample of the states did
     not reach. ``growing`` has lines about variables that seem unbounded, so that the search would
     not end. With ``cut_off``, a constraint allows only the initial states.
+
+    **Stages** The first model of a user's protocol has a record of each stage of ``check``, and so
+    has the result of a later stage that fails.
     """
 
     model: str
@@ -160,6 +164,7 @@ class Evidence:
     not_cross_checked: tuple[str, ...] = ()
     seed: int | None = None
     found_by_walk: int | None = None
+    stages: tuple[StageRecord, ...] = ()
     versions: Mapping[str, str] = field(default_factory=dict)
     remarks: ReportOnlyDetails = field(default=ReportOnlyDetails(), repr=False)
 

@@ -75,6 +75,10 @@ def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:
             return f"{node}: timer {timer} expires{drawn}"
         case "start" | "restart", [node]:
             return f"{node}: {action}s{drawn}"
+        case "become_faulty", [node] if "node" in arguments:
+            return f"{node}: is faulty from now on"
+        case "roll_back", [node, backup] if "backup" in arguments:
+            return f"{node}: restarts from an earlier disk, backup {backup}"
         case "tick", [ms, fast] if "fast" in arguments:
             return f"{ms} ms pass" + f"; fast clocks: {fast}" * bool(arguments["fast"])
         case "lose" | "duplicate", [_]:

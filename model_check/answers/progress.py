@@ -87,6 +87,12 @@ class Progress:
         self._last_s = now
         self._write_status_line(self._phase, figures())
 
+    def print_notes(self, lines: Sequence[str]) -> None:
+        """Write lines that stay."""
+        if not self._quiet:
+            self.clear()
+            print(*lines, sep="\n", file=self._stream, flush=True)
+
     @contextmanager
     def during(self, work: str) -> Generator[None]:
         """Show the elapsed time of work that does not report by itself, and that does not fork."""

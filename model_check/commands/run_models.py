@@ -21,6 +21,7 @@ from ...spec.lang.errors import (
 )
 from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
+from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import colouriser_for
 from ..answers.counterexample import Behaviour
 from ..answers.errors import error_message_and_exit_code
@@ -62,6 +63,7 @@ from ..runs.settings import (
     simulation_settings_from_options,
 )
 from ..runs.unreduced import add_unreduced_counts, describe_lost_reduction
+from ..support.stage_status import showing_stages
 from ..support.supervision import is_supervised, keep_result, take_interrupted_call, tell_supervisor
 from ..support.time_limit import GRACE_S
 from .common import (
@@ -97,6 +99,9 @@ __all__ = [
     "select_models",
     "select_python_models",
 ]
+
+PATIENCE_S = 3.0
+"""A check of one model that takes longer prints the result of each stage when that ends."""
 
 
 # ------------------------------------------------------------------------------- the terminal
@@ -315,7 +320,8 @@ class ModelCommandRunner:
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
                     raise UsageError(f"--{option} is for one model, and these are meant: {names}")
-            return self.check_and_report(found, left_out)
+            with caching_reflection(), showing_stages(self.show_stage):
+                return self.check_and_report(found, left_out)
         except BallotproofError as error:
             if not self.options.json:
                 raise
@@ -335,6 +341,8 @@ class ModelCommandRunner:
         self, found: Sequence[FoundModel | DiscoveredTlaModel], left_out: int
     ) -> int:
         self.models.count, alone = len(found), len(found) == 1
+        self.models.planned = found
+        self.models.on_stage_end = partial(self.print_stage, alone=alone)
         if self.options.json and is_supervised():
             unchecked = (ModelResult(x, None, UsageError("unchecked")) for x in found)
             tell_supervisor(unfinished=[*map(_to_json_entry, unchecked)])
@@ -351,13 +359,18 @@ class ModelCommandRunner:
                 self.print_result(result, alone=False)
             if result.code is ExitCode.INTERRUPTED:
                 break
-        with self.progress.during("testing the change in larger instances"):
+        is_interrupted = False
+        try:
             larger = self.models.check_variants()
+        except KeyboardInterrupt:  # what was covered is still reported
+            larger, is_interrupted = [], True
+        self.progress.clear()
         for result in larger:
             self.write_counterexample_outputs(result)
             if not (self.options.json or alone):
                 self.print_result(result, alone=False)
         code = worst_exit_code(r.code for r in self.models.results)
+        code = worst_exit_code([code, ExitCode.INTERRUPTED]) if is_interrupted else code
         if self.options.strict and not code:
             from .targets import has_unchecked_specification  # noqa: PLC0415  # TLA+ does not need it
 
@@ -368,10 +381,20 @@ class ModelCommandRunner:
             self.print_result(self.models.results[-1], alone=True)
             print_count_of_skipped_slow(left_out, "model")
         else:
-            for line in self.models.variant_remarks:
-                echo_lines(line)
             self.print_summary(code, left_out)
         return int(code)
+
+    def show_stage(self, text: str) -> None:
+        self.progress.report_lazy_text_if_due(lambda: text)
+
+    def print_stage(self, lines: Sequence[str], *, alone: bool) -> None:
+        """The report of a single model has these lines at its end. So they are printed before it
+        only if the user has had to wait, and then with the progress."""
+        self.progress.clear()
+        if not (alone or self.options.json):
+            echo_lines(lines)
+        elif lines and time.monotonic() - self.start_s > PATIENCE_S:
+            self.progress.print_notes(lines)
 
     def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
         """Check one model, and add to its result what concerns the command's flags."""

@@ -45,6 +45,8 @@ def why_not_tabulated(model: Model) -> str | None:
     description = description_of(cluster)
     if description.has_network:
         return "the cluster has the field `network`"
+    if description.faulty_role is not None:
+        return "nodes may roll back"
     if description.own_fields:
         return f"the cluster has the field `{description.own_fields[0]}`"
     if description.own_actions:

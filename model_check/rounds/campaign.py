@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import gc
 import math
-from collections.abc import Callable, Generator, Sequence
-from contextlib import closing, contextmanager
+from collections import defaultdict
+from collections.abc import Callable, Generator, Mapping, Sequence
+from contextlib import closing, contextmanager, suppress
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -18,17 +19,29 @@ from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.phrases import pluralise
+from ..checking.check import check, raise_if_interrupted
+from ..explore.search import Limits
+from ..frontend.read import read
 from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
+from ..support.stage_status import report_stage
 from .compiled_steps import compile_steps
 from .confirmation import ConfirmedRun, confirm
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
-from .scripts import Cue
-from .search import RoundSearch, WholeStateSearch
+from .scripts import Cue, PlainStep
+from .search import RoundSearch, WholeStateSearch, raise_to_maximum
 from .shrinking import shrink
 from .simulator import Reading, simulating
 
-__all__ = ["Campaign", "Sampling", "Shard", "ShardResult", "Spread", "search_by_rounds"]
+__all__ = [
+    "Campaign",
+    "Sampling",
+    "Shard",
+    "ShardResult",
+    "Spread",
+    "is_translated",
+    "search_by_rounds",
+]
 
 PLAN = (
     (3, 3), (5, 4), (4, 3), (2, 1), (3, 8), (5, 22), (4, 14), (3, 10), (6, 2), (7, 3), (5, 6),
@@ -39,6 +52,9 @@ WORK = 100_000
 """The unit of the plan: up to half a second."""
 LEAST_WORK = 20_000
 """A shorter shard is not worth new tables, unless it is the first of its size."""
+BRANCHES_WORK = 20_000
+"""Enough to take most branches that a small instance can take, in a twentieth of a second."""
+STAGE = "sampling"
 
 
 class Shard(NamedTuple):
@@ -63,6 +79,8 @@ class ShardResult(NamedTuple):
     validated: int = 0  # compiled steps that were repeated in Python
     fallback: str = ""  # why the Python handlers ran, although the front end reads them
     branches: Sequence[int] = ()  # the indices of those of the step program that have run
+    extent: Mapping[str, int] = {}  # see `Sampler.measure_runs`
+    limit: str = ""  # a limit of the checker for which a step was left out
 
 
 Spread = Callable[["Campaign", Sequence[Shard]], Generator[ShardResult, None, None]]
@@ -77,8 +95,25 @@ class Sampling:
         self.runs = self.steps = self.longest = self.origin = 0
         self.deliveries = self.validated = 0
         self.nodes = set[int]()
-        self.refusal = self.fallback = ""
+        self.refusal = self.fallback = self.limit = ""
+        self.branches = defaultdict[int, set[int]](set)
+        """Those that have run, by the origin."""
+        self.extent: dict[str, int] = {}
         self.failure: ConfirmedRun | None = None
+
+    def add(self, shard: Shard, result: ShardResult) -> None:
+        self.runs += result.runs
+        self.steps += result.steps
+        self.deliveries += result.deliveries
+        self.validated += result.validated
+        self.longest = max(self.longest, result.longest)
+        self.refusal = self.refusal or result.refusal
+        self.fallback = self.fallback or result.fallback
+        self.limit = self.limit or result.limit
+        self.branches[shard.origin].update(result.branches)
+        raise_to_maximum(self.extent, result.extent)
+        if result.runs:
+            self.nodes.add(shard.nodes)
 
     def describe(self) -> str:
         """Return the extent of the search, for a report."""
@@ -100,12 +135,24 @@ def _one_by_one(campaign: Campaign, shards: Sequence[Shard]) -> Generator[ShardR
 
 
 class Campaign:
-    """The search beyond some models, which share the work. ``sampling`` survives an interrupt."""
+    """The search beyond some models, which share the work. ``sampling`` survives an interrupt.
+
+    With ``first_steps``, every run begins with these steps, and no sort grows.
+    """
 
     def __init__(
-        self, models: Sequence[Model], *, is_translated: bool, seed: int = 0, may_grow: bool = True
+        self,
+        models: Sequence[Model],
+        *,
+        is_translated: bool,
+        seed: int = 0,
+        may_grow: bool = True,
+        first_steps: Sequence[PlainStep] | None = None,
     ) -> None:
-        self.growths = [Growth(x, may_grow=may_grow) for x in models]
+        keeps_sizes, self._first_steps = first_steps is not None, first_steps or ()
+        self.growths = [Growth(x, may_grow=may_grow, keeps_sizes=keeps_sizes) for x in models]
+        self._planned_work = 0
+        self._failing: tuple[Shard, list[Cue]] | None = None
         self.reading, self.sampling = Reading(is_translated, not may_grow), Sampling(seed)
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
@@ -174,6 +221,7 @@ class Campaign:
         gc.disable()  # the tables only grow, so each collection would visit them in vain
         try:
             with self._searching(shard) as search:
+                search.first_steps = self._first_steps
                 found = search.run(shard.work)
                 return ShardResult(
                     search.runs,
@@ -184,44 +232,77 @@ class Campaign:
                     validated=search.validated,
                     fallback=search.fallback,
                     branches=sorted(search.branches),
+                    extent=search.extent,
+                    limit=search.limit,
                 )
         except NotLocal as error:
-            return ShardResult(refusal=str(error))
+            return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error}")
         except SpecError as error:  # outside a step, as in an init() for the written size
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error.message}")
         finally:
             if was_collecting:
                 gc.enable()
 
-    @caching_reflection()
+    def list_branches_within(self, model: Model, origin: int) -> set[int]:
+        """Return the branches that a short search takes within all constraints of an instance."""
+        if isinstance(program := self.program_of(origin), str):
+            return set()
+        search = WholeStateSearch(model, Reading(is_translated=True, is_bounded=True), 0, program)
+        search.validates = False
+        with suppress(NotLocal, SpecError), model.universe(), closing(search):
+            search.run(BRANCHES_WORK)
+        return search.branches
+
     def run(
         self, effort: float = 1.0, spread: Spread = _one_by_one, most_shards: int | None = None
     ) -> Sampling:
         """Search until a run fails, or the work is done. A further call continues the search."""
-        planned, sampling = self._waiting or self.plan(effort), self.sampling
-        shards = planned[:most_shards]
-        self._waiting = planned[len(shards) :]
+        with caching_reflection():
+            self.search(effort, spread, most_shards)
+            return self.shrink_failure()
+
+    @caching_reflection()
+    def search(self, effort: float, spread: Spread, most_shards: int | None = None) -> bool:
+        """The same, but only return whether a run has failed, without shrinking it."""
+        if not self._waiting:
+            self._waiting = self.plan(effort)
+            self._planned_work = sum(x.work for x in self._waiting)
+        shards = self._waiting[:most_shards]
+        report_stage(STAGE, self.share_done)
         with closing(spread(self, shards)) as results:
             for shard, result in zip(shards, results, strict=True):
-                sampling.runs += result.runs
-                sampling.steps += result.steps
-                sampling.deliveries += result.deliveries
-                sampling.validated += result.validated
-                sampling.fallback = sampling.fallback or result.fallback
-                sampling.longest = max(sampling.longest, result.longest)
-                sampling.refusal = sampling.refusal or result.refusal
-                if result.runs:
-                    sampling.nodes.add(shard.nodes)
+                self._waiting.pop(0)
+                self.sampling.add(shard, result)
                 if result.script is not None:
-                    break
-            else:
-                return sampling
-        growth, sampling.origin = self.growths[shard.origin], shard.origin
-        model, script = shrink(growth, self.instance_of(shard), self.reading, result.script)
-        if overrides := overrides_between(growth.written, model):
-            model = replace(model, name=f"{model.name} with {overrides.describe()}")
-        sampling.failure = confirm(model, self.reading, script)
-        return sampling
+                    self._failing = shard, result.script
+                    return True
+                report_stage(STAGE, self.share_done)
+        return False
+
+    @property
+    def share_done(self) -> float:
+        return 1 - sum(x.work for x in self._waiting) / max(1, self._planned_work)
+
+    def shrink_failure(self) -> Sampling:
+        """Set ``sampling.failure`` to the run that the latest search has found, if any."""
+        if self._failing is not None:
+            shard, script = self._failing
+            report_stage("shortening the failing run", 0)
+            growth, self.sampling.origin = self.growths[shard.origin], shard.origin
+            model, script = shrink(growth, self.instance_of(shard), self.reading, script)
+            if overrides := overrides_between(growth.written, model):
+                model = replace(model, name=f"{model.name} with {overrides.describe()}")
+            self.sampling.failure, self._failing = confirm(model, self.reading, script), None
+        return self.sampling
+
+
+def is_translated(model: Model) -> bool:
+    """Whether the front end accepts the code of a cluster. **Errors** SpecError for a mistake."""
+    with suppress(SpecError):
+        read(model.protocol, model)
+        return True
+    verdict = check(Growth(model).model, limits=Limits(states=1))
+    return raise_if_interrupted(verdict).evidence.remarks.is_translated
 
 
 def search_by_rounds(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import islice
-from typing import assert_never
+from typing import Any, assert_never
 from zlib import crc32
 
 from ...spec.lang.errors import Unsupported
@@ -19,12 +19,13 @@ from ..backends.codec import Codec, Value
 from ..frontend.read import read
 from ..ir import sorts as ir
 from ..native.step import layout as at
-from ..native.step.program import StepProgram, lower_cluster
+from ..native.step.program import ACTIONS, StepProgram, lower_cluster
 from ..native.step.words import Words
 from ..native.step.writer import Parameter, ParameterKind, is_mask, is_record
 from .instances import needs_whole_states, safety_names
 from .kernel import memory as mem
 from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler
+from .scripts import PlainStep
 from .simulator import Reading
 
 __all__ = ["CompiledSteps", "Disagreement", "compile_steps"]
@@ -140,6 +141,28 @@ class CompiledSteps(Sampler):
         sort = self.program.payload_sorts[action]
         return self.decode(action, sort, payload if is_record(sort) else self.words[payload + 2])
 
+    def read_request(self, payload: int) -> Any:
+        sort = self.program.payload_sorts[at.REQUEST]
+        return self.codec.decode(sort, self.read_payload(at.REQUEST, payload))
+
+    def _encode(self, sort: ir.Sort, value: Any) -> int:
+        return self.values.encode(sort, self.codec.encode(sort, value))
+
+    def event_of(self, step: PlainStep) -> tuple[int, int]:
+        for number, own in enumerate(self.program.own_actions):
+            if own.name == step.action:
+                words = map(self._encode, (x.sort for x in own.parameters), step.arguments)
+                return Event(at.OWN, 0, 0, self.machine.intern([number, *words])).pack(), 0
+        action, (first, *rest) = ACTIONS[step.action], step.arguments
+        if action == at.TICK:
+            return Event(action, 0, 0, first).pack(), sum(1 << self.ids.index(x) for x in rest[0])
+        sender, payload = self.ids.index(rest.pop(0)) if action == at.RECEIVE else 0, 0
+        if (sort := self.program.payload_sorts.get(action)) is not None:
+            payload = self._encode(sort, rest.pop(0))
+            if not is_record(sort):
+                payload = self.machine.intern([self._describe(sort), payload])
+        return Event(action, self.ids.index(first), sender, payload).pack(), sum(rest)
+
     # ------------------------------------------------------------------------- what the guides see
     def _describe_sorts(self) -> None:
         intern = self.machine.intern
@@ -196,7 +219,7 @@ class CompiledSteps(Sampler):
         for offset, (name, sort) in enumerate(node.fields[1:], start=3):
             is_stored = name in durable or not durable
             if isinstance(sort, ir.RecordSort) and len(sort.fields) > MOST_RECORD_FIELDS:
-                for item, (_, part) in enumerate(sort.fields, start=2):
-                    yield Column(offset, item, self._describe(part), is_stored)
+                for item, (inner, part) in enumerate(sort.fields, start=2):
+                    yield Column(offset, item, self._describe(part), is_stored, f"{name}.{inner}")
             else:
-                yield Column(offset, 0, self._describe(sort), is_stored)
+                yield Column(offset, 0, self._describe(sort), is_stored, name)

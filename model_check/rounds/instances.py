@@ -123,8 +123,8 @@ def overrides_between(written: Model, grown: Model) -> Overrides:
 class Growth:
     """The ways in which a written model can grow."""
 
-    def __init__(self, written: Model, *, may_grow: bool = True) -> None:
-        self.written, self._may_grow = written, may_grow
+    def __init__(self, written: Model, *, may_grow: bool = True, keeps_sizes: bool = False) -> None:
+        self.written, self._may_grow, self._keeps_sizes = written, may_grow, keeps_sizes
         self.model = replace(
             written,
             properties=safety_names(written),
@@ -155,7 +155,8 @@ class Growth:
     @cached_property
     def bounds(self) -> list[str]:
         """The constants that are read only by constraints that bound the search, and as an upper
-        limit in ``require`` or ``requests``."""
+        limit in ``require`` or ``requests``. A limit on what a node does with a message, such as a
+        number of permits, is a rule of the protocol, unless its name has the prefix ``max_``."""
         protocol = self.written.protocol
         assumed = assumed_constraints(protocol)
         limiting = [x for x in methods_of(protocol, "constraint").values() if x not in assumed]
@@ -163,10 +164,13 @@ class Growth:
         meant = [f for f in self._functions if f in assumed or f.__name__ in ENTRY_POINTS]
         meant += [getattr(protocol, x) for x in safety_names(self.written)]
         reached = self._names_reached_from(meant)
+        on_message = [f for f in self._functions if f.__name__ == "on_message"]
+        of_messages, constrained = self._names_reached_from(on_message), {*limits}
         for function in self._functions:
             if function in meant or function.__name__ in reached:
                 for name, is_limit in _list_attributes(function):
-                    (limits if is_limit else others).add(name)
+                    is_rule = name in of_messages - constrained and not name.startswith("max_")
+                    (limits if is_limit and not is_rule else others).add(name)
         names = (limits | {"max_calls"}) - others - {*OF_TIME}
         return [x for x, n in self.written.constants.items() if x in names and type(n) is int]
 
@@ -215,8 +219,10 @@ class Growth:
     def for_sampling(self, nodes: int, turn: int = 0) -> Model | None:
         """Return an instance with this many nodes and with high bounds; None if none is allowed.
         Every other turn has more of the other roles and values."""
-        if not self._may_grow:
-            return self.model if nodes == self.count_nodes(self.model) else None
+        if not self._may_grow or self._keeps_sizes:
+            if nodes != self.count_nodes(self.model):
+                return None
+            return self.with_high_bounds() if self._may_grow else self.model
         choices = [self.instance(x, {}) for x in self.sizes_with(nodes)]
         if not (choices := [*filter(is_admissible, choices)]):
             return None
@@ -231,13 +237,18 @@ class Growth:
                 wanted = 3 if size == 2 < nodes and is_rich and not self.tied_to_size else size
             larger = replace(model, sizes={**model.sizes, sort: wanted})
             model = larger if wanted > size and is_admissible(larger) else model
+        return self.with_high_bounds(model)
+
+    def with_high_bounds(self, model: Model | None = None) -> Model:
+        """Raise the bounds of an instance, by default the written one."""
+        model = model or self.model
         for name, value in self._raised_bounds():
             larger = replace(model, constants={**model.constants, name: value})
             model = larger if is_admissible(larger) else model
         return model
 
     def next_larger(self, model: Model) -> list[Model]:
-        """Return the allowed instances in which one bound or the number of nodes is one larger."""
+        """Return the allowed instances in which one bound or the size of one sort is one larger."""
         constants = model.constants
         raised = [{x: constants[x] + 1} for x in self.bounds]
         if "max_time_ms" in constants:
@@ -247,6 +258,11 @@ class Growth:
         larger = [self.instance(model.sizes, {**constants, **x}) for x in raised]
         larger += [
             self.instance(x, constants) for x in self.sizes_with(self.count_nodes(model) + 1)
+        ]
+        larger += [
+            self.instance({**model.sizes, x: size + 1}, constants)
+            for x, size in model.sizes.items()
+            if x not in self.roles
         ]
         return [*filter(is_admissible, larger)]
 

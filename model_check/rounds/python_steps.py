@@ -10,11 +10,13 @@ from ...spec.lang.node import durable_fields
 from ..native.step import layout as at
 from ..native.step.linking import assemble
 from ..native.step.program import ACTION_NAMES, ACTIONS
+from ..nodes.local_graph import NotLocal
 from ..nodes.system import ClusterState
 from .boxes import Boxes, fields_of
 from .kernel import containers, tables
 from .kernel import memory as mem
 from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, Trail
+from .scripts import PlainStep
 from .simulator import ERROR, LocalStep, Simulator, Tick
 
 __all__ = ["PythonSteps", "tables_source"]
@@ -105,9 +107,9 @@ class PythonSteps(Sampler):
         for places in self._places.values():
             fields = [names[slot] for slot, _ in places]
             box = self.words[mem.BOX_SORT]
-            columns.append(
-                [Column(i, 0, box, x in durable or not durable) for i, x in enumerate(fields, 2)]
-            )
+            shown = [f"{names[slot]}.{inner}".rstrip(".") for slot, inner in places]
+            stored = [x in durable or not durable for x in fields]
+            columns.append([Column(2 + i, 0, box, stored[i], x) for i, x in enumerate(shown)])
             clocks.append(2 + fields.index("now") if "now" in fields else 0)
         self.set_roles(columns, clocks)
 
@@ -233,6 +235,31 @@ class PythonSteps(Sampler):
 
     def _report(self, name: str | None) -> int:
         return 0 if name is None else self._fail(at.ERROR if name == ERROR else at.VIOLATED)
+
+    def read_request(self, payload: int) -> Any:
+        events = (
+            y for x, y in self.events.items() if Event.unpack(x)[::3] == (at.REQUEST, payload)
+        )
+        return self.graph.values.copy(self.simulator.label_of(next(events)).argument)
+
+    def event_of(self, step: PlainStep) -> tuple[int, int]:
+        graph, action, (first, *rest) = self.graph, ACTIONS[step.action], step.arguments
+        if action == at.TICK:
+            return Event(action, 0, 0, first).pack(), sum(1 << self.ids.index(x) for x in rest[0])
+        node = self.ids.index(first)
+        if action == at.RECEIVE:
+            wanted = self.ids.index(rest[0]), node, graph.values.number(rest[1])
+            sent = _Sent(self, self.words[at.SENT_COUNT])
+            events, rest = [x for x in sent if graph.messages[x] == wanted], rest[2:]
+        elif action in (at.TIMEOUT, at.REQUEST):
+            events = self.simulator.stimuli(self._locals()[node]).get(step.action, [])
+            number = graph.values.number(rest.pop(0))
+            events = [x for x in events if self.simulator.label_of(x).argument == number]
+        else:
+            return Event(action, node, 0, 0).pack(), sum(rest)
+        if not events:
+            raise NotLocal(f"a step `{step.action}` has other effects in the checker")
+        return self._pack(events[0], node), sum(rest)
 
     def take_current_run(self) -> Trail:
         """Return the current run as steps of the simulator."""

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from abc import ABC, abstractmethod
 from collections.abc import Sequence
+from dataclasses import is_dataclass
 from functools import cache
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ...spec.lang.model import Model
 from ...spec.lang.node import node_types
@@ -22,6 +24,7 @@ from .kernel import (
     containers,
     copies,
     exploration,
+    extent,
     features,
     groups,
     late_messages,
@@ -35,6 +38,7 @@ from .kernel import (
 )
 from .kernel import memory as mem
 from .schedule_parameters import store_profiles
+from .scripts import PlainStep
 from .simulator import LocalStep, Reading, Tick
 
 __all__ = [
@@ -56,14 +60,15 @@ RESERVE = 8
 ENTRY_POINTS = (
     "begin_search", "search", "play_from_rare_state", "complete_trail", "go_back_to", "replay_step",
     "ask_program", "judge_current_state", "judge_current_step", "replay_admitted_step",
+    "mark_initial_state", "follow_step",
 )  # fmt: skip
 
 
 @cache
 def sampler_kernel() -> Kernel:
     modules = (
-        containers, choices, parts, state, features, outlines, copies, steps, stimuli, groups,
-        late_messages, own_steps, schedule, archives, exploration,
+        containers, choices, parts, state, features, outlines, copies, extent, steps, stimuli,
+        groups, late_messages, own_steps, schedule, archives, exploration,
     )  # fmt: skip
     return Kernel(assemble(modules, [mem]), ENTRY_POINTS, mem.allocator.end)
 
@@ -83,6 +88,7 @@ class Column(NamedTuple):
     item: int
     descriptor: int
     is_stored: bool
+    name: str
 
 
 class Event(NamedTuple):
@@ -104,7 +110,7 @@ class Event(NamedTuple):
         return self.payload << at.PAYLOAD_SHIFT | action | sender | self.node
 
 
-class Sampler:
+class Sampler(ABC):
     """A machine that is ready for ``begin_search``. A subclass supplies the step program and the
     initial state. Use it inside the model's universe.
 
@@ -141,6 +147,7 @@ class Sampler:
             map_bits,
             capacity.keys,
         )
+        self._columns: dict[int, Sequence[Column]] = {}
         self._reserve = capacity.heap_words // RESERVE
         words[at.HEAP_END] -= self._reserve
         words[mem.PROFILES] = store_profiles(self.machine)
@@ -183,11 +190,37 @@ class Sampler:
             own = columns[number][: mem.MOST_COLUMNS]
             stored = intern([i for i, x in enumerate(own) if x.is_stored])
             first, size = class_of.index(cls), class_of.count(cls)
-            listed = intern([intern([*x, number]) for x in own])  # each role has its own columns
+            listed = intern(
+                [intern([*x[:-1], number]) for x in own]
+            )  # each role has its own columns
             clock = clocks[number] if self.description.timing else 0
             roles.append(intern([first, size, listed, stored, clock]))
             self.machine.write(mem.ROLE_OF + first, [roles[-1]] * size)
+            self._columns[first] = own
         self.words[mem.ROLES] = intern(roles)
+
+    def measure_runs(self) -> dict[str, int]:
+        """Return the most that one run has reached of each stored number, each stored length, and
+        each class of requests. A key is the text for a report, with ``{}`` for the number."""
+        found, words = dict[str, int](), self.words
+        for first, columns in self._columns.items():
+            for i, x in enumerate(columns):
+                place = mem.DEEPEST + 2 * (mem.MOST_COLUMNS * first + i)
+                found[f"{x.name} = {{}}"], found[f"len({x.name}) = {{}}"] = words[place : place + 2]
+        for i in range(mem.REQUEST_CLASSES):
+            if payload := words[mem.FIRST_REQUESTS + i]:
+                request = self.read_request(payload)
+                kind = type(request).__name__ if is_dataclass(request) else "request"
+                found[f"{{}} times {kind}"] = words[mem.MOST_REQUESTS + i]
+        return {text: number for text, number in found.items() if number}
+
+    @abstractmethod
+    def read_request(self, payload: int) -> Any:
+        """Return the request that a payload stands for."""
+
+    @abstractmethod
+    def event_of(self, step: PlainStep) -> tuple[int, int]:
+        """Return the event and the draw of a step that is possible in the current state."""
 
     def read_trail(self) -> list[tuple[Event, int]]:
         """Return each step of the current run, with its draw."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ...spec.lang.errors import UsageError
 from ..answers.value_formatting import render
@@ -19,6 +19,7 @@ __all__ = [
     "OWN",
     "Cue",
     "Outcome",
+    "PlainStep",
     "Played",
     "format_script",
     "parse_script",
@@ -48,6 +49,13 @@ class Cue(NamedTuple):
     cause: int = 0
     sender: int = -1
     hint: str = ""
+
+
+class PlainStep(NamedTuple):
+    """An action of the cluster, and its arguments as Python values."""
+
+    action: str
+    arguments: tuple[Any, ...]
 
 
 class Played(NamedTuple):

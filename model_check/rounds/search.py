@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple, cast
 
 from ...spec.lang.errors import InternalError, SpecError, Unsupported
@@ -23,11 +23,11 @@ from .instances import safety_names
 from .kernel import memory as mem
 from .python_steps import PythonSteps
 from .sampler import Capacity, Sampler, Trail
-from .scripts import Cue, play, write_script
-from .simulator import ERROR, Reading, Simulator
+from .scripts import Cue, PlainStep, play, write_script
+from .simulator import ERROR, Reading, Simulator, describe_limit
 from .whole_states import WholeStatePlayer
 
-__all__ = ["FailingRun", "RoundSearch", "WholeStateSearch"]
+__all__ = ["FailingRun", "RoundSearch", "WholeStateSearch", "raise_to_maximum"]
 
 COMPILED_GAIN = 2
 """Compiled handlers get this many times the work of the plan, whose unit is a step that the tables
@@ -58,6 +58,10 @@ class FailingRun(NamedTuple):
     script: list[Cue]
 
 
+def raise_to_maximum(known: dict[str, int], new: Mapping[str, int]) -> None:
+    known.update({text: max(number, known.get(text, 0)) for text, number in new.items()})
+
+
 def _capacity_for(work: float) -> Capacity:
     """Small tables stay in the processor's cache, and a browser has to clear all that it gets."""
     wanted = (work / 4, work / 8, work * 4)
@@ -74,7 +78,12 @@ class _Search(ABC):
         self.runs = self.steps = self.deliveries = self.longest = self.validated = 0
         self.branches = set[int]()
         """The indices of those of the step program's ``branches`` that have run."""
-        self.fallback = ""
+        self.extent: dict[str, int] = {}
+        """See :meth:`.Sampler.measure_runs`."""
+        self.fallback = self.limit = ""
+        self.first_steps: Sequence[PlainStep] = ()
+        """Set this before the search to let all runs begin with the steps of a scenario."""
+        self.validates = True
 
     @abstractmethod
     def _make_sampler(self, capacity: Capacity) -> Sampler: ...
@@ -96,7 +105,11 @@ class _Search(ABC):
         self.close()
         self._sampler = self._make_sampler(_capacity_for(work))
         self._sampler.words[mem.RANDOM] = heap.mix(heap.mix(0, self._seed), self.runs)
-        if self._sampler.machine.call("begin_search"):
+        call = self._sampler.machine.call
+        call("mark_initial_state")
+        for step in self.first_steps:
+            call("follow_step", *self._sampler.event_of(step))
+        if call("begin_search") in (at.FULL, at.BEYOND):
             raise NotLocal("its initial state is too large")
         return self._sampler
 
@@ -123,7 +136,8 @@ class _Search(ABC):
             finally:
                 self._add_counts(sampler)
             is_full, done = words[at.STATUS] == at.FULL, words[mem.WORK]
-            if error is None and not self.validated and isinstance(sampler, CompiledSteps):
+            wants_validation = self.validates and error is None and not self.validated
+            if wants_validation and isinstance(sampler, CompiledSteps):
                 self._validate(sampler)
             if not is_full:
                 return error
@@ -143,6 +157,7 @@ class _Search(ABC):
         self.steps += words[mem.STEPS_TAKEN]
         self.deliveries += words[mem.DELIVERIES]
         self.longest = max(self.longest, words[mem.LONGEST_RUN])
+        raise_to_maximum(self.extent, sampler.measure_runs())
         if isinstance(sampler, CompiledSteps):
             self.branches.update(sampler.list_taken_branches())
 
@@ -192,6 +207,13 @@ class RoundSearch(_Search):
 
     def run(self, work: float) -> FailingRun | None:
         """Search until this much work is done. **Errors** NotLocal, SpecError."""
+        try:
+            return self._search_with_fallback(work)
+        finally:
+            if self._simulator.limit is not None:
+                self.limit = describe_limit(self._simulator.limit)
+
+    def _search_with_fallback(self, work: float) -> FailingRun | None:
         if self._program is not None:
             try:
                 return self._search_compiled(work)

@@ -20,7 +20,16 @@ from ..nodes.system import ClusterState, TabulatedSystem
 from .instances import applied_constraints, safety_names
 from .linearizability import Linearizability
 
-__all__ = ["ERROR", "LIMITS", "LocalStep", "Reading", "Simulator", "Tick", "simulating"]
+__all__ = [
+    "ERROR",
+    "LIMITS",
+    "LocalStep",
+    "Reading",
+    "Simulator",
+    "Tick",
+    "describe_limit",
+    "simulating",
+]
 
 ERROR = "a run-time error"
 """Stands in place of the name of a violated property."""
@@ -34,6 +43,10 @@ LIMITS = {
     )
 }
 """Limits of the checker, which a larger instance may exceed. Such a step is not taken."""
+
+
+def describe_limit(error: SpecError) -> str:
+    return f"{error.span}: {error.message} ({error.code})"
 
 
 class Reading(NamedTuple):
@@ -88,6 +101,8 @@ class Simulator:
         """What scripts call each event."""
         self.evaluations = 0
         """How often a whole state was built for a property."""
+        self.limit: SpecError | None = None
+        """The first limit for which a step or a property was left out."""
         self._events: dict[Label, int] = {}
         self._stimuli: dict[int, dict[str, list[int]]] = {}
         self._advanced: dict[tuple[int, int], dict[bool, int]] = {}
@@ -131,6 +146,7 @@ class Simulator:
             if batch or target != local:
                 error = graph.error_of(target) if graph.errors else None
                 if error is not None and error.code in LIMITS:
+                    self.limit = self.limit or error
                     continue
                 before, after = graph.states[local], graph.states[target]
                 is_plain = (
@@ -197,7 +213,13 @@ class Simulator:
                     self._histories[key] = self._linearizability.holds(histories)
                 return None if self._histories[key] else "linearizable"
         except SpecError as error:
-            return None if error.code in LIMITS else ERROR
+            return self._judge_error(error)
+        return None
+
+    def _judge_error(self, error: SpecError) -> str | None:
+        if error.code not in LIMITS:
+            return ERROR
+        self.limit = self.limit or error
         return None
 
     def judge_step(self, before: ClusterState, after: ClusterState) -> str | None:
@@ -207,4 +229,4 @@ class Simulator:
         try:
             return next(iter(self.system.broken_step_invariants(before, after, names)), None)
         except SpecError as error:
-            return None if error.code in LIMITS else ERROR
+            return self._judge_error(error)

@@ -73,7 +73,7 @@ class WholeStatePlayer:
         """Return a player with a machine of its own. **Errors** SpecError, Unsupported."""
         program = compile_steps(model)
         steps = CompiledSteps(model, universe, reading, program, CAPACITY, is_native=has_llvm())
-        steps.machine.call("begin_search")
+        steps.machine.call("mark_initial_state")
         return WholeStatePlayer(steps)
 
     def close(self) -> None:

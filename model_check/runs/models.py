@@ -7,9 +7,10 @@ exit code here.
 from __future__ import annotations
 
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Literal
 
 from ...spec.lang.errors import BallotproofError, SpecError, Unsupported
@@ -21,15 +22,15 @@ from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
 from ..answers.instance_bounds import InstanceBounds
-from ..answers.text_report import ModelResult, format_warning
+from ..answers.text_report import ModelResult
 from ..answers.verdict import Holds, ImportTimeoutError, Unknown, Verdict, Violated
 from ..checking.check import SearchOrder, check, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
 from ..explore.cpu_limit import CpuLimit
-from ..explore.search import Report, StopReason
+from ..explore.search import Report, SearchProgress, StopReason
 from ..explore.system import UnusedCodeWarning
-from ..support.cut_short import note_search_cut_short
+from ..support.stage_status import showing_stages
 from ..support.time_limit import Deadline
 from .options import Options
 from .settings import (
@@ -38,20 +39,19 @@ from .settings import (
     search_resources_from_options,
     simulation_settings_from_options,
 )
-from .variant_checks.unaltered_variants import group_by_variant
+from .variant_checks.unaltered_variants import variant_of
 
 if TYPE_CHECKING:
     from ..discovery.discover import FoundModel
-    from ..rounds.campaign import Campaign
     from .auxiliary import GuaranteeStatus
+    from .variant_checks.stages import StagedCheck
 
 __all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model", "options_of_search"]
 
 Method = Literal["check", "bound", "simulate"]
 
-UNFINISHED = UnusedCodeWarning(
-    "the time limit ended the checks beyond the models", advice="raise --time"
-)
+AFTER_FAILURE_S = 3.0
+"""After a sampled violation, each written model gets this much CPU time to find a shorter one."""
 
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
@@ -63,12 +63,18 @@ def check_one_model(
     """Check a model on its own, with all warnings. The first model of a variant's file stands for
     its larger instances too. **Errors** those of the specification."""
     run = ModelRun("check", options)
-    run._stands_for_file = True
-    result = run.check_model(found, report)
-    result = next(iter(run.check_variants(with_listed_models=True)), result)
+    run.planned, run._stands_for_file = [found], True
+    with caching_reflection(), showing_stages(partial(_report_stage, report)):
+        result = run.check_model(found, report)
+        result = next(iter(run.check_variants()), result)
     if result.error is not None:
         raise result.error
     return result
+
+
+def _report_stage(report: Report | None, text: str) -> None:
+    if report is not None:
+        report(SearchProgress(waiting=text))
 
 
 def is_shipped_model(model: AnyModel) -> bool:
@@ -97,71 +103,65 @@ class ModelRun:
         self.method, self.options, self.count = method, options, count
         self.deadline = Deadline(options.time_s)
         self.results: list[ModelResult] = []
-        self.variant_remarks: list[str] = []  # for the summary of several models
+        self.planned: Sequence[FoundModel | DiscoveredTlaModel] = ()
+        """All models that will be checked. If they are known, sampling does not wait for them."""
+        self.on_stage_end: Callable[[Sequence[str]], object] = lambda lines: None
         self._unsafe: dict[type, GuaranteeStatus] = {}
         self._stands_for_file = False
-        self._campaigns: list[Campaign] = []
+        self._staged: dict[object, StagedCheck] = {}
         self._walks = simulation_settings_from_options(options)
 
     def check_model(
         self, found: FoundModel | DiscoveredTlaModel, report: Report | None = None
     ) -> ModelResult:
         """Check one model. An error in its specification is its result, and the others go on."""
+        self._begin_stages(found.model)
         self.results.append(self._check_model(found, self._allot_time(), report))
         return self.results[-1]
 
     @caching_reflection()
     def check_variants(self, *, with_listed_models: bool = False) -> list[ModelResult]:
-        """Test the change of each variant in larger instances. Return the results of those that
-        fail, which are added to ``results``. The first result of a variant gets the remarks."""
+        """Run the stages after the written models of each of the user's protocols. Return the
+        results of those that fail, which are added to ``results``."""
         failures: list[ModelResult] = []
-        if self.method != "check" or self.options.run is not None:
-            return failures
-        searched = [x for x in self.results if not isinstance(x.found.model, GradedModel)]
-        for results, classes in group_by_variant(searched):
-            if any(
-                isinstance(m := x.found.model, Model) and m.protocol in self._unsafe
-                for x in results
-            ):
+        self._stands_for_file |= with_listed_models
+        groups: dict[object, list[ModelResult]] = {}
+        for result in self.results if self._has_stages else ():
+            groups.setdefault(variant_of(result.found.model), []).append(result)
+        groups.pop(None, None)
+        for key, results in groups.items():
+            found = [x.found for x in results if not isinstance(x.found, DiscoveredTlaModel)]
+            if any(x.model.protocol in self._unsafe for x in found):
                 continue
-            from .variant_checks.variants import VariantCheck  # noqa: PLC0415  # only for a variant
-
-            variant = VariantCheck(
-                results,
-                self.options,
-                self.deadline,
-                stands_for_file=with_listed_models,
-                campaigns=self._campaigns,
-            )
-            try:
-                with self.deadline.enforce():
-                    failures += filter(None, [variant.run(classes) or variant.check_progress()])
-            except TimeoutError:
-                variant.skipped.append(UNFINISHED)
-                note_search_cut_short()
-            self._annotate(results[0], variant.lines, variant.warning, variant.skipped)
-        self.results += failures
+            staged = self._staged.get(key) or self._start_stages(found)
+            if failure := staged.finish(results):
+                failures.append(failure)
+                self.results.append(failure)
         return failures
 
-    def _annotate(
-        self,
-        result: ModelResult,
-        lines: Sequence[str],
-        untested: UnusedCodeWarning | None,
-        skipped: Sequence[UnusedCodeWarning],
-    ) -> None:
-        assert result.outcome is not None
-        verdict = result.outcome.verdict
-        remarks = replace(verdict.evidence.remarks, notes=(*verdict.evidence.remarks.notes, *lines))
-        self.variant_remarks += lines
-        if untested is not None:
-            remarks = replace(remarks, caveat="the change is untested")
-        for warning in filter(None, (untested, *skipped)):
-            verdict = _add_warnings(verdict, [warning])
-            result.outcome = outcome_of(verdict, result.outcome.expect, strict=self.options.strict)
-            self.variant_remarks += format_warning(warning)
-        verdict = verdict.with_evidence(replace(verdict.evidence, remarks=remarks))
-        result.outcome = replace(result.outcome, verdict=verdict)
+    @property
+    def _has_stages(self) -> bool:
+        return self.method == "check" and self.options.run is None
+
+    def _start_stages(self, found: Sequence[FoundModel]) -> StagedCheck:
+        from .variant_checks.stages import StagedCheck  # noqa: PLC0415  # only for a user's protocol
+        from .variant_checks.subject import Subject  # noqa: PLC0415  # likewise
+
+        subject = Subject(found, self.options, self.deadline, stands_for_file=self._stands_for_file)
+        return StagedCheck(subject, self.on_stage_end)
+
+    def _begin_stages(self, model: AnyModel) -> None:
+        """Before the first model of a user's node code, run the stages that come before it."""
+        if not self._has_stages or (key := variant_of(model)) is None or key in self._staged:
+            return
+        planned = (x for x in self.planned if not isinstance(x, DiscoveredTlaModel))
+        own = [x for x in planned if variant_of(x.model) == key]
+        if own and is_cluster(own[0].model.protocol):
+            with suppress(BallotproofError):  # the check of that model reports it
+                given = [apply_options_to_model(x, self.options) for x in own]
+                if all(variant_of(x.model) == key for x in given):
+                    self._staged[key] = self._start_stages(given)
+                    self._staged[key].begin()
 
     def _judge_auxiliary(self, model: Model, verdict: Verdict, deadline: Deadline) -> Verdict:
         """If only auxiliary properties are violated, say so, and whether the guarantees hold."""
@@ -212,14 +212,10 @@ class ModelRun:
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
             with self._using_cluster(target, found.model):
-                if known or is_overridden or isinstance(found, DiscoveredTlaModel):
-                    same_as, verdict = known or (None, self._search(found.model, deadline, report))
-                elif isinstance(
-                    got := self._search_or_sample(found, deadline, report), ModelResult
-                ):
-                    return got
-                else:
-                    same_as, verdict = None, got
+                same_as, verdict = known or (
+                    None,
+                    self._search_written(found.model, deadline, report),
+                )
         except ImportTimeoutError:
             same_as = None
             verdict = verdict_of_import_timeout(found.model.name, options.steps, start_s)
@@ -249,36 +245,23 @@ class ModelRun:
         result.same_as = same_as
         return result
 
-    def _search_or_sample(
-        self, found: FoundModel, deadline: Deadline, report: Report | None
-    ) -> Verdict | ModelResult:
-        """Return the verdict of a written model. If it is the user's node code and its search is
-        long, a sampled run that fails is returned instead."""
-        model, options = found.model, self.options
-        is_own = not model.protocol.__module__.startswith("ballotproof.")
-        if not (self.method == "check" and is_own and is_cluster(model.protocol)):
+    def _search_written(
+        self, model: AnyModel, deadline: Deadline, report: Report | None
+    ) -> Verdict:
+        """If sampling has already found a violation, a long search is not waited for."""
+        staged, options = self._staged.get(variant_of(model)), self.options
+        if staged is None or not isinstance(model, Model):
             return self._search(model, deadline, report)
-        from .variant_checks import long_searches as long  # noqa: PLC0415  # only for node code
+        from .variant_checks.long_searches import LongSearchNotice  # noqa: PLC0415  # only for node code
 
-        listed = long.list_models_of_class(found)
-        quick = [x for x in listed if not x.model.slow] or listed
-        is_whole = found in quick and (self._stands_for_file or self.count >= len(quick))
-        if not (is_whole and long.may_sample_first(model, options, deadline)):
-            return self._search(model, deadline, report)
-        limit = CpuLimit(long.LONG_S, report)
-        verdict = self._search(model, deadline, limit)
-        if not limit.is_reached or isinstance(verdict, Violated):
+        is_lasting = options.checkpoint or options.disk or options.keep_going or options.full
+        if not staged.has_sampled_failure or is_lasting:
+            return self._search(model, deadline, report and LongSearchNotice(model, report))
+        verdict = self._search(model, deadline, limit := CpuLimit(AFTER_FAILURE_S, report))
+        if not (limit.is_reached and isinstance(verdict, Unknown)):
             return verdict
-        from ..sweep.sampled_runs import is_translated  # noqa: PLC0415  # likewise
-        from .variant_checks.node_growth import NodeGrowth  # noqa: PLC0415  # likewise
-
-        growth = NodeGrowth(
-            listed, (), options, is_translated=is_translated(model), campaigns=self._campaigns
-        )
-        with suppress(TimeoutError), deadline.enforce():
-            if failure := growth.sample():
-                return failure
-        return self._search(model, deadline, report)
+        remarks = replace(verdict.evidence.remarks, qualifier="not waited for")
+        return verdict.with_evidence(replace(verdict.evidence, remarks=remarks))
 
     def _using_cluster(self, target: str, model: AnyModel) -> AbstractContextManager[None]:
         if options_of_search(model, self.options).cluster == self.options.cluster:

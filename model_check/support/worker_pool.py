@@ -130,7 +130,7 @@ def _exit_when_orphaned(parent: int) -> None:
 
 def run_in_parallel(
     tasks: Sequence[Callable[[], T]], jobs: int, *, in_order: bool = True
-) -> Iterator[T]:
+) -> Generator[T]:
     """Run tasks in forked workers, and yield their results in order or as they complete.
 
     ``jobs`` tasks run at a time; 0 means one per processor. Tasks may refer to any object, but

@@ -13,12 +13,12 @@ from ..answers.verdict import Unknown
 from ..discovery.discover import FoundModel
 from ..discovery.model_overrides import Overrides
 from ..explore.search import StopReason
-from ..rounds.campaign import Campaign
+from ..rounds.campaign import Campaign, is_translated
 from ..rounds.instances import overrides_between
 from ..rounds.verdicts import evidence_of_sampling, verdict_of_run
 from ..support.resources import count_processors
 from .large_instances import EnlargedInstance
-from .sampled_runs import choose_origins, is_translated, spread_over_processes
+from .sampled_runs import choose_origins, spread_over_processes
 from .strategy import FIRST_TURN_S, Announce, PortfolioSearch, SearchAttempt, naming_instance
 
 __all__ = ["SearchByRounds"]

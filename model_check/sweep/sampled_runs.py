@@ -6,22 +6,13 @@ from collections.abc import Generator, Sequence
 from functools import partial
 
 from ...spec.lang.model import Holds as ExpectHolds
-from ...spec.lang.model import Model
 from ...spec.lang.model import Violated as ExpectViolated
-from ..checking.check import check, raise_if_interrupted
 from ..discovery.discover import FoundModel
-from ..explore.search import Limits
 from ..rounds.campaign import Campaign, Shard, ShardResult
 from ..rounds.instances import Growth, is_admissible, safety_names
 from ..support.worker_pool import is_one_of_several_jobs, run_in_parallel
 
-__all__ = ["choose_origins", "is_translated", "spread_over_processes"]
-
-
-def is_translated(model: Model) -> bool:
-    """Whether the front end accepts the code of a cluster. **Errors** SpecError for a mistake."""
-    verdict = check(Growth(model).model, limits=Limits(states=1))
-    return raise_if_interrupted(verdict).evidence.remarks.is_translated
+__all__ = ["choose_origins", "spread_over_processes"]
 
 
 def choose_origins(models: Sequence[FoundModel]) -> list[FoundModel]:

@@ -62,6 +62,7 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
         waits: Set[tuple[Any, Any, int]]
         deadlines: Set[tuple[Any, Any, int]]
         started: Map[Any, bool]
+        faulty_nodes: Set[Any]
         time_ms: int
         call_count: int
         calls: Set[tuple[int, Any]]
@@ -112,6 +113,9 @@ def _departures_from_model(cluster: type[Any]) -> Iterator[str]:
         yield f"clocks drift by at most {timing.drift_percent}%"
         if description.has_deadlines:
             yield f"no timer is over {timing.pause_ms} ms late"
+    if description.faulty_role is not None:
+        nodes = "1 node" if (most := description.max_faulty_nodes) == 1 else f"{most} nodes"
+        yield f"at most {nodes} can be faulty, by rolling back but in no other Byzantine way"
     if "init" in description.overrides and prepares_nodes(cluster):
         yield "the nodes begin as init() leaves them"
     if "requests" in description.overrides:

@@ -113,6 +113,9 @@ class Node(_Fields, Generic[Id, Message, Output]):
 
     With ``max_drift_percent = 10``, timers respect their delays, and a field ``now: int = 0`` has
     the milliseconds since the node's latest start. ``max_pause_ms`` bounds how late a timer is.
+
+    With ``max_faulty_nodes = 1``, one node of the class may go back to any earlier state of its
+    disk. Properties find it in the cluster's field ``faulty_nodes``.
     """
 
     me: Id

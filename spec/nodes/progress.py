@@ -13,8 +13,8 @@ Search of an Understandable Consensus Algorithm" (2014), sections 2 and 5.6.
 ballots, terms and entries. A node in `absent` has missed all of that past. These classes add no
 state and no step, so ``ballotproof check`` combines them with each variant of their base.
 
-**Left out** Delays: the check shows that some order of timeouts succeeds, and not how soon random
-ones find it.
+**Left out** Delays: the models show that some order of timeouts succeeds, and not how soon random
+ones find it. So ``check`` also samples recoveries on a clock, with the goals in ``RECOVERY``.
 """
 
 from __future__ import annotations
@@ -30,6 +30,7 @@ from ..lang import (
     random_timing,
 )
 from ..lang.nodes.output_class import OutputClass
+from ..lang.recovery_goal import RecoveryGoal
 from . import paxos, raft
 
 
@@ -112,8 +113,11 @@ class RaftProgress(raft.RaftCluster):
 
     @always_eventually
     def commits_new_command(self) -> bool:
-        """A majority applies a command that came after the faults."""
-        return 2 * len(self.have_applied(self.past_log + 1)) > len(raft.Id)
+        """A majority of the members applies a command that came after the faults."""
+        applied = self.have_applied(self.past_log + 1)
+        return 2 * len(applied) > len(raft.Id) or any(
+            self.nodes[s].is_commit_quorum(applied) for s in applied
+        )
 
     @leads_to
     def leader_finishes(self) -> tuple[bool, bool]:
@@ -150,6 +154,23 @@ class RaftRivalsProgress(RaftProgress):
             )
         )
 
+
+def may_lead(node: raft.Raft, servers: frozenset[raft.Id]) -> bool:
+    return node.is_election_quorum(servers) and node.is_commit_quorum(servers)
+
+
+def lags_behind_leader(node: raft.Raft, other: raft.Raft) -> bool:
+    return other.role == raft.Role.LEADER and node.commit_index < other.commit_index
+
+
+def may_choose(node: paxos.Paxos, nodes: frozenset[paxos.Id]) -> bool:
+    return node.is_phase_1_quorum(nodes) and node.is_phase_2_quorum(nodes)
+
+
+RECOVERY = {
+    raft.RaftCluster: RecoveryGoal("apply", raft.ELECTION_TIMEOUT_MS, may_lead, lags_behind_leader),
+    paxos.PaxosCluster: RecoveryGoal("output", is_quorum=may_choose),
+}
 
 UNBOUNDED = {"max_term": 9, "max_log": 9}  # the constraints above are narrower
 

@@ -121,3 +121,26 @@ def test_a_refusal_of_asyncio_leads_to_the_recipe(line, tmp_path):
     title = "Wrap a library that uses asyncio"
     assert (code, title in " ".join(said.split()), "Traceback" in said) == (65, True, False), said
     assert f"## {title}\n" in (DOCS / "how_to" / "library.md").read_text(encoding="utf-8")
+
+
+def save_page(name, file):
+    found = [*blocks(DOCS / "how_to" / f"{name}.md")]
+    file.write_text("\n".join(x.text for x in found if x.language == "python"), encoding="utf-8")
+    return [x.text for x in found if x.language == "text"]
+
+
+@pytest.mark.slow
+def test_the_report_of_the_stages_has_the_lines_that_the_guide_shows(tmp_path):
+    """The numbers depend on the effort."""
+    (shown,) = save_page("deep_bugs", tmp_path / "noop.py")
+    code, said = run_here(["check", "noop.py", "--effort", "0.2"], tmp_path)
+    assert code == 0, said
+    for line in shown.splitlines():
+        assert re.search(re.sub(r"\d[\d,]*\d|\d", r"[\\d,]+", re.escape(line)), said), said
+
+
+@pytest.mark.costly
+def test_sampling_finds_the_lost_disk_of_the_guide(tmp_path):
+    save_page("faults", tmp_path / "disks.py")
+    code, said = run_here(["check", "disks.py", "--effort", "0.1"], tmp_path)
+    assert (code, "Id=3" in said, "an earlier disk" in said) == (12, True, True), said

@@ -150,7 +150,8 @@ def test_a_liveness_check_without_a_fair_behaviour_warns(write, monkeypatch):
     [("progress_swallows_error", 65, "BP504"), ("progress_skipped", 15, "not checked with Id=3")],
 )
 def test_the_check_of_progress_hides_nothing(write, monkeypatch, case, code, said):
-    monkeypatch.setattr(NodeGrowth, "run", lambda _: None)
+    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: None)
+    monkeypatch.setattr(NodeGrowth, "search_completely", lambda *_: None)
     monkeypatch.setattr(NodeGrowth, "has_sampled", True)
     result = CliRunner().invoke(main, ["check", write(case), "--strict"])
     assert (result.exit_code, said in result.output) == (code, True), result.output

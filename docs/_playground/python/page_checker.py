@@ -31,6 +31,7 @@ from ballotproof.model_check.discovery.discover import find_models, find_protoco
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.property_checks import PropertyKind
 from ballotproof.model_check.explore.search import Limits
+from ballotproof.model_check.support.stage_status import showing_stages
 from ballotproof.spec.lang import Holds, Model, SubsetOf
 from ballotproof.spec.lang.errors import BallotproofError, InternalError, Span, SpecError
 from ballotproof.spec.lang.execute import Execution
@@ -99,18 +100,23 @@ def check_source(
     known_bugs: Sequence[KnownBug] = (),
     editable: tuple[int, int] = (1, sys.maxsize),
     max_states: int = MAX_STATES,
-    report: Callable[[int], None] = lambda states: None,
+    report: Callable[[int | str], None] = lambda progress: None,
     effort: float = 0,
 ) -> Answer:
     """Check the named model of a source text, or its first if it has none of that name.
 
     ``editable`` is the first and last line that the reader sees; warnings about other lines of the
-    text are only in the full report. ``report`` is called with the number of states found so far.
+    text are only in the full report. ``report`` is called with the number of states found so far,
+    or with the stage and its share that is done.
     With ``effort``, node code that holds is also searched by rounds in larger instances.
     """
     answer: Answer = {}
     printed = io.StringIO()
-    with _temporary_module(file, source) as path, contextlib.redirect_stdout(printed):
+    with (
+        _temporary_module(file, source) as path,
+        contextlib.redirect_stdout(printed),
+        showing_stages(report),
+    ):
         try:
             models = label_models([found.model for found in find_models(file)])
             label = model if model in models else next(iter(models))

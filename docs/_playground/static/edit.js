@@ -195,7 +195,7 @@ export class Edit extends HTMLElement {
         : ["page_checker.check_source", { source, file, model, properties, goal, known_bugs, editable, effort }];
       /** @type {Answer} */
       const answer = await python.call(name, request, (progress) => {
-        if (experiment) this.say(`${WORDS.checking} ${progress}`);
+        if (typeof progress === "string") this.say(`${WORDS.checking} ${progress}`);
         else this.say(progress > 1 ? WORDS.searching(Number(progress)) : WORDS.checking);
       });
       if (answer.diagnostics?.length) await this.openEditor();

@@ -21,7 +21,7 @@ from ...core import Receive, Send, SetTimer, TimerExpired
 from ...host.nodes.node_class import SORT_SIZE, NodeClass
 from .timed_cluster import TimedCluster, has_majority
 
-__all__ = ["Clients", "Goal", "NodeCluster"]
+__all__ = ["NEW", "Clients", "Goal", "NodeCluster", "list_atoms", "make_value"]
 
 Goal = Literal["apply", "reply", "output"]
 
@@ -126,14 +126,14 @@ class NodeCluster(TimedCluster):
             self.served.add(self.code.places[node])
 
     def deliver(self, n: int, value: Any) -> None:
-        if self.clients.goal == "output" or any(x in self.marks for x in _list_atoms(value)):
+        if self.clients.goal == "output" or any(x in self.marks for x in list_atoms(value)):
             self.served.add(n)
 
     # ----------------------------------------------------------------------------------- clients
     def make_request(self, n: int, number: int) -> Any:
         if self.clients.request is not None:
             return self.clients.request(number)
-        return _make_value(self.roles[n].types.request, number, self.rng)
+        return make_value(self.roles[n].types.request, number, self.rng)
 
     def request_at_random(self) -> None:
         n = self.rng.choice(self.askable)
@@ -145,7 +145,7 @@ class NodeCluster(TimedCluster):
             if n in self.up:
                 self.asked.add(n)
                 request = self.make_request(n, NEW)
-                self.marks += [x for x in _list_atoms(request) if _is_new(x)]
+                self.marks += [x for x in list_atoms(request) if _is_new(x)]
                 self.give(n, request)
                 self.run(4 * self.longest_delay)
 
@@ -175,16 +175,14 @@ def _detach(value: Any) -> Any:
     return value if is_frozen else deepcopy(value)
 
 
-def _make_value(kind: Any, number: int, rng: Random) -> Any:
+def make_value(kind: Any, number: int, rng: Random) -> Any:
     """Return a value whose parts are made from a number. **Errors** UsageError."""
     if get_origin(kind) in (Union, UnionType):
-        return _make_value(rng.choice(get_args(kind)), number, rng)
+        return make_value(rng.choice(get_args(kind)), number, rng)
     if is_class(kind, Sort) or is_class(kind, Enum):
         return list(kind)[number % len(kind)]
     if is_dataclass(kind) and isinstance(kind, type):
-        return kind(
-            **{k: _make_value(x, number, rng) for k, x in (field_types(kind) or {}).items()}
-        )
+        return kind(**{k: make_value(x, number, rng) for k, x in (field_types(kind) or {}).items()})
     plain = {
         int: number,
         str: str(number),
@@ -204,13 +202,13 @@ def _is_new(atom: Any) -> bool:
     return str(NEW) in str(atom)
 
 
-def _list_atoms(value: Any) -> Iterator[Any]:
+def list_atoms(value: Any) -> Iterator[Any]:
     if is_dataclass(value):
         value = [getattr(value, x.name) for x in fields(value)]
     elif isinstance(value, dict):
         value = list(value.items())
     if isinstance(value, tuple | list | set | frozenset):
         for part in value:
-            yield from _list_atoms(part)
+            yield from list_atoms(part)
     else:
         yield value

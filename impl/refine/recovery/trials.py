@@ -11,7 +11,7 @@ from typing import Any
 from ...core import Receive
 from .timed_cluster import Limits, Stalled, TimedCluster
 
-__all__ = ["Recovery", "run_trials"]
+__all__ = ["DOWN", "Recovery", "end_faults", "list_futures", "run_trials"]
 
 MOMENTS, EPISODES = 8, 7
 """A past is forked at so many moments, which are so many episodes apart."""
@@ -54,13 +54,13 @@ def run_trials(
 ) -> Recovery:
     """Run recoveries from the pasts ``seed``, ``seed + 1`` and so on, until one stalls."""
     timeouts, messages = 0.0, 0
-    futures = ((x, future) for x in count(seed) for future in _list_futures(make(Random(x))))
+    futures = ((x, future) for x in count(seed) for future in list_futures(make(Random(x))))
     for done, (past, cluster) in zip(range(recoveries), futures, strict=False):
         others = DOWN
         if one_way and cluster.is_defended:
             others = cluster.rng.choice((DOWN, DOWN, ONE_WAY, SOME_LINKS))
         cluster.limits = limits
-        _end_faults(cluster, others)
+        end_faults(cluster, others)
         try:
             cluster.serve()
             if others != SOME_LINKS:
@@ -78,7 +78,7 @@ def run_trials(
     return Recovery(recoveries, timeouts, messages)
 
 
-def _list_futures(cluster: TimedCluster) -> Iterator[TimedCluster]:
+def list_futures(cluster: TimedCluster) -> Iterator[TimedCluster]:
     rng = cluster.rng
     may_lose_disk = cluster.survives_lost_disks and rng.random() < 0.25
     haste = rng.choice((0.05, 0.3))
@@ -132,7 +132,7 @@ def _damage_network(cluster: TimedCluster) -> None:
     cluster.longest_delay = rng.choice((1, 3, cluster.timeout // 5))
 
 
-def _end_faults(cluster: TimedCluster, others: str) -> None:
+def end_faults(cluster: TimedCluster, others: str) -> None:
     """Connect the healthy servers. The messages in flight may all be lost."""
     rng, healthy = cluster.rng, cluster.healthy
     links = set(permutations(healthy, 2))

@@ -11,6 +11,7 @@ compiled handlers, or :mod:`.tables` in front of the Python ones. The modules, f
 * :mod:`.steps` takes single steps. :mod:`.stimuli`, :mod:`.groups`, :mod:`.late_messages` and
   :mod:`.own_steps` choose them, and :mod:`.schedule` plays a round of them.
 * :mod:`.archives` keeps rare states, and :mod:`.exploration` continues runs from them.
+* :mod:`.extent` measures the runs for the report.
 
 The language (:mod:`...native.machine.emit`) has only ints and no exceptions. When a run fails,
 ``STATUS`` is set, every further step does nothing, and the calls return one by one.

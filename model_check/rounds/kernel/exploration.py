@@ -23,12 +23,22 @@ from .archives import (
 from .choices import chance
 from .containers import dequeue, enqueue, extend_vector
 from .copies import least_copies
+from .extent import measure_nodes
 from .features import OF_COPIES, add_features_of_step
 from .late_messages import MOST_RECALLED, list_inbox
 from .outlines import outline_state
 from .schedule import play_round, resume
 from .state import describe_all_nodes, restore, restore_logs, save
-from .steps import CHANGES, attempt, deliver, describe_step, is_unchanged, undo_described
+from .steps import (
+    CHANGES,
+    attempt,
+    attempt_with,
+    commit,
+    deliver,
+    describe_step,
+    is_unchanged,
+    undo_described,
+)
 from .stimuli import hold
 
 if TYPE_CHECKING:
@@ -97,15 +107,30 @@ def record(announced: int) -> int:
     if add_outline(mem.DETAILS + copies, max(length, calls), mix(M[mem.OUTLINES], public), weight):
         M[mem.COPIES_SEEN] |= 1 << copies
     M[mem.LONGEST_RUN] = max(M[mem.LONGEST_RUN], M[mem.STEPS])
-    return 0
+    return measure_nodes()
 
 
-def begin_search() -> int:
+def mark_initial_state() -> int:
     """For Python: take the state in the memory as the initial one."""
     M[mem.ACTOR] = -1
     M[mem.RIVAL] = -1
     describe_all_nodes()
     M[mem.ROOT] = save()
+    return M[at.STATUS]
+
+
+def follow_step(event: int, draw: int) -> int:
+    """For Python: take a step of a scenario. What it sends counts as delayed."""
+    if attempt_with(event, draw):
+        commit(event, mem.DELAYED)
+    M[mem.ACTOR] = event & at.NODE_MASK
+    return hold(mem.DELAYED)
+
+
+def begin_search() -> int:
+    """For Python: let all runs continue from the current state."""
+    M[mem.OUTSET] = save()
+    judge_state()
     record(0)
     M[mem.FIRST_LENGTH] = M[mem.OUTLINE_LENGTHS]
     return M[at.STATUS]
@@ -126,7 +151,7 @@ def choose_start() -> int:
     for detail in range(mem.DETAILS):
         if not snapshot:
             snapshot = choose_by_outline(detail)
-    return snapshot if snapshot else M[mem.ROOT]
+    return snapshot if snapshot else M[mem.OUTSET]
 
 
 def count_round() -> int:

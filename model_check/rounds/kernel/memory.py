@@ -60,7 +60,7 @@ SCHEDULE = reserve(SCHEDULE_PARAMETERS)
 RANDOM = reserve()  # the state of the generator
 
 # ---------------------------------------------------------------------------------- the current run
-RUN_WORDS = 7
+RUN_WORDS = 8
 RUN = reserve(RUN_WORDS)  # with the state and the three logs, these words are a snapshot
 STEPS = RUN  # the length of TRAIL
 HELD_COUNT = RUN + 1
@@ -69,6 +69,7 @@ RIVAL = RUN + 3  # the actor before that one, or -1
 GROUP = RUN + 4  # a bit for each node that the messages of this round reach
 TURN = RUN + 5  # which of two values the next request is likely to have
 MARKED = RUN + 6  # a bit for each node that an action of the user's has changed or spoken for
+REQUEST_COUNTS = RUN + 7  # a few bits for each class of requests
 
 MOST_STEPS = 1 << 12
 TRAIL = reserve(2 * MOST_STEPS)  # the event and the draw of each step
@@ -133,6 +134,7 @@ UNPROBED = reserve(VECTOR_WORDS)  # a priority queue of snapshots
 NEW_PATHS = reserve(VECTOR_WORDS)  # for each way through the handlers, the first snapshot after it
 HAS_NEW_PATH = reserve()
 ROOT = reserve()  # the snapshot of the initial state
+OUTSET = reserve()  # that from which all runs continue, which a scenario may have led to
 
 # ----------------------------------------------------------------------------------------- counters
 WORK = reserve()  # an estimate of the time so far, which is the same on every machine
@@ -143,6 +145,10 @@ LAST_NEW_ROUND = reserve()
 STEPS_TAKEN = reserve()
 DELIVERIES = reserve()  # messages that a handler got in a run, with or without an effect
 LONGEST_RUN = reserve()
+DEEPEST = reserve(2 * at.MOST_MEMBERS * MOST_COLUMNS)  # the largest number and length in a column
+REQUEST_CLASSES, REQUEST_COUNT_BITS = 8, 7
+FIRST_REQUESTS = reserve(REQUEST_CLASSES)  # a payload of each class
+MOST_REQUESTS = reserve(REQUEST_CLASSES)  # in one run
 
 # ------------------------------------------------------------------------------ the tables' program
 IS_ANSWERED = reserve()  # Python sets this as the last thing that it does for a question

@@ -12,6 +12,7 @@ from ...native.step.layout import M
 from . import memory as mem
 from .choices import below, chance, pick, random_bits
 from .containers import append, append_once
+from .extent import count_request
 from .features import class_of
 from .state import clock_of, columns_of, parts_of, row_of
 from .steps import SENDS, attempt, attempt_with, commit, is_unchanged, make_event, undo
@@ -69,7 +70,10 @@ def act(node: int, action: int, sends: int) -> int:
         if is_unchanged(fields, M[at.ROW_WIDTH] - 2) and is_unchanged(at.ANNOUNCED, 1):
             if not M[at.STATUS]:  # the node has ignored the call, and calls are scarce
                 return undo(event)
-    return effects and commit(event, sends)
+    is_taken = effects and commit(event, sends)
+    if is_taken and action == at.REQUEST:
+        count_request(payload)
+    return is_taken
 
 
 def stimulate(node: int, sends: int) -> int:

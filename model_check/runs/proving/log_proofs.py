@@ -63,7 +63,7 @@ def guess_history(start: StartingProof) -> History | None:
     if not is_cluster(proof.of) or proof.network is not None:
         return None
     described = description_of(proof.of)
-    if described.has_history or described.timing is not None:
+    if described.has_history or described.timing is not None or described.faulty_role:
         return None
     guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
     if start.inherited:  # general inference proves a single decree, but is slow to repair a proof

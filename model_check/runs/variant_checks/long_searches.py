@@ -1,36 +1,37 @@
-"""Sample node code before a long search of its model, which may never end.
-
-The search is stopped and later starts again, so the sampling shares no state with it.
-"""
+"""Say early that the search of a written model of node code is unlikely to end soon."""
 
 from __future__ import annotations
 
-import sys
 from dataclasses import replace
 
-from ....spec.lang.model import Holds, Model
-from ...discovery.discover import FoundModel
-from ...support.time_limit import Deadline
-from ..options import Options
+from ....spec.lang.model import Model
+from ...answers.progress import estimate_remaining_states
+from ...explore.search import Report, SearchProgress
+from ...rounds.instances import Growth
 
-LONG_S = 30.0
-"""A search is long after this much CPU time."""
-LEAST_LIMIT_S = 600.0
-"""A shorter ``--time`` is left to the search."""
+__all__ = ["LongSearchNotice"]
 
-
-def may_sample_first(model: Model, options: Options, deadline: Deadline) -> bool:
-    """Not if the user has asked for a particular search, or expects a particular result."""
-    is_particular = options.engine != "auto" or options.full or options.selected_properties
-    is_limited = options.max_states or options.depth or deadline.cap(LEAST_LIMIT_S) < LEAST_LIMIT_S
-    is_lasting = options.checkpoint or options.disk or options.keep_going
-    is_plain = not (is_particular or is_limited or is_lasting or options.run)
-    return options.grow and is_plain and model.expect in (None, Holds())
+LONG_S = 10.0
+"""A search whose end cannot be estimated after this time seldom ends within a minute."""
 
 
-def list_models_of_class(found: FoundModel) -> list[FoundModel]:
-    """Return the models that a file has for the class of this one, or else only this one."""
-    protocol = found.model.protocol
-    listed = getattr(sys.modules.get(protocol.__module__), "MODELS", ())
-    own = [x for x in listed if isinstance(x, Model) and x.protocol is protocol]
-    return [replace(found, model=x) for x in own] or [found]
+class LongSearchNotice:
+    """Passes the progress of a search on, and adds a notice once."""
+
+    def __init__(self, model: Model, report: Report) -> None:
+        self._model, self._report, self._is_given = model, report, False
+
+    def __call__(self, so_far: SearchProgress) -> None:
+        if not self._is_given and so_far.seconds >= LONG_S and not so_far.notice:
+            if estimate_remaining_states(so_far.levels, so_far.frontier) is None:
+                so_far, self._is_given = replace(so_far, notice=self._advise()), True
+        self._report(so_far)
+
+    def _advise(self) -> str:
+        """The highest bound usually costs most, since each multiplies the states."""
+        constants = self._model.constants
+        said = f"note: the search of `{self._model.name}` is unlikely to end soon"
+        if bounds := [x for x in Growth(self._model).bounds if constants[x] > 1]:
+            name = max(bounds, key=constants.__getitem__)
+            return f"{said}; lower {name} in the model, for example to {constants[name] - 1}"
+        return f"{said}; lower its sizes, or bound what grows by a @constraint"

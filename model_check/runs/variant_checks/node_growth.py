@@ -1,4 +1,4 @@
-"""What ``check`` does for node code after its models: sample larger instances by rounds, and then
+"""What ``check`` does for node code besides its models: sample larger instances by rounds, and
 search the next larger ones completely."""
 
 from __future__ import annotations
@@ -20,73 +20,57 @@ from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.discover import FoundModel
 from ...discovery.tla_model import AnyModel
 from ...explore.search import Limits
-from ...rounds.campaign import Campaign, Spread
+from ...explore.system import UnusedCodeWarning
+from ...frontend.read import read
+from ...rounds.campaign import Campaign, Spread, is_translated
 from ...rounds.confirmation import confirm
 from ...rounds.instances import Growth, overrides_between, safety_names, why_not_sampled
 from ...rounds.scripts import parse_script
-from ...rounds.simulator import LIMITS, Reading
+from ...rounds.simulator import LIMITS, Reading, describe_limit
 from ...rounds.verdicts import verdict_of_run, without_constraints
 from ...support.resources import Resources, count_processors
 from ...support.shell import join_words
+from ...support.stage_status import report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
-from ..options import Options
 from ..settings import effort_from_options
+from .sampled_coverage import BranchCoverage, describe_extent
+from .subject import Findings, Subject
 from .unaltered_variants import LARGER_INSTANCE
 
 __all__ = ["NodeGrowth", "replay_run"]
 
 COMPLETE_SEARCHES, COMPLETE_WORK = 3, 1_500_000
 """How many larger instances get a complete search, and the work of each: a few seconds."""
+MOST_COMPARED = 6
+"""So many of the next instances are sampled briefly, to see which of them runs new branches."""
+IN_PYTHON = (
+    "the handlers ran in Python, which samples about a hundred times fewer steps a second, since"
+)
 SHARD_BYTES = 256 << 20
 """More than the tables of one process of the search by rounds take."""
 
 
 class NodeGrowth:
-    """Looks beyond some models that hold. ``others`` are the slow models of their classes.
-    ``campaigns`` collects the finished samplings of a command, so that none is repeated."""
+    """The two stages that look beyond the written models of node code.
 
-    def __init__(
-        self,
-        models: Sequence[FoundModel],
-        others: Sequence[FoundModel],
-        options: Options,
-        *,
-        is_translated: bool,
-        campaigns: list[Campaign] | None = None,
-    ) -> None:
-        self._models, self._options, self._effort = models, options, effort_from_options(options)
-        self._origins = choose_origins([*models, *others])
+    **Errors** SpecError for a mistake in the code.
+    """
+
+    def __init__(self, subject: Subject) -> None:
+        self._models, self._options = subject.models, subject.options
+        self._effort = effort_from_options(subject.options)
+        others = [x for x in subject.listed if x.model not in (y.model for y in self._models)]
+        self._origins = choose_origins([*self._models, *others])
         written = [x.model for x in self._origins]
-        self._finished = [] if campaigns is None else campaigns
-        same = (x for x in self._finished if [y.written for y in x.growths] == written)
-        self._campaign = next(same, None) or Campaign(
-            written, is_translated=is_translated, seed=options.seed or 0
-        )
-        self._complete = [x.model for x in models]
-
-    def run(self) -> ModelResult | None:
-        """Return the result of a larger instance that fails, if one is found."""
-        return self.sample() or self._search_completely()
+        is_read = all(map(is_translated, written))
+        self._campaign = Campaign(written, is_translated=is_read, seed=self._options.seed or 0)
+        self._complete = [x.model for x in self._models]
+        self._seconds, self.has_failed = 0.0, False
 
     @property
     def has_sampled(self) -> bool:
-        """False for a cluster that tables cannot express."""
+        """False for a cluster that the search by rounds cannot run."""
         return self._campaign.sampling.runs > 0
-
-    def describe_coverage(self) -> list[str]:
-        """Return the largest complete instances, and the extent of the sampling."""
-        if not self._origins:
-            return []
-        growths = self._campaign.growths
-        bounds = {"max_time_ms", *(x for growth in growths for x in growth.bounds)}
-        names = {x for growth in growths for x in growth.model.properties or ()}
-        whole = [x for x in self._complete if names <= {*safety_names(x)}] or self._complete
-        largest = [x for x in whole if not any(_is_smaller(x, y, bounds) for y in whole)]
-        sampled = self._campaign.sampling.describe()
-        if tied := next(filter(None, (x.tied_to_size for x in growths)), None):
-            sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
-        complete = dict.fromkeys(_describe_size(x, bounds) for x in largest)
-        return [f"searched completely: {'; '.join(complete)}", f"sampled: {sampled}"]
 
     def _choose_spread(self) -> Spread:
         options = self._options
@@ -101,15 +85,53 @@ class NodeGrowth:
             jobs = max(1, min(jobs, options.memory_bytes // SHARD_BYTES - 1))
         return partial(spread_over_processes, jobs)
 
-    def sample(self) -> ModelResult | None:
-        """Return the result of a sampled run that fails, if one is found."""
-        start_s, campaign = time.monotonic(), self._campaign
-        if campaign not in self._finished:
-            campaign.run(self._effort, self._choose_spread())
-            self._finished.append(campaign)
-        sampling = campaign.sampling
-        if (run := sampling.failure) is None:
-            return None
+    # ----------------------------------------------------------------------------------- sampling
+    def sample(self, found: Findings) -> None:
+        """Sample until a run fails or the work is done. A further call continues after an
+        interrupt. If ``has_failed`` is then true, :meth:`report_failure` has the run."""
+        start_s, sampling = time.monotonic(), self._campaign.sampling
+        if not self._origins:
+            found.skip("no model has a safety property that is expected to hold")
+            return
+        try:
+            self.has_failed = self._campaign.search(self._effort, self._choose_spread())
+        finally:
+            self._seconds += time.monotonic() - start_s
+            if sampling.runs and not self.has_failed:
+                self._describe_sampling(found)
+        if not (sampling.runs or self.has_failed):
+            found.skip(sampling.refusal or "no larger instance is allowed")
+
+    def _describe_sampling(self, found: Findings) -> None:
+        campaign, sampling = self._campaign, self._campaign.sampling
+        sampled = f"sampled: {sampling.describe()}"
+        if tied := next(filter(None, (x.tied_to_size for x in campaign.growths)), None):
+            sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
+        found.covered += [sampled, *describe_extent(sampling.extent)]
+        if sampling.fallback or not campaign.reading.is_translated:
+            found.covered += [IN_PYTHON, f"  {sampling.fallback or self._name_refusal()}"]
+        if sampling.refusal:
+            advice = "make the code fit that size, or exclude the size by an @assumption"
+            message = f"some instances were not sampled: {sampling.refusal}"
+            found.warnings.append(UnusedCodeWarning(message, advice=advice))
+        if sampling.limit:
+            found.warnings.append(_warn_of_limit(sampling.limit))
+
+    def _name_refusal(self) -> str:
+        """Name the first line that the front end does not read."""
+        try:
+            for origin in self._origins:
+                read(origin.model.protocol, origin.model)
+        except SpecError as error:
+            return describe_limit(error.each[0])
+        return "the history of calls is long"
+
+    def report_failure(self) -> ModelResult:
+        """Shrink the sampled run that has failed, and confirm it in plain Python."""
+        start_s, campaign = time.monotonic() - self._seconds, self._campaign
+        sampling = campaign.shrink_failure()
+        run = sampling.failure
+        assert run is not None
         report = partial(
             self._report,
             self._origins[sampling.origin],
@@ -126,29 +148,50 @@ class NodeGrowth:
         except RuntimeErrorWithTrace as error:
             return report(error)
 
-    def _search_completely(self) -> ModelResult | None:
-        """Grow one number at a time, breadth first, from the instances that were finished."""
+    # -------------------------------------------------------------------------- complete searches
+    def search_completely(self, found: Findings) -> None:
+        """Search a few instances in which one number is larger than in a finished one."""
+        if not self._origins:
+            found.skip("no model has a safety property that is expected to hold")
+            return
+        coverage = BranchCoverage(self._campaign)
+        coverage.add_complete_searches([Growth(x).model for x in self._complete])
+        try:
+            found.failure = self._grow(found, coverage)
+        finally:
+            if found.failure is None:
+                found.covered += [self._describe_complete(), *coverage.describe()]
+
+    def _grow(self, found: Findings, coverage: BranchCoverage) -> ModelResult | None:
+        """The search is breadth first, but prefers an instance that lets more branches run."""
         pairs = zip(self._origins, self._campaign.growths, strict=True)
         waiting = [(x, y, z) for x, y in pairs if x in self._models for z in y.next_larger(y.model)]
         tried = [(x.protocol, x.sizes, x.constants) for x in self._complete]
         options, scale = self._options, math.sqrt(self._effort)
-        left = int(COMPLETE_SEARCHES * scale)
+        most = int(COMPLETE_SEARCHES * scale)
         resources = Resources(threads=options.threads, memory_bytes=options.memory_bytes)
-        while waiting and left:
-            origin, growth, model = waiting.pop(0)
-            if (key := (model.protocol, model.sizes, model.constants)) in tried:
-                continue
-            tried.append(key)
-            left -= 1
+        for done in range(most):
+            waiting = [
+                x for x in waiting if (x[2].protocol, x[2].sizes, x[2].constants) not in tried
+            ]
+            if not waiting:
+                break
+            report_stage("larger searches", done / most)
+            origin, growth, model = max(
+                waiting[:MOST_COMPARED], key=lambda x: bool(coverage.list_new_branches(x[2]))
+            )
+            tried.append((model.protocol, model.sizes, model.constants))
             model = replace(model, name=LARGER_INSTANCE)
             try:
                 verdict = check(
                     model, cache=options.cache, resources=resources, most_work=COMPLETE_WORK * scale
                 )
             except RuntimeErrorWithTrace as error:
-                if error.code in LIMITS or error.behaviour is None:
-                    continue
-                return self._report(origin, model, [], [], error)
+                if error.code not in LIMITS and error.behaviour is not None:
+                    return self._report(origin, model, [], [], error)
+                if error.code in LIMITS:
+                    found.warnings.append(_warn_of_limit(describe_limit(error)))
+                continue
             except (SpecError, Unsupported) as error:
                 if isinstance(error, SpecError) and error.code == Diagnostic.NODE_CLASS.code:
                     return self._report(origin, model, [], [], RuntimeErrorWithTrace(error, None))
@@ -157,8 +200,19 @@ class NodeGrowth:
                 return self._report(origin, model, [], [], verdict)
             if isinstance(verdict, Holds):
                 self._complete.append(model)
+                coverage.add_complete_searches([model])
                 waiting += [(origin, growth, x) for x in growth.next_larger(model)]
         return None
+
+    def _describe_complete(self) -> str:
+        """Name the largest instances in which every state was checked."""
+        growths = self._campaign.growths
+        bounds = {"max_time_ms", *(x for growth in growths for x in growth.bounds)}
+        names = {x for growth in growths for x in growth.model.properties or ()}
+        whole = [x for x in self._complete if names <= {*safety_names(x)}] or self._complete
+        largest = [x for x in whole if not any(_is_smaller(x, y, bounds) for y in whole)]
+        complete = dict.fromkeys(_describe_size(x, bounds) for x in largest)
+        return f"searched completely: {'; '.join(complete)}"
 
     def _report(
         self,
@@ -195,6 +249,13 @@ class NodeGrowth:
         return ModelResult(found, outcome_of(verdict, None))
 
 
+def _warn_of_limit(limit: str) -> UnusedCodeWarning:
+    advice = "if that code always ends, it has only exceeded a limit of the checker"
+    return UnusedCodeWarning(
+        f"beyond the written models, steps were left out: {limit}", None, advice
+    )
+
+
 def _measure(model: Model, bounds: set[str]) -> dict[str, int]:
     sizes = {x.__name__: n for x, n in model.sizes.items()}
     return sizes | {x: n for x, n in model.constants.items() if x in bounds}
@@ -221,14 +282,14 @@ def replay_run(model: AnyModel, text: str) -> Verdict:
         raise UsageError(f"--run does not apply, since {reason}; leave it out")
     if isinstance(loaded := check(model, limits=Limits(states=1)), AssumptionFalse):
         return loaded
-    is_translated = loaded.evidence.remarks.is_translated
+    is_read = loaded.evidence.remarks.is_translated
     ticks = model.constants.get("ticks_ms", ())
     if unknown := [x.choice for x in script if x.action == "tick" and x.choice not in ticks]:
         raise UsageError(
             f"--run has a tick of {unknown[0]} ms, which is not in ticks_ms; copy the whole command"
         )
-    run = confirm(model, Reading(is_translated), script)
-    verdict = verdict_of_run(run, time.monotonic() - start_s, is_translated=is_translated)
+    run = confirm(model, Reading(is_read), script)
+    verdict = verdict_of_run(run, time.monotonic() - start_s, is_translated=is_read)
     if run.violation is None:
         taken = len(run.behaviour.steps)
         note = f"{taken} of the run's {len(script)} steps are possible, and violate nothing"

@@ -6,20 +6,22 @@ any variant. A variant's file opts out with ``PROGRESS = False``.
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator, Sequence
+from contextlib import closing, suppress
 from dataclasses import is_dataclass, replace
 from functools import cache, partial
+from itertools import takewhile
 from operator import itemgetter
 from typing import Any
 
-from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
 from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of, is_cluster, roles_of
 from ....spec.lang.protocol import field_names
+from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import SubsetOf
 from ...answers.expectation import outcome_of
@@ -28,13 +30,16 @@ from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...discovery.companions import companions_of, load_companion
-from ...discovery.discover import SPEC, FoundModel
+from ...discovery.discover import SPEC
 from ...discovery.system_loading import Engine
 from ...explore.cpu_limit import CpuLimit
 from ...explore.search import Limits, StopReason
 from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
-from ...support.time_limit import Deadline
+from ...support.resources import count_processors
+from ...support.stage_status import report_stage
+from ...support.worker_pool import can_fork, is_one_of_several_jobs, run_in_parallel
+from .subject import Findings, Subject
 
 __all__ = ["ProgressCheck", "progress_models_of"]
 
@@ -44,6 +49,8 @@ for this much CPU time."""
 MOST_WALL_S = 300.0
 """This ends a handler that loops for ever, during which no progress is reported."""
 
+STAGE = "models of progress"
+GOALS = ("apply", "reply", "output")
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 
 
@@ -133,17 +140,17 @@ def _mix(progress: type[Any], variant: type[Any]) -> type[Any]:
 
 
 class ProgressCheck:
-    """Checks the variant of these models. ``lines`` are for the summary of the run."""
+    """The stage: recoveries on a clock for node code, and then the progress models of the base."""
 
-    def __init__(self, found: Sequence[FoundModel], deadline: Deadline) -> None:
-        self._found, self._deadline = found, deadline
-        self.lines: list[str] = []
-        self.skipped: list[UnusedCodeWarning] = []
+    def __init__(self, subject: Subject, found: Findings) -> None:
+        self._subject, self._findings = subject, found
+        self._found, self._deadline = subject.models, subject.deadline
 
     def _skip(self, message: str, advice: str = "") -> None:
         opt_out = "write `PROGRESS = False` in the file"
         advice = f"{advice}, or {opt_out}" if advice else f"to accept that, {opt_out}"
-        self.skipped.append(UnusedCodeWarning(message, advice=advice))
+        self._findings.warnings.append(UnusedCodeWarning(message, advice=advice))
+        self._findings.cut_short("a model of progress was left out or undecided")
 
     def _warn_of_other_sizes(self, own: Sequence[Model]) -> None:
         """Only in the largest progress models may a node be down."""
@@ -157,19 +164,56 @@ class ProgressCheck:
                     "add a model of that size",
                 )
 
-    def run(self) -> ModelResult | None:
+    def run(self) -> None:
+        """**Errors** UsageError for a wrong value of ``PROGRESS``."""
+        own, found = [x.model for x in self._found], self._findings
+        declared = (vars(x)["PROGRESS"] for x in self._subject.modules if "PROGRESS" in vars(x))
+        setting = next(declared, True)
+        recovery = self._choose_recovery(setting)
+        if setting is False:
+            found.skip("the file has `PROGRESS = False`")
+        elif any(map(liveness_property_names, own)):
+            found.skip("the models have liveness properties of their own")
+        elif not all(isinstance(x.expect, ExpectHolds | None) for x in own):
+            found.skip("a model is expected to fail")
+        elif self._subject.is_node_code and description_of(own[0].protocol).faulty_role:
+            found.skip("nodes may roll back for ever")
+        elif recovery is None and not any(_pair_with_known(own)):
+            example = ', such as `PROGRESS = "apply"`' * self._subject.is_node_code
+            found.skip(f"the file states no goal{example}")
+        else:
+            if recovery is not None:
+                from .recovery import check_recovery_on_a_clock  # noqa: PLC0415  # only for node code
+
+                check_recovery_on_a_clock(self._subject, found, *recovery, OPT_OUT)
+            found.failure = found.failure or self._check_models(own)
+
+    def _choose_recovery(self, setting: object) -> tuple[RecoveryGoal, Any] | None:
+        """Return the goal of the test on a clock, and the type of the requests to be served."""
+        variant = self._found[0].model.protocol
+        if not is_cluster(variant):
+            return None
+        if isinstance(setting, str):
+            if setting not in GOALS:
+                goals = ", ".join(f'"{x}"' for x in GOALS)
+                raise UsageError(f"PROGRESS = {setting!r} is no goal; write {goals} or False")
+            return RecoveryGoal(setting), None  # type: ignore[arg-type]  # it is one of the literals
+        base = next(filter(_is_base, variant.__mro__), None)
+        if base is None or (module := companions_of(base).progress) is None:
+            return None
+        goal = getattr(load_companion(base, module), "RECOVERY", {}).get(base)
+        if goal is None or _adds_history(variant, base):
+            return None
+        return goal, description_of(base).types.request
+
+    def _check_models(self, own: Sequence[Model]) -> ModelResult | None:
         """Return the result of the first progress model that fails, if there is one."""
-        own = [x.model for x in self._found]
-        variant = own[0].protocol
-        if getattr(sys.modules.get(variant.__module__), "PROGRESS", True) is False:
-            return None
-        if any(
-            liveness_property_names(x) or not isinstance(x.expect, ExpectHolds | None) for x in own
-        ):
-            return None
+        variant, models = own[0].protocol, [*progress_models_of(own)]
         held = list[str]()
         self._warn_of_other_sizes(own)
-        for model in progress_models_of(own):
+        known_to_hold = self._try_in_parallel(models)
+        for done, model in enumerate(models):
+            report_stage(STAGE, done / len(models))
             name = model.name.removeprefix("progress: ")
             progress = model.protocol.__bases__[0]
             added = {x for x in dir(progress) if x[0] != "_"}.difference(dir(_base_of(progress)))
@@ -178,6 +222,9 @@ class ProgressCheck:
                     f"progress was not checked: it needs the name {clashes[0]}", "rename yours"
                 )
                 return None
+            if done in known_to_hold:
+                held.append(name)
+                continue
             try:
                 verdict = self._check(model)
                 if request := _find_added_request(verdict, _base_of(progress)):
@@ -212,8 +259,27 @@ class ProgressCheck:
                 most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
                 self._skip(f"progress is {headline(verdict)} ({name}); its search gets {most}")
         if held:
-            self.lines.append(f"progress holds once faults end: {', '.join(held)}")
+            self._findings.covered.append(f"progress holds once faults end: {', '.join(held)}")
         return None
+
+    def _try_in_parallel(self, models: Sequence[Model]) -> set[int]:
+        """Return the indices of models that hold, if there are several processors. A verdict cannot
+        leave its process, so any other model is checked again here."""
+        options = self._subject.options
+        jobs = min(options.threads or count_processors(), len(models))
+        if jobs < 2 or options.memory_bytes or is_one_of_several_jobs() or not can_fork():
+            return set()
+        holding = set[int]()
+        with closing(run_in_parallel([partial(self._holds, x) for x in models], jobs)) as results:
+            for i, _ in enumerate(takewhile(bool, results)):
+                holding.add(i)
+                report_stage(STAGE, len(holding) / len(models))
+        return holding
+
+    def _holds(self, model: Model) -> bool:
+        with suppress(BallotproofError):
+            return isinstance(self._check(model), Holds)
+        return False
 
     def _check(self, model: Model) -> Verdict:
         limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))

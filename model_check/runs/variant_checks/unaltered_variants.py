@@ -1,37 +1,28 @@
-"""Group the results of a ``check`` by the user's variant that they belong to."""
+"""Tell which models of a ``check`` belong to the same variant of a user."""
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Iterator, Sequence
+from typing import Any
 
+from ....spec.lang.graded_model import GradedModel
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.source import annotated_names
-from ...answers.text_report import ModelResult
 
-__all__ = ["LARGER_INSTANCE", "group_by_variant", "is_same_variant"]
+__all__ = ["LARGER_INSTANCE", "is_same_variant", "variant_of"]
 
 LARGER_INSTANCE = "larger instance"
 """The name under which a failure beyond the models of a variant is reported."""
 
 
-def group_by_variant(
-    results: Sequence[ModelResult],
-) -> Iterator[tuple[list[ModelResult], list[type[Protocol]]]]:
-    """Yield the results of each variant that had no error, and its classes. A variant has several
-    if its change is mixed into several bases, as into one with history variables."""
-    groups: dict[object, tuple[list[ModelResult], list[type[Protocol]]]] = {}
-    for result in results:
-        model = result.found.model
-        if isinstance(model, Model) and _is_users_variant(model.protocol):
-            key = _change_of(model.protocol)
-            listed = getattr(sys.modules.get(model.protocol.__module__), "MODELS", ())
-            classes = [m.protocol for m in listed if isinstance(m, Model)]
-            related = [x for x in classes if is_same_variant(x, model.protocol)]
-            groups.setdefault(key, ([], related))[0].append(result)
-    return (x for x in groups.values() if all(result.error is None for result in x[0]))
+def variant_of(model: object) -> object | None:
+    """Return a key that the models of one protocol of a user share, and None for any other model.
+    Such a protocol has several classes if its change is mixed into several bases, as into one with
+    history variables."""
+    is_searched = isinstance(model, Model) and not isinstance(model, GradedModel)
+    protocol: Any = getattr(model, "protocol", None)
+    return _change_of(protocol) if is_searched and _is_users_variant(protocol) else None
 
 
 def is_same_variant(one: type[Protocol], other: type[Protocol]) -> bool:

@@ -8,34 +8,27 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model
-from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.protocol import Protocol
 from ...answers.expectation import outcome_of
 from ...answers.phrases import pluralise
 from ...answers.text_report import ModelResult
-from ...answers.verdict import Holds, Verdict, Violated, violations_of
+from ...answers.verdict import Holds, Verdict, Violated
 from ...discovery.companions import companions_of
-from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
-from ...explore.property_checks import PropertyKind
-from ...explore.system import UnusedCodeWarning
+from ...discovery.discover import SPEC, FoundModel
 from ...support.shell import join_words
-from ...support.time_limit import Deadline
 from ...sweep.inherited_instances import inherited_instances
 from ...sweep.large_instances import EnlargedInstance, grow_gradually
 from ...sweep.strategy import SearchAttempt
 from ...sweep.variant_search import VariantSearch
 from ..auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
-from ..options import Options
-from ..settings import apply_options_to_model
-from .progress import ProgressCheck
+from .subject import Findings, Subject
 from .unaltered_variant_warning import (
     alters_a_step,
     changed_base_of,
@@ -44,10 +37,7 @@ from .unaltered_variant_warning import (
 )
 from .unaltered_variants import LARGER_INSTANCE, is_same_variant
 
-if TYPE_CHECKING:
-    from ...rounds.campaign import Campaign
-
-__all__ = ["VariantCheck", "instances_of_other_classes"]
+__all__ = ["LargerInstances", "instances_of_other_classes"]
 
 COMPARISON_S = 10.0
 """A variant is compared with its base for this long, plus as long as its check took."""
@@ -55,130 +45,62 @@ GROWTH_S = 6.0
 """An instance in which the change alters a step is looked for during this much CPU time."""
 
 
-class VariantCheck:
-    """Continues the check of one variant, whose ``results`` it annotates.
+class LargerInstances:
+    """Searches instances beyond the models of one variant, and adds to the stage's findings."""
 
-    With ``stands_for_file``, the file's other models are checked separately, and the first of them
-    stands for all. ``lines`` and ``warning`` are for the summary of the run.
-    """
+    def __init__(self, subject: Subject, found: Findings) -> None:
+        self._subject, self._found = subject, found
+        self._models, self._deadline = subject.models, subject.deadline
 
-    def __init__(
-        self,
-        results: Sequence[ModelResult],
-        options: Options,
-        deadline: Deadline,
-        *,
-        stands_for_file: bool,
-        campaigns: list[Campaign] | None = None,
-    ) -> None:
-        self._results, self._options, self._deadline = results, options, deadline
-        self._stands_for_file, self._campaigns = stands_for_file, campaigns
-        self._models = [x.found for x in results if isinstance(x.found, FoundModel)]
-        self._verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
-        self._wants_progress = False
-        self.lines: list[str] = []
-        self.skipped: list[UnusedCodeWarning] = []
-        """The checks that were left out or not finished."""
-        self.warning: UnusedCodeWarning | None = None
+    def search_declared(self) -> None:
+        """Search the instances that the base of some node code declares for its variants."""
+        protocol = self._models[0].model.protocol
+        base = next((x for x in protocol.__mro__[1:] if companions_of(x).instances), None)
+        if base is not None:
+            instances = list(inherited_instances(self._models, base))
+            bases = {x.model.protocol: base for x in instances}
+            self._found.failure = self._search(instances, bases, only_guarantees=False)
 
-    def run(self, related: Sequence[type[Protocol]]) -> ModelResult | None:
-        """Return the result of a larger instance that fails, if one is found. ``related`` are the
-        classes of the file that have the same change."""
-        pairs = zip(self._models, self._verdicts, strict=True)
-        failed = [(f.model, x) for f, x in pairs if not _is_safe(x)]
-        if not all(violates_only_auxiliary(*x) for x in failed):
-            return None
-        every = list(self._listed_models(related))
-        listed = [f for f in every if not f.model.slow] or every
-        if self._stands_for_file:
-            if [f.model for f in listed[:1]] != [self._models[0].model]:
-                return None
-            self._models = listed
-        models = [f.model for f in self._models]
-        is_whole = bool(listed) and all(f.model in models for f in listed)
-        self._wants_progress = (
-            is_whole and self._options.grow and not self._options.selected_properties
-        )
-        is_translated = all(x.evidence.remarks.is_translated for x in self._verdicts)
-        if is_cluster(models[0].protocol) and self._options.grow and is_whole and not failed:
-            from .node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
-
-            others = [f for f in every if f.model not in models]
-            growth = NodeGrowth(
-                self._models,
-                others,
-                self._options,
-                is_translated=is_translated,
-                campaigns=self._campaigns,
-            )
-            if result := growth.run():
-                return result
-            self.lines += growth.describe_coverage()
-            if not is_translated and len(self._verdicts) > 1:
-                first = join_words([self._models[0].identity])
-                self.lines.append(f"run as plain Python; `ballotproof check {first}` says why")
-            if growth.has_sampled:
-                return None
-        elif is_cluster(models[0].protocol) and self._options.network and not failed:
-            self.lines.append("sampled: nothing, since --network chooses one instance")
-        if not is_translated:
-            return None  # the test of a change compares the translations
+    def search_for_change(self) -> None:
+        """Search the inherited instances, and one in which the change alters a step."""
+        subject, found = self._subject, self._found
+        models, every, verdicts = [f.model for f in self._models], subject.listed, subject.verdicts
         classes = {f.model.protocol for f in (*self._models, *every)}
         bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}
 
         def should_hold(model: Model) -> bool:
             return model.protocol in bases and model.expect in (None, ExpectHolds())
 
-        if not all(map(should_hold, models)):
-            return None
-        base = bases[models[0].protocol]
-        may_grow = self._options.grow and is_whole and not is_copy_of_base(models[0], base)
-        if may_grow and _has_models_of_base(models):
-            slow = [f for f in every if f.model.slow and should_hold(f.model)]
-            instances = list(inherited_instances(self._models, base, slow))
-            if result := self._search(instances, bases, only_guarantees=bool(failed)):
-                return result
-        if not all(isinstance(x, Holds) for x in self._verdicts):
-            return None
-        seconds = COMPARISON_S + sum(x.evidence.seconds for x in self._verdicts)
+        is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
+        if is_translated and all(map(should_hold, models)):  # translations are compared
+            base = bases[models[0].protocol]
+            may_grow = not subject.why_not_grown and not is_copy_of_base(models[0], base)
+            if may_grow and _has_models_of_base(models):
+                slow = [f for f in every if f.model.slow and should_hold(f.model)]
+                instances = list(inherited_instances(self._models, base, slow))
+                found.failure = self._search(instances, bases, only_guarantees=bool(subject.unsafe))
+            if found.failure is None and all(isinstance(x, Holds) for x in verdicts):
+                self._test_change(bases, may_grow=may_grow)
+        if not (found.covered or found.failure or found.reason):
+            found.skip("the protocol inherits no larger instance")
+
+    def _test_change(self, bases: dict[type[Protocol], type[Protocol]], *, may_grow: bool) -> None:
+        found, models = self._found, [f.model for f in self._models]
+        seconds = COMPARISON_S + sum(x.evidence.seconds for x in self._subject.verdicts)
         target = self._models[0].module
-        self.warning = warn_if_variant_equals_base(models, target, self._deadline.cap(seconds))
-        if self.warning and may_grow and (instance := self._grow_until_a_step_is_altered(bases)):
-            self.lines.append(f"the change first alters a step with {instance.model.name}")
-            reported = len(self.lines)
-            result = self._search([instance], bases, only_guarantees=False)
-            if result is not None or len(self.lines) > reported:
-                self.warning = None
-            return result
-        return None
-
-    def check_progress(self) -> ModelResult | None:
-        """After :meth:`run` has found the variant safe, return a progress model that it fails."""
-        if not self._wants_progress:
-            return None
-        progress = ProgressCheck(self._models, self._deadline)
-        try:
-            return progress.run()
-        finally:
-            self.lines += progress.lines
-            self.skipped += progress.skipped
-
-    def _listed_models(self, related: Sequence[type[Protocol]]) -> Iterator[FoundModel]:
-        """Yield the models that the file has for these classes."""
-        first = self._models[0]
-        listed = getattr(sys.modules.get(first.model.protocol.__module__), "MODELS", ())
-        own = [m for m in listed if isinstance(m, Model) and m.protocol in related]
-        own = own or [f.model for f in own_or_inherited_models(first.model.protocol, "")]
-        given = self._options
-        selection = Options(
-            properties=given.selected_properties, deadlock=given.deadlock, symmetry=given.symmetry
-        )
-        for model in own:
-            found = replace(first, model=model)
-            if "::" in found.module:  # it names the class of the first model
-                found = replace(found, module=found.source)
-            with suppress(UsageError):  # another class need not have the selected property
-                yield apply_options_to_model(found, selection)
+        if not (
+            warning := warn_if_variant_equals_base(models, target, self._deadline.cap(seconds))
+        ):
+            return
+        found.warnings.append(warning)
+        found.is_untested = True
+        if may_grow and (instance := self._grow_until_a_step_is_altered(bases)):
+            found.covered.append(f"the change first alters a step with {instance.model.name}")
+            reported = len(found.covered)
+            found.failure = self._search([instance], bases, only_guarantees=False)
+            if found.failure is not None or len(found.covered) > reported:
+                found.warnings.remove(warning)
+                found.is_untested = False
 
     def _grow_until_a_step_is_altered(
         self, bases: dict[type[Protocol], type[Protocol]]
@@ -219,7 +141,7 @@ class VariantCheck:
         if search.searched:
             what = "violation of a guarantee" if only_guarantees else "violation"
             where = pluralise(len(search.searched), "larger instance")
-            self.lines.append(f"a short search of {where} found no {what}")
+            self._found.covered.append(f"a short search of {where} found no {what}")
         return None
 
 
@@ -233,12 +155,6 @@ def instances_of_other_classes(models: Sequence[FoundModel]) -> list[EnlargedIns
     if not (own and others and _has_models_of_base([f.model for f in models])):
         return []
     return [x for x in inherited_instances(own, protocol, others) if x.origin in others]
-
-
-def _is_safe(verdict: Verdict) -> bool:
-    """Whether no safety property fails. An unreached state may need a larger instance."""
-    kinds = {x.kind for x in violations_of(verdict)}
-    return isinstance(verdict, Holds) or kinds == {PropertyKind.REACHABLE}
 
 
 def _as_found(origin: FoundModel, model: Model) -> FoundModel:

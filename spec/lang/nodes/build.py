@@ -16,7 +16,7 @@ from ..protocol import Protocol
 from ..stored_types import alternatives
 from ..values import Const
 from .description import ClusterDescription, built_from, register_cluster, register_layers
-from .layers import faults, role_channels, role_queues
+from .layers import faults, role_channels, role_queues, rollbacks
 from .layers import model as cluster_model
 from .layers import roles as cluster_roles
 from .layers import time as cluster_time
@@ -127,6 +127,17 @@ def _plan_plain_cluster(
     if "on_message" not in description.handlers:
         members["receive"] = None
     needed = (layer for layer, is_needed in layers.items() if is_needed)
+    if (cls := description.faulty_role) is not None:
+        (made,) = instantiate(
+            rollbacks,
+            renaming={"own_nodes": node_fields(classes)[node_types(cls).id]},
+            Id=types.id,
+            Own=node_types(cls).id,
+            NodeState=cls,
+            new_node=cls,
+            faulty_limit=description.max_faulty_nodes,
+        )
+        first.insert(0, made.Rollbacks)
     return [*first, *needed, *last, model.Nodes], parents, members
 
 

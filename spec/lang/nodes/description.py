@@ -42,6 +42,8 @@ class ClusterDescription(NamedTuple):
     handlers: frozenset[str]  # those that some role defines
     draws: frozenset[str]  # the handlers that may call `random`
     outcome_count: int  # the most random outcomes of a handler
+    faulty_role: Any = None  # the class with `max_faulty_nodes`, of which so many may roll back:
+    max_faulty_nodes: int = 0
 
     # What options change.
     max_restarts: int | None = None  # of all nodes together; None for any number

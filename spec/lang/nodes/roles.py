@@ -57,7 +57,16 @@ def describe_roles(classes: Classes, *, counts_draws: bool = True) -> ClusterDes
     if timing is not None:
         for cls in drawing:
             refuse_random_delays(cls)
+    limits = {x: n for x in classes if (n := _read_limit([x], "max_faulty_nodes")) is not None}
+    for cls in [*limits][1:]:
+        advice = "declare it in one role only"
+        raise _error(cls, "has max_faulty_nodes, as another role has", advice, "max_faulty_nodes")
+    for cls in (x for x in limits if x in drawing and draws_of(x, "on_start")):
+        problem = "has max_faulty_nodes, and calls `random` in on_start()"
+        raise _error(cls, problem, "set a timer there, and draw in on_timeout()", "on_start")
     return ClusterDescription(
+        faulty_role=next(iter(limits), None),
+        max_faulty_nodes=sum(limits.values()),
         roles=classes,
         types=types,
         timing=timing,

@@ -27,6 +27,7 @@ from ..model_check.explore.property_checks import PropertyKind
 from ..model_check.explore.search import Limits
 from ..model_check.rounds.campaign import Campaign
 from ..model_check.rounds.verdicts import evidence_of_sampling
+from ..model_check.support.stage_status import report_stage
 from ..spec.lang import Model, assumption
 from ..spec.lang.cluster import cluster_of
 from ..spec.lang.diagnostics import Diagnostic
@@ -154,11 +155,11 @@ class _Grader:
         members: dict[str, Any] = {"few_nodes": _few_proposers}
         if task.clients is not Decree:
             members = {"few_nodes": _few_servers}
-            sizes[raft.Command] = SIZES[-1]
-            if task.requests:
-                members["requests"] = _list_calls if task.clients is Registers else _list_commands
-            else:
+            if not task.requests:
                 members["request"] = None
+            elif not self._is_translated:  # compiled code is fast enough to try every request
+                sizes[raft.Command] = SIZES[-1]
+                members["requests"] = _list_calls if task.clients is Registers else _list_commands
         if not task.restarts:
             members["restart"] = None
         return replace(
@@ -202,6 +203,7 @@ class _Grader:
             with replace(model, sizes={self._id: size, task.clients.data: VALUES}).universe():
                 solution = Solution(self._cls, tuple(self._id), draws)
                 for number in range(int(share * numbers.start), int(share * numbers.stop)):
+                    report_stage("faults and recoveries", number / max(1, share * numbers.stop))
                     trial = Trial(task.clients, solution, self._seed << 32 | number << 3 | size)
                     reigns = REIGNS[number % len(REIGNS)] if number else 0
                     if failure := trial.run(draw, reigns, restarts=task.restarts):
@@ -301,8 +303,9 @@ def _few_servers(self: Any) -> bool:
 
 
 def _list_commands(self: Any, node: raft.Id) -> frozenset[raft.Submit]:
-    """Each server has its own command, so the entries of two leaders always differ."""
-    return frozenset({raft.Submit(list(raft.Command)[node.index])})
+    """Each server has one command, so the entries of two leaders usually differ. The third server
+    has that of the first, as if a client tries again."""
+    return frozenset({raft.Submit(list(raft.Command)[0 if node.index == 2 else node.index])})
 
 
 def _list_calls(self: Any, node: raft.Id) -> frozenset[raft.Read | raft.Submit]:

@@ -8,8 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.rounds.campaign import Campaign
-from ballotproof.model_check.runs.variant_checks import long_searches
+from ballotproof.model_check.runs import models
 
 TEXT = """
 import random
@@ -185,9 +184,9 @@ def test_a_pass_says_if_nothing_was_sampled(run):
     small = "Id: 3", "Id: 2"
     field = "ghost: bool\n    def init(self, x: bool) -> None: super().init(); self.ghost = x"
     code, out = run("check FILE", SAFE, small, ("# cluster", field))
-    assert (code, "sampled: nothing, since init() has parameters" in out) == (0, True)
+    assert (code, "not run: sampling, since init() has parameters" in out) == (0, True)
     code, out = run("check FILE --network bag:2", SAFE, small)
-    assert (code, "sampled: nothing, since --network" in out) == (0, True)
+    assert (code, "progress, since --network" in out) == (0, True)
 
 
 ENDLESS = (
@@ -198,24 +197,10 @@ ENDLESS = (
 
 @pytest.mark.parametrize("command", ["check FILE", "ci FILE --jobs 1"])
 def test_a_search_that_never_ends_does_not_hide_a_bug(run, monkeypatch, command):
-    monkeypatch.setattr(long_searches, "LONG_S", 0)
+    monkeypatch.setattr(models, "AFTER_FAILURE_S", 0)
     code, out = run(command, *ENDLESS)
     assert code == 12, out
     assert "Id=4" in out
-
-
-def test_a_long_search_is_completed_after_one_sampling(run, monkeypatch):
-    def counts(out):
-        return re.findall(r"[\d,]+ (?:states,|orbits,|runs)|searched completely.*", out)
-
-    _, expected = run("check FILE", SAFE)
-    calls, sample = [], Campaign.run
-    monkeypatch.setattr(Campaign, "run", lambda *given: calls.append(sample(*given)))
-    monkeypatch.setattr(long_searches, "LONG_S", 0)
-    code, out = run("check FILE", SAFE)
-    assert (code, len(calls), counts(out)) == (0, 1, counts(expected))
-    assert len(counts(out)) >= 3
-    assert run("check FILE --no-grow")[0] == run("check FILE --size Id=3")[0] == 0
 
 
 def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):

@@ -9,7 +9,6 @@ import pytest
 from ballotproof.model_check.runs import run_inputs
 from ballotproof.model_check.runs.module_digests import read_code
 from ballotproof.model_check.runs.variant_checks import progress
-from ballotproof.model_check.runs.variant_checks.variants import VariantCheck
 from tests.model_check.commands.test_ci import afresh
 
 from .cache_edits import EDITS, VARIABLES, Project
@@ -63,7 +62,7 @@ def test_a_pass_that_the_time_limit_cut_short_is_not_kept(here, monkeypatch):
         raise TimeoutError
 
     with monkeypatch.context() as patch:
-        patch.setattr(VariantCheck, "check_progress", run_out_of_time)
+        patch.setattr(progress.ProgressCheck, "run", run_out_of_time)
         code, said = afresh("ci", "specs/lock.py", "-j1")
     assert (code, "the time limit ended the checks beyond the models" in said) == (0, True)
     assert afresh("ci", "specs/lock.py", "-j1")[0] == 13

@@ -1,0 +1,86 @@
+"""Say whether the samples have tested the user's own code: how deep they went, and what ran."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from pathlib import Path
+
+from ....spec.lang.errors import Span, shown_path
+from ....spec.lang.model import Model
+from ...rounds.campaign import Campaign
+
+__all__ = ["BranchCoverage", "describe_extent"]
+
+PACKAGE = Path(__file__).parents[3]
+MOST_MEASURES, MOST_LINES = 8, 8
+"""A line of the report names at most so many."""
+
+
+def describe_extent(extent: Mapping[str, int]) -> Iterator[str]:
+    """Yield a line such as ``the most in one run: term = 9, len(log) = 4, 6 times Submit``."""
+    measures = [text.format(number) for text, number in extent.items()]
+    if measures:
+        yield f"the most in one run: {', '.join(measures[-MOST_MEASURES:])}"
+
+
+def _is_users(span: Span) -> bool:
+    file = Path(span.file)
+    return span.line > 0 and not any(file.is_relative_to(x) for x in (PACKAGE, PACKAGE.resolve()))
+
+
+def _format_places(spans: Iterable[Span]) -> str:
+    lines = defaultdict[str, set[int]](set)
+    for span in spans:
+        lines[span.file].add(span.line)
+    said = []
+    for file, numbers in sorted(lines.items()):
+        more = f" and {len(numbers) - MOST_LINES} more" * (len(numbers) > MOST_LINES)
+        listed = ", ".join(map(str, sorted(numbers)[:MOST_LINES]))
+        said.append(f"{shown_path(file)}:{listed}{more}")
+    return "; ".join(said)
+
+
+class BranchCoverage:
+    """The branches of the user's own files, after a campaign with compiled handlers.
+
+    Complete searches do not record their branches. A short sample within the same bounds stands in.
+    """
+
+    def __init__(self, campaign: Campaign) -> None:
+        self._campaign = campaign
+        self._own: dict[int, dict[int, Span]] = {}
+        for origin in campaign.sampling.branches:
+            if not isinstance(program := campaign.program_of(origin), str):
+                self._own[origin] = {i: x for i, x in enumerate(program.branches) if _is_users(x)}
+        self._every = {x for own in self._own.values() for x in own.values()}
+        self._sampled = {
+            span
+            for origin, own in self._own.items()
+            for i, span in own.items()
+            if i in campaign.sampling.branches[origin]
+        }
+        self._complete = set[Span]()
+
+    def list_new_branches(self, model: Model) -> set[Span]:
+        """Return those that run within an instance, and so far have run only in samples."""
+        protocols = [x.written.protocol for x in self._campaign.growths]
+        origin = next((x for x in self._own if protocols[x] is model.protocol), None)
+        if origin is None or self._sampled <= self._complete:
+            return set()
+        taken, own = self._campaign.list_branches_within(model, origin), self._own[origin]
+        return {own[i] for i in taken if i in own} - self._complete
+
+    def add_complete_searches(self, models: Sequence[Model]) -> None:
+        for model in models:
+            self._complete |= self.list_new_branches(model)
+
+    def describe(self) -> Iterator[str]:
+        if self._campaign.sampling.fallback or not self._every:
+            return
+        if never := self._every - self._sampled - self._complete:
+            yield f"branches of your code that never ran: {_format_places(never)}"
+        if only_sampled := self._sampled - self._complete:
+            yield f"branches that were seen only in samples: {_format_places(only_sampled)}"
+        if not (never or only_sampled):
+            yield "every branch of your code ran within those instances"

@@ -1,0 +1,157 @@
+"""`check` is one list of stages, and its report says how each has ended."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from ballotproof.model_check.cli import main
+from ballotproof.model_check.rounds.campaign import Campaign
+from ballotproof.model_check.runs.variant_checks import long_searches, stages
+from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
+from ballotproof.model_check.support.stage_status import showing_stages
+from ballotproof.spec.nodes import raft
+
+from .test_node_growth import SAFE, TEXT
+
+DATA = Path(__file__).parents[2] / "data" / "stages"
+SAFE_TEXT = TEXT.replace(*SAFE)
+
+
+def check(*words):
+    result = CliRunner().invoke(main, ["check", *map(str, words), "--threads", "1"])
+    return result.exit_code, result.output
+
+
+@pytest.fixture(scope="module")
+def data(tmp_path_factory):
+    return shutil.copytree(DATA, tmp_path_factory.mktemp("stages") / "data")
+
+
+@pytest.fixture
+def safe(tmp_path, request):
+    (file := tmp_path / f"safe_{abs(hash(request.node.name))}.py").write_text(SAFE_TEXT, "utf-8")
+    return file
+
+
+def stages_in_json(*words):
+    models = json.loads(check(*words, "--json")[1])["models"]
+    return {x["name"]: (x["status"], x["reason"]) for x in models[0]["stages"]}
+
+
+@pytest.mark.sampled(3, "half_own_requests-15-were not sampled", "own_variant-12-Id=8")
+@pytest.mark.parametrize(
+    ("name", "code", "said"),
+    [
+        ("figure8_models", 12, "state_machine_safety"),
+        ("endless_apply", 15, "BP521"),
+        ("half_own_requests", 15, "were not sampled"),
+        ("own_variant", 12, "Id=8"),
+        ("permits", 0, "sampled: "),
+    ],
+)
+def test_no_stage_drops_out_in_silence(data, name, code, said):
+    result, out = check(data / f"{name}.py", "--strict", "--effort", 0.3)
+    assert (result, said in out) == (code, True), out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "code", "said"),
+    [
+        ("endless_transfer", 13, "fail to output a new command"),
+        ("purged_log", 13, "fail to catch up while no client asks"),
+        ("shrinking_group", 0, "no stall on a clock"),
+        ("cleared_vote", 12, "violated"),
+        ("logless_bug", 12, "state_machine_safety violated"),
+        ("tendermint_bug", 12, "lie("),
+    ],
+)
+def test_published_bugs(data, name, code, said):
+    result, out = check(data / f"{name}.py", "--effort", 1)
+    assert (result, said in out) == (code, True), out
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ("--no-grow", "--no-grow is given"),
+        ("--size Id=2", "an option chooses one instance"),
+        ("--restarts 0", "an option chooses one instance"),
+        ("--network bag:1 --size Id=2", "--network chooses one instance"),
+        ("--max-states 3", "the search of a written model did not end"),
+    ],
+)
+def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
+    record = stages_in_json(safe, *options.split())
+    assert tuple(record) == stages.STAGES
+    assert record["larger searches"] == record["progress"] == ("not run", reason)
+    if "--max-states" not in options:
+        line = f"not run: sampling, larger searches, progress, since {reason}"
+        assert line in check(safe, *options.split())[1]
+
+
+def test_a_pass_says_how_deep_it_went_and_what_never_ran(safe):
+    dead = "if len(self.votes) > 9:\n                self.voted = False"
+    safe.write_text(text := SAFE_TEXT.replace("# counted", dead), "utf-8")
+    line = text[: text.index("self.voted = False")].count("\n") + 1
+    code, out = check(safe)
+    assert code == 0
+    assert f"never ran: {safe}:{line}\n" in out or f"{safe.name}:{line}\n" in out
+    assert " times Ask\n" in out
+    assert "not run: progress, since the file states no goal" in out
+
+
+def test_a_branch_beyond_the_models_is_named(safe):
+    deep = "if len(self.votes) > 4:\n                self.voted = True"
+    safe.write_text(SAFE_TEXT.replace("# counted", deep), "utf-8")
+    assert "branches that were seen only in samples" in check(safe, "--effort", 0.05)[1]
+
+
+@pytest.mark.parametrize(
+    ("error", "code", "reason"),
+    [
+        (TimeoutError, 0, "the time limit was reached"),
+        (KeyboardInterrupt, 130, "it was interrupted"),
+    ],
+)
+def test_an_interrupted_stage_reports_what_was_covered(safe, monkeypatch, error, code, reason):
+    def stop(*_):
+        raise error
+
+    monkeypatch.setattr(NodeGrowth, "_grow", stop)
+    result, out = check(safe)
+    assert (result, f"cut short: larger searches, since {reason}" in out) == (code, True), out
+    assert "sampled: " in out
+    assert "searched completely: Id=3" in out
+
+
+def test_a_goal_in_the_file_tests_progress_on_a_clock(safe):
+    safe.write_text(f'{SAFE_TEXT}\nPROGRESS = "output"\n', "utf-8")
+    code, out = check(safe)
+    assert (code, "fail to output anything" in out) == (13, True), out
+
+
+def test_an_unknown_goal_is_refused(safe):
+    safe.write_text(f'{SAFE_TEXT}\nPROGRESS = "soon"\n', "utf-8")
+    code, out = check(safe)
+    assert (code, "PROGRESS = 'soon' is no goal" in out) == (64, True)
+
+
+def test_sampling_reports_its_share():
+    shown = []
+    with showing_stages(shown.append):
+        Campaign([raft.MODELS[1]], is_translated=True).run(0.01)
+    assert (shown[0], shown[-1]) == ("sampling, 0% done", "sampling, 100% done")
+
+
+def test_a_long_search_names_the_bound_to_lower():
+    reports = []
+    notice = long_searches.LongSearchNotice(raft.MODELS[1], reports.append)
+    for seconds in (1, 11, 12):
+        notice(long_searches.SearchProgress(seconds=seconds))
+    assert [x.notice.partition("; ")[2] for x in reports] == [
+        "", "lower max_term in the model, for example to 1", "",
+    ]  # fmt: skip
