@@ -1,7 +1,7 @@
 """Choose the tests of `make test` by the branches that they cover in a second: `make quick-tests`.
 
-It runs the whole sample once, and keeps the critical and the very short cases. Greedy set cover
-adds others until the budget is spent. The rest go into `deferred.txt`, so a new test is not there.
+It runs the whole sample once, and keeps the short cases. Greedy set cover adds others until the
+budget is spent. The rest go into `deferred.txt`, so a new test is not there.
 
 Each measurement goes to `build/quick-tests` at once. A second run measures only the cases that are
 missing there, and chooses again. Delete that folder after a change of the source.
@@ -12,6 +12,7 @@ import json
 import os
 import subprocess
 import sys
+import time
 from pathlib import Path
 from typing import NamedTuple
 
@@ -21,10 +22,14 @@ from ..affected import ROOT
 from .durations import write_table
 from .plugin import DEFERRED, HAS_PASSED, processor_time_s
 
-BUDGET_S = 300
+BUDGET_S = 400
 """Processor time, as measured while branches are recorded."""
 SHORT_S = 0.02
 """A case may check a value that no other checks, on the same branches. This much is worth that."""
+CRITICAL_S = 0.5
+"""A longer critical case competes with the others. CI always runs those that lose."""
+WAITING_COST = 0.4
+"""A case that waits holds up a worker. Below 1, so that a busy machine changes little."""
 
 MEASUREMENTS = ROOT / "build" / "quick-tests"
 CASES = MEASUREMENTS / "cases.jsonl"
@@ -44,7 +49,7 @@ class Measured(NamedTuple):
 
 def choose_quick(cases, budget_s=BUDGET_S):
     """Return the ids of the cases to keep."""
-    kept = [x for x in cases if x.is_critical or x.seconds <= SHORT_S]
+    kept = [x for x in cases if x.seconds <= (CRITICAL_S if x.is_critical else SHORT_S)]
     covered, spent_s = branches_of(kept), sum(x.seconds for x in kept)
 
     def rank(case):
@@ -107,9 +112,9 @@ def pytest_runtestloop(session):
     record(COLLECTION, 0, True, True)
     for item, following in zip(items, [*items[1:], None], strict=False):
         sys.monitoring.restart_events()
-        start_s = processor_time_s()
+        start_s, started = processor_time_s(), time.monotonic()
         item.config.hook.pytest_runtest_protocol(item=item, nextitem=following)
-        seconds = processor_time_s() - start_s
+        seconds = max(processor_time_s() - start_s, WAITING_COST * (time.monotonic() - started))
         record(item.nodeid, seconds, is_critical(item), item.stash.get(HAS_PASSED, False))
     return True
 

@@ -65,11 +65,8 @@ def pytest_collection_modifyitems(config, items):
 
 
 def find_deferred(items):
-    """A case may have become critical since the table was written."""
-    from ..conftest import is_critical  # noqa: PLC0415  # pytest has to load it first
-
     listed = set(read_table(DEFERRED))
-    return {x for x in items if x.nodeid in listed and not is_critical(x)}
+    return {x for x in items if x.nodeid in listed}
 
 
 def list_beyond_make_test(items):
@@ -88,14 +85,17 @@ def list_beyond_make_test(items):
 
 
 def choose_for_ci(config, items):
+    from ..conftest import is_critical  # noqa: PLC0415  # pytest has to load it first
+
     durations, changes = Durations(), Changes(config.rootpath)
+    critical = set(filter(is_critical, find_deferred(items)))
     siblings = Counter(function_of(x.nodeid) for x in items)
     cases = {
         x: Case(
             x.nodeid,
             durations.estimate(x.nodeid, speed_of(x), siblings[function_of(x.nodeid)]),
             is_new=durations.is_new(x.nodeid),
-            is_required=may_need_the_built_manual(x),
+            is_required=x in critical or may_need_the_built_manual(x),
         )
         for x in items
     }

@@ -33,8 +33,8 @@ def test_only_nightly(): pass
 @pytest.mark.parametrize("n", [1, 2])
 def test_slow(n): pass
 """
-QUICK = {"plain", "critical", "draws", "sampled[1]", "only_nightly"}
-CI = {"deferred", "draws", "sampled[2]", "costly", "slow[1]"}
+QUICK = {"plain", "draws", "sampled[1]", "only_nightly"}
+CI = {"critical", "deferred", "draws", "sampled[2]", "costly", "slow[1]"}
 
 
 @pytest.fixture
@@ -77,12 +77,12 @@ def test_ci_names_what_it_leaves_out(suite):
     known = "".join(f"  test_{x.partition('[')[0]} quick ?\n" for x in CI)
     (suite / "tests/levels/durations.txt").write_text(f"tests/test_a.py\n{known}", "utf-8")
     passed, said = run(suite, "test-chosen", "--stop-at=1", BUDGET="0.2")
-    assert passed == set()
+    assert passed == {"critical"}
     assert "left out: 1 cases" in said
     assert "out of time: 4 of the chosen cases" in said
     left_out = (suite / ".pytest_cache/left-out.txt").read_text("utf-8").splitlines()
     assert left_out[0] == "tests/test_a.py::test_slow[1]"
-    assert {x.partition("::test_")[2] for x in left_out} == CI
+    assert {x.partition("::test_")[2] for x in left_out} == CI - passed
 
 
 @pytest.mark.costly
