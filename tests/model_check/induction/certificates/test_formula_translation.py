@@ -20,7 +20,9 @@ from .helpers import Oracle, example
 
 
 @pytest.mark.parametrize(
-    "target", [*map(example, ("Mutex", "Accounts", "Reports")), "commit.two_phase"]
+    "target",
+    [*map(example, ("Mutex", "Accounts", "Reports")), "commit.two_phase"],
+    ids=lambda x: x.rpartition("::")[2],
 )
 def test_each_formula_is_equivalent_to_the_one_without_tags(target: str) -> None:
     """Z3 reads the prover's SMT-LIB text, which owes nothing to lambda lifting or to erasure."""
