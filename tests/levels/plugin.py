@@ -44,7 +44,7 @@ def draws_a_sample(item):
 
 
 def may_need_the_built_manual(item):
-    """`make test` skips such a case in a new clone, so CI runs it again after `make docs`."""
+    """A new clone skips such a case, so it is left to CI, which runs it after `make docs`."""
     is_conditional = item.get_closest_marker("skipif") is not None
     return is_conditional and item.nodeid.startswith("tests/docs/") and speed_of(item) == "quick"
 
@@ -66,7 +66,7 @@ def pytest_collection_modifyitems(config, items):
 
 def find_deferred(items):
     listed = set(read_table(DEFERRED))
-    return {x for x in items if x.nodeid in listed}
+    return {x for x in items if x.nodeid in listed or may_need_the_built_manual(x)}
 
 
 def list_beyond_make_test(items):
@@ -80,7 +80,6 @@ def list_beyond_make_test(items):
         or OUTSIDE_THE_SAMPLE in x.stash
         or x in deferred
         or draws_a_sample(x)
-        or may_need_the_built_manual(x)
     ]
 
 
