@@ -698,7 +698,8 @@ class Diagnostic(Enum):
     NO_INSTANCE = (
         "BP501",
         "the elements of a sort are only known inside a model",
-        "move this into a method of the protocol; a test writes `with model.universe():` around it",
+        "move this into a method of the protocol, or a node's on_start(); "
+        "a test writes `with model.universe():` around it",
     )
     UNSIZED_SORT = (
         "BP502",
@@ -803,8 +804,8 @@ class Diagnostic(Enum):
     )
     TIE = (
         "BP522",
-        "{name}() finds {one} and {other} equally good, so its result depends on their order",
-        "add what tells them apart to the key, or take the {name}() of the parts that you use",
+        "{choice} finds {one} and {other} equally good, so its result depends on their order",
+        "{advice}",
     )
     TOO_MANY_OUTCOMES = (
         "BP523",

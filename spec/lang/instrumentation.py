@@ -32,7 +32,20 @@ from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
 from .source import RENAMING, module_text
-from .ties import best_elements, chosen_first, is_keyed_call, only_best, source_of_values
+from .ties import (
+    best_elements,
+    chosen_first,
+    is_keyed_call,
+    mark_tied_counts,
+    match_first_of_set,
+    match_most_common,
+    only_best,
+    part_used_of_best,
+    refuse_tied,
+    require_equal_values,
+    source_of_first_item,
+    source_of_values,
+)
 
 __all__ = [
     "BEST_ELEMENTS",
@@ -51,6 +64,7 @@ ENTER_RECURSION = "__one_call_deeper__"
 CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
 CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
 ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
+EQUAL_VALUES, MARK_TIED, REFUSE_TIED = "__equal_values__", "__mark_tied__", "__refuse_tied__"
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
@@ -134,10 +148,11 @@ class _Instrumenter(ast.NodeTransformer):
     def __init__(self, implications: frozenset[str], limit: Limit | None = None) -> None:
         self.implications = implications
         self.limit = limit
-        self.sources: dict[ast.AST, list[ast.expr]] = {}  # of keyed calls: `self`, the collection
+        self.sources: dict[ast.AST, list[ast.expr]] = {}  # the first arguments of `only_best`
+        self.may_be_tied: set[ast.Name] = set()  # the reads of a most common value
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
-        return node
+        return _call(REFUSE_TIED, [node], node) if node in self.may_be_tied else node
 
     def visit_Constant(self, node: ast.Constant) -> ast.expr:
         return node
@@ -157,12 +172,8 @@ class _Instrumenter(ast.NodeTransformer):
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.stmt:
         parts = list(ast.walk(node))
-        for call in filter(is_keyed_call, parts if node.args.args else ()):
-            assert isinstance(call, ast.Call)
-            if (source := source_of_values(node, call.args[0])) is not None:
-                is_view = isinstance(source, ast.Call | ast.SetComp)
-                owner = ast.Name(node.args.args[0].arg, ast.Load())
-                self.sources[call] = [owner, ast.Dict([], []) if is_view else source]
+        if node.args.args:
+            self._guard_ties(node, parts)
         if any(map(is_draw, parts)):
             _prepare_draws(node)
         node.body = list(map(self.visit, node.body))
@@ -174,6 +185,32 @@ class _Instrumenter(ast.NodeTransformer):
             whole = ast.copy_location(ast.With([ast.withitem(call)], node.body), mark)
             node.body = [ast.fix_missing_locations(whole)]
         return node
+
+    def _guard_ties(self, function: ast.FunctionDef, parts: list[ast.AST]) -> None:
+        """Make each choice of one among unordered values refuse a tie, if a node makes it."""
+
+        def describe(source: ast.expr) -> list[ast.expr]:
+            is_view = isinstance(source, ast.Call | ast.SetComp)
+            owner = ast.Name(function.args.args[0].arg, ast.Load())
+            return [owner, ast.Dict([], []) if is_view else source]
+
+        for x in parts:
+            if isinstance(x, ast.Call) and is_keyed_call(x):
+                if (source := source_of_values(function, x.args[0])) is not None:
+                    part = ast.Constant(part_used_of_best(function, x))
+                    self.sources[x] = [*describe(source), part]
+        for x in parts:
+            if inner := match_first_of_set(x):
+                inner.args = [_call(EQUAL_VALUES, [*describe(ast.Constant(None)), *inner.args], x)]
+            elif isinstance(x, ast.Subscript) and (source := source_of_first_item(function, x)):
+                x.value = _call(EQUAL_VALUES, [*describe(source), x.value], x)
+            elif found := match_most_common(function, x):
+                value, _, call = found
+                assert isinstance(call.func, ast.Attribute)
+                owner = ast.Name(function.args.args[0].arg, ast.Load())
+                call.func.value = _call(MARK_TIED, [owner, call.func.value], call)
+                names = (y for y in parts if isinstance(y, ast.Name) and y is not value)
+                self.may_be_tied.update(y for y in names if y.id == value.id)
 
     def visit_While(self, node: ast.While) -> ast.stmt:
         self.generic_visit(node)
@@ -265,6 +302,9 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             BEST_ELEMENTS: best_elements,
             INTERVAL: _interval,
             ONLY_BEST: only_best,
+            EQUAL_VALUES: require_equal_values,
+            MARK_TIED: mark_tied_counts,
+            REFUSE_TIED: refuse_tied,
             PREPARE_DRAW: prepare_draw,
             SILENCE: silence_in_model,
         }

@@ -18,6 +18,7 @@ from .errors import BallotproofError, ErrorCollector, Span, SpecError
 from .fairness import Fairness
 from .mistakes import explained
 from .network import NetworkModel
+from .nodes.description import is_cluster
 from .protocol import Protocol, field_names, methods_of, persistence
 from .quorum import QuorumSystem, majority
 from .source import (
@@ -343,7 +344,7 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
     sizes: dict[int, int] = {}
 
     def visit(annotation: Any) -> None:
-        if id(annotation) not in done:
+        if id(annotation) not in done and not any(annotation is x for x in opened):
             collect_sorts(annotation)
             done[id(annotation)] = annotation
             sizes[id(annotation)] = size = 1 + sum(
@@ -375,13 +376,16 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
             if len(opened) >= MOST_TYPE_DEPTH:
                 raise too_large(opened[0])
             opened.append(annotation)
-            for name, part in parts.items():
-                if any(x is record for x in nested_types(part) for record in opened):
-                    raise Diagnostic.RECURSIVE_RECORD.error(
-                        member_span(annotation, name), record=annotation.__name__
-                    )
-                visit(part)
-            opened.pop()
+            try:
+                for name, part in parts.items():
+                    repeated = [x for x in opened if any(x is y for y in nested_types(part))]
+                    if repeated and not is_cluster(protocol):  # node code can run as plain Python
+                        raise Diagnostic.RECURSIVE_RECORD.error(
+                            member_span(annotation, name), record=repeated[0].__name__
+                        )
+                    visit(part)
+            finally:
+                opened.pop()
 
     def visit_annotations(annotated: Any, names: Iterable[str] | None = None) -> None:
         hints, unsound = valid_hints_and_errors(annotated)

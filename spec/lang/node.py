@@ -27,6 +27,7 @@ from .errors import SpecError
 from .mutable_values import current_host
 from .protocol import persistence
 from .resolution import resolve_expression
+from .sort_defaults import factory_over_sort
 from .source import (
     annotated_names,
     class_span,
@@ -244,8 +245,11 @@ def _declare_fields(cls: type[Any]) -> None:
             raise _error(cls, f"gives {name} a maxlen", "remove items with popleft()", name)
         if type(default) in (list, set, dict, deque) and not default:
             setattr(cls, name, dataclasses.field(default_factory=type(default)))
+        elif over_sort := factory_over_sort(default):
+            factory: Any = over_sort
+            setattr(cls, name, dataclasses.field(default_factory=factory))
         elif _may_be_mutable(default):
-            factory: Any = CopyOf(default)
+            factory = CopyOf(default)
             setattr(cls, name, dataclasses.field(default_factory=factory))
         elif factory := _copy_of_object(default):
             setattr(cls, name, dataclasses.field(default_factory=factory))

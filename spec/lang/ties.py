@@ -5,13 +5,15 @@ becomes a further parameter of the action, and every best element is tried. Plai
 user's own call with the chosen element moved to the front.
 
 A handler of node code has no such parameter. There, a tie between different values is a run-time
-error, so the result never depends on the order.
+error, so the result never depends on the order. The same rule covers the other ways to take any
+one of several values: ``next(iter(values))``, ``values[0]`` and ``Counter.most_common``.
 """
 
 from __future__ import annotations
 
 import ast
 import dataclasses
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from enum import Enum
@@ -33,7 +35,14 @@ __all__ = [
     "best_elements",
     "chosen_first",
     "is_keyed_call",
+    "mark_tied_counts",
+    "match_first_of_set",
+    "match_most_common",
     "only_best",
+    "part_used_of_best",
+    "refuse_tied",
+    "require_equal_values",
+    "source_of_first_item",
     "source_of_values",
     "tie_choices",
 ]
@@ -137,25 +146,153 @@ def _value_assigned_to(function: ast.AST, target: ast.Name) -> ast.expr | None:
     return next((x.value for x in assignments if x.targets == [target]), None)
 
 
-def only_best(
-    extremum: Callable[..., Any], owner: object, source: object, values: Any, **keywords: Any
-) -> Any:
-    """Call ``max`` or ``min`` in a method of ``owner``. ``source`` is the value of
-    :func:`source_of_values`, or an empty dict for a view.
+def part_used_of_best(function: ast.AST, call: ast.Call) -> str | None:
+    """Return ``value`` for the call in ``max(...).value``, where only a tie in that field matters.
+    Return None if the whole result is used."""
+    called = [x.func for x in ast.walk(function) if isinstance(x, ast.Call)]
+    for x in ast.walk(function) if len(call.keywords) == 1 else ():
+        if isinstance(x, ast.Attribute) and x.value is call and isinstance(x.ctx, ast.Load):
+            return None if x in called else x.attr
+    return None
 
-    **Errors** BP522 for a tie between different values of a node's set or dict.
-    """
+
+def _is_unordered_in_node(owner: object, source: object) -> bool:
     is_sort = isinstance(source, type) and issubclass(source, Sort)
     is_unordered = isinstance(source, set | frozenset | dict) or (
         is_sort and not issubclass(cast("Any", source), TotalOrder)
     )
-    if not (is_unordered and is_node_class(type(owner)) and extremum in (max, min)):
+    return is_unordered and is_node_class(type(owner))
+
+
+def _refuse_different(choice: str, values: Iterable[Any], advice: str) -> None:
+    listed = list(values)
+    if tied := [x for x in listed if x != listed[0]]:
+        one, other = sorted(map(repr, (listed[0], tied[0])))
+        raise Diagnostic.TIE.error(
+            called_from(), choice=choice, one=one, other=other, advice=advice
+        )
+
+
+def only_best(
+    extremum: Callable[..., Any],
+    owner: object,
+    source: object,
+    part: str | None,
+    values: Any,
+    **keywords: Any,
+) -> Any:
+    """Call ``max`` or ``min`` in a method of ``owner``. ``source`` is the value of
+    :func:`source_of_values`, or an empty dict for a view. ``part`` is as in
+    :func:`part_used_of_best`.
+
+    **Errors** BP522 for a tie between different values of a node's set or dict.
+    """
+    if not (_is_unordered_in_node(owner, source) and extremum in (max, min)):
         return extremum(values, **keywords)
-    first, *others = best_elements(extremum, values, keywords["key"], "default" in keywords)
-    if tied := [x for x in others if x != first]:
-        one, other = sorted(map(repr, (first, tied[0])))
-        raise Diagnostic.TIE.error(called_from(), name=extremum.__name__, one=one, other=other)
-    return first
+    best = best_elements(extremum, values, keywords["key"], "default" in keywords)
+    name = f"{extremum.__name__}()"
+    advice = f"add what tells them apart to the key, or take the {name} of the parts that you use"
+    _refuse_different(name, (x if part is None else getattr(x, part) for x in best), advice)
+    return best[0]
+
+
+def match_first_of_set(node: ast.AST) -> ast.Call | None:
+    """Return the inner call of ``next(iter(values))``, or None for any other node."""
+    match node:
+        case ast.Call(ast.Name("next"), [ast.Call(ast.Name("iter"), [_], []) as inner], []):
+            return inner
+        case _:
+            return None
+
+
+def source_of_first_item(function: ast.AST, node: ast.AST) -> ast.expr | None:
+    """Return :func:`source_of_values` for ``[r.value for r in replies][0]``, also if a local names
+    the list. Return None for any other node.
+
+    The list must select a field. The first of a dict's own keys or values is commonly meant to be
+    the oldest, so such code keeps running as plain Python, which keeps that order.
+    """
+    match node:
+        case ast.Subscript(values, ast.Constant(0), ast.Load()):
+            made: ast.expr | None = values
+        case _:
+            return None
+    if isinstance(values, ast.Name):
+        methods = (x for x in ast.walk(function) if isinstance(x, ast.Attribute))
+        if any(isinstance(x.value, ast.Name) and x.value.id == values.id for x in methods):
+            return None  # as `values.sort()`
+        store = _only_binding(function, values.id)
+        made = store and _value_assigned_to(function, store)
+    if isinstance(made, ast.ListComp) and isinstance(made.elt, ast.Attribute):
+        return source_of_values(function, made)
+    return None
+
+
+def _only_binding(function: ast.AST, name: str) -> ast.Name | None:
+    """Return the target that assigns a local, if nothing else binds its name."""
+    bindings = [
+        x
+        for x in ast.walk(function)
+        if (isinstance(x, ast.Name) and x.id == name and not isinstance(x.ctx, ast.Load))
+        or (isinstance(x, ast.arg) and x.arg == name)
+        or (isinstance(x, ast.MatchAs | ast.MatchStar) and x.name == name)
+    ]
+    return bindings[0] if len(bindings) == 1 and isinstance(bindings[0], ast.Name) else None
+
+
+def require_equal_values(owner: object, source: object, values: Any) -> Any:
+    """Return ``values``, of which a method of ``owner`` takes the first. ``source`` is as for
+    :func:`only_best`, or None if only a set has no order.
+
+    **Errors** BP522 if a node's values have no order, and differ.
+    """
+    if source is None and isinstance(values, set | frozenset):
+        source = values
+    if _is_unordered_in_node(owner, source):
+        advice = "take the min() or max() of the values, or test first that they are all equal"
+        _refuse_different("taking the first value", values, advice)
+    return values
+
+
+def match_most_common(
+    function: ast.AST, node: ast.AST
+) -> tuple[ast.Name, ast.Name, ast.Call] | None:
+    """Return the two targets and the call of ``value, count = counts.most_common(1)[0]``, if
+    nothing else assigns ``value``. Return None for any other node."""
+    match node:
+        case ast.Assign(
+            [ast.Tuple([ast.Name() as value, ast.Name() as count])],
+            ast.Subscript(
+                ast.Call(ast.Attribute(_, "most_common"), [] | [ast.Constant(1)], []) as call,
+                ast.Constant(0),
+            ),
+        ) if _only_binding(function, value.id):
+            return value, count, call
+        case _:
+            return None
+
+
+class _Tied(NamedTuple):
+    """Stands for the most common value if there are several. Only reading it is an error."""
+
+    values: tuple[Any, ...]
+
+
+def mark_tied_counts(owner: object, counts: Any) -> Any:
+    """Return a counter whose most common value is a marker if ``counts`` has a tie."""
+    if not (type(counts) is Counter and counts and is_node_class(type(owner))):
+        return counts
+    top = max(counts.values())
+    best = tuple(x for x, count in counts.items() if count == top)
+    return Counter({_Tied(best): top}) if best[1:] else counts
+
+
+def refuse_tied(value: Any) -> Any:
+    """Return the value of a local that ``most_common`` has given. **Errors** BP522 for a tie."""
+    if type(value) is _Tied:
+        advice = "use the value only if its count excludes a tie, or take the min() of the ties"
+        _refuse_different("most_common()", value.values, advice)
+    return value
 
 
 def tie_choices(protocol: type[Protocol], action: Callable[..., Any]) -> tuple[TieChoice, ...]:

@@ -27,6 +27,7 @@ from typing import (
 
 from .diagnostics import Diagnostic
 from .mistakes import bag_lacks
+from .sort_defaults import EveryElement, is_default_over_sort
 from .source import called_from, class_span, member_span
 
 __all__ = [
@@ -99,6 +100,8 @@ def elements(sort: type[T]) -> tuple[T, ...]:
 
 class _SortMeta(type):
     def __iter__(cls: type[T]) -> Iterator[T]:
+        if _current.get(None) is None and is_default_over_sort(sys._getframe(1)):
+            return iter([cast("T", EveryElement(cls))])
         return iter(elements(cls))
 
     def __len__(cls) -> int:

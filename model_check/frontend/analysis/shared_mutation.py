@@ -32,6 +32,7 @@ from typing import assert_never
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span, SpecError
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.source import text_of
 from ...ir import nodes as n
 from ...ir import sorts as ir
@@ -266,17 +267,19 @@ class _SharingAnalysis:
         is_view = holder[0] is not None and bool(fields)  # reported below, with better advice
         if (TWICE, change.sort) in own and not is_view:
             self.d.errors.add(
-                _shared_object_error(change, f"another part of {_describe_holder(holder)}")
+                _shared_object_error(change, f"another part of {_describe_holder(self.d, holder)}")
             )
         for other, objects in heap.held.items():
             if other != holder and changed & objects:
                 error, frame, limit = (
-                    _shared_object_error(change, _describe_holder(other)),
+                    _shared_object_error(change, _describe_holder(self.d, other)),
                     other[0],
                     self.boundary,
                 )
                 if all(name in self.d.fields for _, name in fields):
-                    error.advised(_advise_on_alias(holder, next(iter(fields), other), change))
+                    error.advised(
+                        _advise_on_alias(self.d, holder, next(iter(fields), other), change)
+                    )
                 if frame is None or (limit is not None and frame[: len(limit)] != limit):
                     self.d.errors.add(error)
                 heap.stale.setdefault(other, error)
@@ -316,7 +319,8 @@ class _SharingAnalysis:
         """Record an error if ``e`` is the root of a reference whose place has another object."""
         if id(e.span) in heap.moved:
             x = self.d.references[id(e.span)]
-            root, place = _describe_holder(self.heap_key_of_local_or_field(x.root)), text_of(x.span)
+            root = _describe_holder(self.d, self.heap_key_of_local_or_field(x.root))
+            place = text_of(x.span)
             error = Diagnostic.STALE_REFERENCE.error(at, name=x.name, root=root, place=place)
             self.d.errors.add(error)
 
@@ -416,7 +420,14 @@ def _objects_of_indexed_sequences(g: n.Generator) -> dict[str, Objects]:
     return {name: _fresh_objects(name, sort) for name, sort in sorts.items()}
 
 
-def _describe_holder(holder: Holder) -> str:
+def _holds_nodes(d: ProtocolContext, holder: Holder) -> bool:
+    """Return whether a holder is where a cluster keeps its nodes, whose code cannot name it."""
+    return holder == (None, "nodes") and is_cluster(d.protocol)
+
+
+def _describe_holder(d: ProtocolContext, holder: Holder) -> str:
+    if _holds_nodes(d, holder):
+        return "a field of the node"
     if holder[1].startswith(PINNED):
         return "an enclosing loop or expression"
     return f"self.{holder[1]}" if holder[0] is None and holder[1].isidentifier() else holder[1]
@@ -432,18 +443,21 @@ def suggest_copy(shown: str) -> str:
     return f"{kind}(x)" if kind in ("list", "set", "dict", "Set") else "replace(x)"
 
 
-def _advise_on_alias(changed: Holder, other: Holder, change: InPlaceChange) -> str | None:
+def _advise_on_alias(
+    d: ProtocolContext, changed: Holder, other: Holder, change: InPlaceChange
+) -> str | None:
     """Advise on a field and a local that share an object, where a copy would lose the change."""
     if (changed[0] is None) == (other[0] is None) or other[1].startswith((ITERATED, PINNED)):
         return None
     if other[0] is None:
+        shown = _describe_holder(d, other)
+        example = "self.entries[key].seen = True" if _holds_nodes(d, other) else f"{shown}[key]"
         return (
-            f"make the change through {_describe_holder(other)}, "
-            f"as in `{_describe_holder(other)}[key]`, with a key or "
+            f"make the change through {shown}, as in `{example}`, with a key or "
             "index in the local; a change to a copy would not reach the state"
         )
     return (
-        f"read it through {_describe_holder(changed)} after the change; "
+        f"read it through {_describe_holder(d, changed)} after the change; "
         f"only if the old value is meant, copy it first, as in `{suggest_copy(change.shown)}`"
     )
 

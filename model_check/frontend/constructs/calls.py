@@ -17,10 +17,12 @@ from typing import Any
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.choices import all_values
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
 from ....spec.lang.node import CopyOf, recovered
 from ....spec.lang.nodes.description import is_node_class
 from ....spec.lang.protocol import implies, require
+from ....spec.lang.sort_defaults import OverSort
 from ....spec.lang.source import class_span, member_span
 from ....spec.lang.stored_types import FrozenDict
 from ....spec.lang.values import Bag, Map, Set, Sort, fill
@@ -28,6 +30,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..analysis.local_uses import METHODS
 from ..analysis.narrowing import narrow_if_true
+from ..builders import fresh_variable, make_generator
 from ..coercion import (
     cast_with_type_test,
     element_sort_of,
@@ -51,6 +54,7 @@ from ..dispatch import (
 )
 from ..functions import resolve_super_call, translate_value_returning_call
 from ..python_sorts import (
+    CounterSort,
     DequeSort,
     DictSort,
     ListSort,
@@ -81,10 +85,10 @@ from .dicts import (
 from .division import translate_ceil_or_floor
 from .draws import is_random_function, translate_draw
 from .lists import translate_count_or_index
-from .names import resolve_method, resolve_record_member
+from .names import make_set_of_whole_sort, resolve_method, resolve_record_member
 from .networks import make_deliverable_messages_expr, resolve_network_field
 from .node_code import recovery_as_constructor
-from .only_best import is_over_collection_of_node, translate_only_best
+from .only_best import is_over_collection_of_node, translate_first_of_set, translate_only_best
 from .set_functions import READERS, make_record_copy_with_keywords, translate_dataclass_replace
 
 __all__ = ["is_super", "translate_map_comprehension"]
@@ -126,6 +130,8 @@ def _translate_global_call(
     if (known := builtin_name(value)) is not None:
         if is_over_collection_of_node(m, node, scope):
             return translate_only_best(m, known, node, scope)
+        if value is next and (first := translate_first_of_set(m, node, scope)):
+            return first
         return BUILTINS[known](m, node, scope, expect)
     if value is FrozenDict:
         return translate_frozen_dict(m, node, scope, expect)
@@ -190,7 +196,7 @@ def _translate_record_constructor(
     sort = m.declared.annotations.translate_record_class(cls, m.error_factory(node))
     names = [f for f, _ in sort.fields]
     pairs = [*_pair_positional_arguments(m, cls, node), *((k.arg, k.value) for k in node.keywords)]
-    pairs += _default_field_values(m, cls, sort, node, {name for name, _ in pairs})
+    pairs += _default_field_values(m, cls, sort, node, {name for name, _ in pairs}, scope)
     given = dict(pairs)
     if set(given) != set(names) or len(given) != len(pairs):
         fields = ", ".join(names) or "no fields"
@@ -200,7 +206,12 @@ def _translate_record_constructor(
 
 
 def _default_field_values(
-    m: MethodContext, cls: type[Any], sort: ir.RecordSort, node: ast.Call, given: set[str | None]
+    m: MethodContext,
+    cls: type[Any],
+    sort: ir.RecordSort,
+    node: ast.Call,
+    given: set[str | None],
+    scope: Scope,
 ) -> Iterator[tuple[str, ast.expr]]:
     """Yield the default value of each field that is not given, if it is a constant or empty."""
     missing = [f for f in dataclasses.fields(cls) if f.name not in given]
@@ -212,6 +223,8 @@ def _default_field_values(
         )
         if isinstance(made, CopyOf) and its is not None:
             value = translate_initial_value(m, made.value, its, at)
+        if isinstance(made, OverSort) and its is not None:
+            value = _translate_default_over_sort(m, made, strip_optional(its), scope, at)
         kind = next(
             (
                 x
@@ -251,6 +264,24 @@ def _default_field_values(
                 error.is_mistake = False
                 raise error
             raise m.unsupported_error(node, f"the default of {cls.__name__}.{f.name}", advice)
+
+
+def _translate_default_over_sort(
+    m: MethodContext, made: OverSort, sort: ir.Sort, scope: Scope, at: Span
+) -> n.Expr | None:
+    """Translate a default such as ``set(Id)``; return None if it does not have this sort."""
+    whole = make_set_of_whole_sort(m, made.sort, at)
+    x = fresh_variable(scope, "x", element_sort_of(whole), at)
+    body: n.Expr = x
+    if made.kind is dict:
+        if type(sort) is not DictSort or sort.is_map or sort.key != x.sort:
+            return None
+        if (value := translate_initial_value(m, made.value, sort.value, at)) is None:
+            return None
+        body = n.Tuple((x, value), sort.pair_sort, span=at)
+    elif sort != (MutableSetSort if made.kind is set else ir.SetSort)(x.sort):
+        return None
+    return n.Fold(n.FoldOp.SET, body, (make_generator(x, whole),), sort, span=at)
 
 
 def _pair_positional_arguments(
@@ -345,6 +376,13 @@ def _translate_read_only_method(
                 f"define `{name}` as an ordinary method of the record; of a union, test the class "
                 "first with `isinstance` or `match`"
             )
+        case CounterSort(), "most_common":
+            call = f"{ast.unparse(func)}(1)[0]"
+            advice = (
+                f"in a node's method, write `value, count = {call}` with a new name for the value; "
+                "elsewhere, take the max() of its `.values()`"
+            )
+            raise m.unsupported_error(node, "this use of most_common()", advice)
         case DictSort(is_map=False), "get":
             return translate_dict_get(m, of, node, scope)
         case DictSort(is_map=False) | MutableSetSort(), "copy" if not (node.args or node.keywords):

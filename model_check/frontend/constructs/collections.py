@@ -77,6 +77,7 @@ __all__ = [
     "translate_map_key",
     "translate_set_elements",
     "translate_slice_bounds",
+    "translate_subscript",
     "translate_to_generators_and_element",
 ]
 
@@ -157,7 +158,6 @@ def translate_set_elements(
 
 
 # ---------------------------------------------------------------------------- entries, slices
-@register_expression(ast.Subscript)
 def translate_subscript(
     m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
@@ -314,6 +314,10 @@ def translate_iteration_source(
             entries = unwrap_with_none_check(translate_expression(m, of, scope))
             if isinstance(entries.sort, DictSort | ir.MapSort):
                 return _iterate_over_dict_view(m, entries, part, node, scope)
+        case ast.Call(ast.Attribute(of, "most_common"), [], []) if not m.is_self(of, scope):
+            entries = translate_expression(m, of, scope)
+            if isinstance(entries.sort, CounterSort):  # its ties have no order, so none is assumed
+                return _iterate_over_dict_view(m, entries, "items", node, scope)
         case ast.Name() if type(numbers := m.resolve_object(node, scope)) is range:
             if numbers.step != 1:
                 return _iterate_over_collection(

@@ -26,7 +26,7 @@ from ..dispatch import translate_expression, translate_immutable_value
 from ..python_sorts import CounterSort, DequeSort, DictSort, inner_sorts
 from ..scope import Scope
 from .builtins import translate_as_set
-from .collections import translate_iteration_source
+from .collections import translate_iteration_source, translate_to_generators_and_element
 from .lists import translate_iterable_to_list, translate_ordered_iterable
 
 __all__ = [
@@ -124,6 +124,9 @@ def translate_set_method(
     m: MethodContext, of: n.Expr, func: ast.Attribute, node: ast.Call, scope: Scope
 ) -> n.Expr:
     """Translate ``a.union(b)`` as ``a | frozenset(b)``, and so on."""
+    is_several = node.args[1:] or any(isinstance(x, ast.Starred) for x in node.args)
+    if is_several and func.attr in ("union", "difference") and not node.keywords:
+        return _translate_with_several_sets(m, of, func, node, scope)
     (argument,), op = m.expect_arguments(node, 1, func.attr), SET_METHODS[func.attr]
     if isinstance(argument, ast.GeneratorExp) and func.attr not in ("union", "difference"):
         advice = "write a set, `{... for ...}`: Python may stop the generator early"
@@ -135,3 +138,26 @@ def translate_set_method(
     written = ast.Compare(a, [op], [b]) if isinstance(op, ast.cmpop) else ast.BinOp(a, op, b)
     e = translate_expression(m, ast.copy_location(written, node), scope)
     return n.Not(make_nonempty_test(e), span=e.span) if func.attr == "isdisjoint" else e
+
+
+def _translate_with_several_sets(
+    m: MethodContext, of: n.Expr, func: ast.Attribute, node: ast.Call, scope: Scope
+) -> n.Expr:
+    """Translate ``a.union(b, *sets)`` as ``a.union(b).union(x for s in sets for x in s)``, and
+    ``difference`` likewise."""
+    at = m.span(node)
+    for argument in node.args:
+        given = argument
+        if isinstance(argument, ast.Starred):
+            rounds, each = translate_to_generators_and_element(m, argument.value, scope)
+            found = translate_iteration_source(m, m.wrap_ir_in_ast_node(each, argument), scope)
+            if has_unknown_element_sort(found.sort):
+                raise m.make_error(Diagnostic.NOT_ITERABLE, argument, type=each.sort)
+            x = fresh_variable(scope, "x", found.sort, at)
+            element, rounds = found.element(x), (*rounds, make_generator(x, found.domain))
+            sort = ir.SetSort(m.require_hashable(element.sort, argument))
+            flat = n.Fold(n.FoldOp.SET, element, rounds, sort, span=at)
+            given = m.wrap_ir_in_ast_node(flat, argument)
+        call = ast.copy_location(ast.Call(func, [given], []), node)
+        of = translate_set_method(m, of, func, call, scope)
+    return of

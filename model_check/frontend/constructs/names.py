@@ -46,6 +46,7 @@ __all__ = [
     "make_set_of_whole_sort",
     "resolve_method",
     "resolve_record_member",
+    "translate_attribute",
 ]
 
 REFUSED = {
@@ -128,7 +129,6 @@ def make_set_of_whole_sort(m: MethodContext, cls: type[Any], span: Span) -> n.Ex
     return n.WholeSort(of, ir.SetSort(of), span=span)
 
 
-@register_expression(ast.Attribute)
 def translate_attribute(
     m: MethodContext, node: ast.Attribute, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:

@@ -1,30 +1,67 @@
-"""Translate ``max`` and ``min`` by a key over a node's set or dict, where a tie is an error."""
+"""Translate a node's choice of one value from a set or dict, where a tie is an error.
+
+The choices are ``max`` and ``min`` by a key, ``next(iter(values))``, ``values[0]`` and
+``most_common``. Plain Python refuses the same ties (``spec/lang/ties``).
+"""
 
 from __future__ import annotations
 
 import ast
 
-from ....spec.lang.ties import is_keyed_call, source_of_values
+from ....spec.lang.ties import (
+    is_keyed_call,
+    match_first_of_set,
+    match_most_common,
+    part_used_of_best,
+    source_of_first_item,
+    source_of_values,
+)
 from ....spec.lang.values import Sort, TotalOrder
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import make_let_expression
-from ..coercion import strip_optional
+from ..builders import fresh_variable, make_generator, make_let_expression, tuple_items
+from ..coercion import has_unknown_element_sort, strip_optional, unwrap_with_none_check
 from ..context import MethodContext
-from ..dispatch import BUILTINS, translate_expression
-from ..python_sorts import DictSort
-from ..scope import Scope
-from .collections import translate_to_generators_and_element
+from ..dispatch import BUILTINS, PRELUDES, STATEMENTS, register_expression, translate_expression
+from ..python_sorts import CounterSort, DictSort, MutableSetSort, UnorderedListSort, is_hashable
+from ..scope import LocalBinding, Scope
+from .collections import translate_subscript, translate_to_generators_and_element
+from .names import translate_attribute
 from .ordering import split_key_function
 from .set_functions import translate_unique_element
 
-__all__ = ["is_over_collection_of_node", "translate_only_best"]
+__all__ = [
+    "is_over_collection_of_node",
+    "translate_first_of_set",
+    "translate_only_best",
+]
+
+
+class _NotNone(ast.expr):
+    """An expression that the source does not have: ``value``, and an error if that is None."""
+
+    _fields = ("value",)
+
+    def __init__(self, value: ast.expr) -> None:
+        super().__init__()
+        self.value = value
+
+
+@register_expression(_NotNone)
+def translate_not_none(
+    m: MethodContext, node: _NotNone, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    return unwrap_with_none_check(translate_expression(m, node.value, scope))
 
 
 def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -> bool:
     """Return whether plain Python refuses a tie in this call; see ``only_best`` in
     ``spec/lang/ties``."""
     source = source_of_values(m.node, node.args[0]) if is_keyed_call(node) else None
+    return _is_unordered_in_node(m, source, scope)
+
+
+def _is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope) -> bool:
     if source is None or not m.is_node_method:
         return False
     if isinstance(source, ast.Call | ast.SetComp):
@@ -36,12 +73,18 @@ def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -
     )
 
 
-def translate_only_best(m: MethodContext, name: str, node: ast.Call, scope: Scope) -> n.Expr:
+def translate_only_best(
+    m: MethodContext, name: str, node: ast.Call, scope: Scope, part: str | None = None
+) -> n.Expr:
     """Translate ``max(values, key=f)`` as ``the(x for x in values if f(x) == top)``, where ``top``
-    is the best key."""
+    is the best key. With ``part``, take that field of each ``x``."""
     given = {k.arg: k.value for k in node.keywords}
     variable, key = split_key_function(m, given["key"])
+    key = ast.copy_location(_NotNone(key), key)  # plain Python compares each key with itself too
     at = m.span(node)
+    used: ast.expr = ast.Name(variable, ast.Load())
+    if part is not None:
+        used = ast.Attribute(used, part, ast.Load())
 
     def over_values(function: ast.expr, element: ast.expr, *tests: ast.expr) -> ast.Call:
         each = ast.comprehension(ast.Name(variable, ast.Store()), node.args[0], [*tests], 0)
@@ -50,9 +93,7 @@ def translate_only_best(m: MethodContext, name: str, node: ast.Call, scope: Scop
 
     def with_key(top: n.Expr) -> n.Expr:
         is_best = ast.Compare(key, [ast.Eq()], [m.wrap_ir_in_ast_node(top, node)])
-        return translate_unique_element(
-            m, over_values(node.func, ast.Name(variable, ast.Load()), is_best), scope
-        )
+        return translate_unique_element(m, over_values(node.func, used, is_best), scope)
 
     best = make_let_expression(
         scope, BUILTINS[name](m, over_values(node.func, key), scope, None), with_key
@@ -63,3 +104,100 @@ def translate_only_best(m: MethodContext, name: str, node: ast.Call, scope: Scop
     some = n.Fold(n.FoldOp.ANY, n.Literal(True, ir.BOOL, span=at), rounds, ir.BOOL, span=at)
     sort = ir.OptionSort(strip_optional(best.sort))
     return n.If(some, m.coerce(best, sort, node), n.Literal(None, sort, span=at), sort, span=at)
+
+
+@register_expression(ast.Attribute)
+def translate_part_of_best(
+    m: MethodContext, node: ast.Attribute, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``max(values, key=f).part``, and hand on any other attribute."""
+    call = node.value
+    if isinstance(call, ast.Call) and is_keyed_call(call) and call not in m.evaluated:
+        function = m.resolve_object(call.func, scope)
+        if function is max or function is min:
+            if is_over_collection_of_node(m, call, scope) and part_used_of_best(m.node, call):
+                return translate_only_best(m, function.__name__, call, scope, node.attr)
+    return translate_attribute(m, node, scope, expect)
+
+
+def _make_only_value(m: MethodContext, values: n.Expr, node: ast.expr, scope: Scope) -> n.Expr:
+    """Build the value that all elements have. It is an error if they differ, or there is none."""
+    call = ast.Call(ast.Name("the", ast.Load()), [m.wrap_ir_in_ast_node(values, node)], [])
+    return translate_unique_element(m, ast.copy_location(call, node), scope)
+
+
+def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr | None:
+    """Translate a node's ``next(iter(values))`` of a set; return None for any other call."""
+    inner = match_first_of_set(node)
+    if inner is None or not m.is_node_method or m.resolve_object(inner.func, scope) is not iter:
+        return None
+    if m.resolve_class(inner.args[0], scope) is not None:
+        return None
+    values = unwrap_with_none_check(translate_expression(m, inner.args[0], scope))
+    if type(values.sort) not in (ir.SetSort, MutableSetSort):
+        return None
+    return _make_only_value(m, values, node, scope)
+
+
+@register_expression(ast.Subscript)
+def translate_first_item(
+    m: MethodContext, node: ast.Subscript, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``values[0]`` of a list without an order, and ``counts.most_common(1)[0][1]``.
+    Hand on any other subscript."""
+    if _is_unordered_in_node(m, source_of_first_item(m.node, node), scope):
+        values = translate_expression(m, node.value, scope)
+        if isinstance(values.sort, UnorderedListSort) and is_hashable(values.sort.of):
+            return _make_only_value(m, values, node, scope)
+    match node:
+        case ast.Subscript(
+            ast.Subscript(
+                ast.Call(ast.Attribute(of, "most_common"), [] | [ast.Constant(1)], []),
+                ast.Constant(0),
+            ),
+            ast.Constant(1),
+        ) if isinstance((counts := translate_expression(m, of, scope)).sort, CounterSort):
+            return _make_highest_count(counts, scope)
+        case _:
+            return translate_subscript(m, node, scope, expect)
+
+
+def _make_highest_count(counts: n.Expr, scope: Scope) -> n.Expr:
+    assert isinstance(counts.sort, CounterSort)
+    pair = fresh_variable(scope, "entry", counts.sort.pair_sort, counts.span)
+    count = n.TupleItem(pair, 1, ir.INT, span=counts.span)
+    return n.Fold(n.FoldOp.MAX, count, (make_generator(pair, counts),), ir.INT, span=counts.span)
+
+
+def translate_most_common(
+    m: MethodContext, node: ast.stmt, scope: Scope
+) -> tuple[list[n.Stmt], bool]:
+    """Translate a node's ``value, count = counts.most_common(1)[0]``. The count is always defined,
+    and a tie is an error only where ``value`` is read."""
+    found = match_most_common(m.node, node)
+    if found is None or not m.is_node_method:
+        return [], False
+    value, count, call = found
+    assert isinstance(call.func, ast.Attribute)
+    given, at = translate_expression(m, call.func.value, scope), m.span(call)
+    if not isinstance(given.sort, CounterSort) or has_unknown_element_sort(given.sort):
+        return [], False
+    counts, pair = (
+        fresh_variable(scope, name, sort, at)
+        for name, sort in (("counts", given.sort), ("entry", given.sort.pair_sort))
+    )
+    top = fresh_variable(scope, "top", ir.INT, at)
+    best = fresh_variable(scope, "best", ir.SetSort(given.sort.key), at)
+    key, its_count = tuple_items(pair) or ()
+    each = make_generator(pair, counts, n.Eq(its_count, top, span=at))
+    statements: list[n.Stmt] = [
+        n.Let(counts.name, given, span=at),
+        n.Let(top.name, _make_highest_count(counts, scope), span=at),
+        n.Let(best.name, n.Fold(n.FoldOp.SET, key, (each,), best.sort, span=at), span=at),
+    ]
+    scope.rebind(value.id, LocalBinding(_make_only_value(m, best, call, scope)))
+    assign = ast.copy_location(ast.Assign([count], m.wrap_ir_in_ast_node(top, call)), node)
+    return statements + STATEMENTS[ast.Assign](m, assign, scope), True
+
+
+PRELUDES.append(translate_most_common)

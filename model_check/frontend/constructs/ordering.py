@@ -255,7 +255,8 @@ def translate_min_max_by_key(m: MethodContext, name: str, node: ast.Call, scope:
             n.TupleItem(e, 1, entry.items[1].sort, span=at)
             for e in (unwrap_from_option(best, entry.sort), new)
         ]
-        a, b = keys if name == "max" else reversed(keys)
+        # Python compares keys only from the second element on, so one alone may be None.
+        a, b = map(unwrap_with_none_check, keys if name == "max" else reversed(keys))
         wins = n.Or((n.IsNone(best, span=at), _make_less_than_test(m, a, b, scope, node)), span=at)
         kept = n.If(wins, wrap_in_option(new), best, sort, span=at)
         return n.LetIn(x.name, value, n.LetIn(new.name, entry, kept, sort, span=at), sort, span=at)

@@ -14,14 +14,15 @@ from ....spec.lang.callees import is_user_function
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ....spec.lang.nodes.draws import DRAWS, count_options, draws_in
-from ....spec.lang.source import span_of
+from ....spec.lang.source import method_ast, span_of
 from ...ir import nodes as n
+from ...ir import sorts as ir
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set
 from ..analysis.commuting_sends import has_channels
-from ..analysis.local_uses import MUTATING
+from ..analysis.local_uses import MUTATING, is_mutated_through_name
 from ..builders import fresh_variable, widen_to_sort
-from ..coercion import has_unknown_element_sort, unwrap_optional
+from ..coercion import has_unknown_element_sort, strip_optional, unwrap_optional
 from ..context import Callee, MethodContext, getattr_static
 from ..dispatch import PRELUDES, register_expression, translate_block, translate_expression
 from ..functions import (
@@ -35,8 +36,8 @@ from ..functions import (
     translate_effect_call,
 )
 from ..jumps import replace_jumps
-from ..places import make_alias_to_place
-from ..python_sorts import mutable_part_sorts
+from ..places import make_alias_to_place, split_place_into_root_and_path
+from ..python_sorts import is_mutable, mutable_part_sorts
 from ..scope import LocalBinding, NameAllocator, Scope
 from .assignments import translate_local_assignment
 from .calls import is_super
@@ -78,7 +79,7 @@ def translate_leading_effects(
                     raise m.make_error(Diagnostic.NO_VALUE, part, name=ast.unparse(part.func))
                 m.evaluated[part] = found[1]
     if isinstance(node, ast.Assign):
-        result += _translate_setdefault_target(m, node, scope)
+        result += _translate_call_in_target(m, node, scope)
     return result, False
 
 
@@ -98,27 +99,70 @@ def _translate_draws(m: MethodContext, node: ast.stmt, scope: Scope) -> list[n.S
     return result
 
 
-def _translate_setdefault_target(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
-    """Translate the call in ``d.setdefault(...)[k] = value``. Python evaluates the value first."""
-    match node.targets:
-        case [ast.Subscript(ast.Call(ast.Attribute(_, "setdefault")) as call)]:
-            m.evaluated.pop(call, None)
-        case _:
-            return []
+def _translate_call_in_target(m: MethodContext, node: ast.Assign, scope: Scope) -> list[n.Stmt]:
+    """Translate the call in ``d.setdefault(...)[k] = value`` or ``self.entry(k).seen = value``.
+    Python evaluates the value first."""
+    call = _base_of_access_chain(node.targets[0])
+    if node.targets[1:] or not isinstance(call, ast.Call):
+        return []
+    m.evaluated.pop(call, None)
     value = translate_expression(m, node.value, scope)
     is_object = (
         mutable_part_sorts(value.sort)
         or m.mutable_field_kind(value)
         or is_mutable_set(node.value, scope)
     )
-    if is_object or has_unknown_element_sort(value.sort):
+    reads_nothing = isinstance(value, n.Literal) or (
+        isinstance(value, n.SetOf | n.Seq) and not value.items
+    )
+    if not reads_nothing and (is_object or has_unknown_element_sort(value.sort)):
         return []
-    found = _translate_call_with_side_effect(m, call, scope, only_methods=True, unused=False)
+    found = _translate_call_with_side_effect(m, call, scope, only_methods=False, unused=False)
     if found is None or found[1] is None:
         return []
-    kept = fresh_variable(scope, "value", value.sort, m.span(node.value))
-    m.evaluated[node.value], m.evaluated[call] = kept, found[1]
+    m.evaluated[call] = found[1]
+    if reads_nothing:
+        return found[0]
+    m.evaluated[node.value] = kept = fresh_variable(scope, "value", value.sort, m.span(node.value))
     return [n.Let(kept.name, value, span=kept.span), *found[0]]
+
+
+def _base_of_access_chain(node: ast.expr) -> ast.expr:
+    while isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return node
+
+
+def _is_result_changed(m: MethodContext, call: ast.Call) -> bool:
+    """Return whether a method seems to change the object that a call returns, at once or through
+    a local. Either answer is safe: :mod:`..analysis.shared_mutation` checks the result."""
+    for node in ast.walk(m.node):
+        match node:
+            case ast.Assign([ast.Name(name)], value) | ast.AnnAssign(ast.Name(name), _, value) if (
+                value and _base_of_access_chain(value) is call
+            ):
+                return is_mutated_through_name(m, m.node, name)
+            case ast.Attribute(of, _, ctx) | ast.Subscript(of, _, ctx) if type(ctx) is not ast.Load:
+                changed = of
+            case ast.Call(ast.Attribute(of, method)) if method in MUTATING:
+                changed = of
+            case _:
+                continue
+        if _base_of_access_chain(changed) is call:
+            return True
+    return False
+
+
+def _may_return_place(function: ast.AST) -> bool:
+    """Return whether a helper returns only at its end, and perhaps a part of a field."""
+    match [x for x in ast.walk(function) if isinstance(x, ast.Return)]:
+        case [ast.Return(ast.Name() | ast.Attribute() | ast.Subscript()) as only]:
+            pass
+        case [ast.Return(ast.Call(ast.Attribute(_, "get" | "setdefault"))) as only]:
+            pass
+        case _:
+            return False
+    return only in ast.iter_child_nodes(function)
 
 
 PRELUDES.append(translate_leading_effects)
@@ -139,6 +183,7 @@ def _first_evaluated_subexpressions(
         match e:
             case (
                 ast.Expr(value=first) | ast.Assign(value=first) | ast.AnnAssign(value=first)
+                | ast.AugAssign(target=first)
                 | ast.Return(value=first) | ast.If(test=first) | ast.Assert(test=first)
                 | ast.Match(subject=first) | ast.For(iter=first) | ast.NamedExpr(value=first)
                 | ast.Compare(left=first) | ast.BoolOp(values=[first, *_]) | ast.BinOp(left=first)
@@ -222,8 +267,20 @@ def _must_inline_call(m: MethodContext, callee: Callee, node: ast.Call, *, unuse
     except SpecError:  # the call itself reports it
         return False
     if result is not None:
-        return has_effects(m.declared, callee, m.span(node))
+        return has_effects(m.declared, callee, m.span(node)) or (
+            not hasattr(function, "__depth__") and _needs_reference(m, callee, result, node)
+        )
     return unused and (not callee.is_method or any(mutable_part_sorts(x.sort) for x in parameters))
+
+
+def _needs_reference(m: MethodContext, callee: Callee, result: ir.Sort, node: ast.Call) -> bool:
+    """Return whether a call should stand for the place that its helper returns, and not for a
+    copy of the object there."""
+    return (
+        is_mutable(strip_optional(result))
+        and _may_return_place(method_ast(callee.function))
+        and _is_result_changed(m, node)
+    )
 
 
 def _inline_helper_call(
@@ -267,6 +324,17 @@ def _inline_helper_call(
     m.forget_assigned_attributes(body, scope)
     inner.errors.merge_into(m.errors)
     m.skipped_statements += inner.skipped_statements
+    if result is not None and _needs_reference(m, callee, result, node):
+        if body and isinstance(last := body[-1], n.Return) and last.value is not None:
+            root = split_place_into_root_and_path(d, last.value)[0]
+            is_borrowed = isinstance(root, n.Var) and root.name in m.assignable_locals(scope)
+            if last.value.sort == result and (isinstance(root, n.Field) or is_borrowed):
+                statements += body[:-1]
+                place = make_alias_to_place(
+                    inner, inner.name, last.value, scope, statements, optional=True
+                )
+                assert place is not None
+                return statements, place
     returned = None if result is None else fresh_variable(scope, "result", result, at)
 
     def store_result(s: n.Return) -> tuple[n.Stmt, ...]:

@@ -465,7 +465,11 @@ def _advise_on_unsupported_expression(node: ast.AST, values: Values, ask: Ask) -
         case ast.UnaryOp(op=ast.UAdd(), operand=operand):
             return f"write `{ast.unparse(operand)}`"
         case ast.Starred(value=value):
-            return f"concatenate sequences with +, as in `{ast.unparse(value)} + (x,)`"
+            starred = ast.unparse(value)
+            return (
+                f"name each argument, or loop over `{starred}`; "
+                f"concatenate sequences with +, as in `{starred} + (x,)`"
+            )
         case _:
             return None
 
