@@ -17,6 +17,8 @@ ROOT = Path(__file__).resolve().parents[1]
 PRODUCT = ("spec", "impl", "proofs", "model_check", "src")
 EVERYTHING = {"pyproject.toml", "constraints.txt", "tests/conftest.py"}
 IMPORT = re.compile(r"^ *from (\.*)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
+PROTOCOL = re.compile(r'"(\w+(?:\.\w+)+)["/]')
+"""A test may name a shipped protocol as a command does, such as `raft.election`."""
 
 DIRECT, MIRRORED, INDIRECT, REMOTE = 1.0, 0.4, 0.2, 0.02
 """How close a test is to a changed file. It imports the file or is named after it; it is in the
@@ -29,6 +31,8 @@ def list_imports(file, text):
         parts = [x for x in module.split(".") if x and x != "ballotproof"]
         base = Path(*file.parts[: -len(dots)], *parts)
         yield from (base / x for x in ("", "__init__", *re.findall(r"\w+", names)))
+    if is_test(file):
+        yield from (Path("spec", *x.split(".")) for x in PROTOCOL.findall(text))
 
 
 def without_package(file):

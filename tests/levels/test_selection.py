@@ -17,7 +17,7 @@ FILES = {
     "src/ballotproof/lab/grader.py": "",
     "tests/impl/a/test_log.py": "",
     "tests/impl/a/test_beside.py": "",
-    "tests/impl/b/test_host.py": "",
+    "tests/impl/b/test_host.py": 'run("check", "raft.election/3-servers")',
     "tests/impl/c/test_user.py": "from ballotproof.impl.b.host import run",
     "tests/lab/test_stages.py": "from ballotproof.lab import grader",
     "tests/spec/test_models.py": "",
@@ -77,6 +77,7 @@ def test_a_change_affects_the_tests_of_its_module_and_of_its_importers(tree):
         "tests/lab/test_stages.py": DIRECT,
         "tests/lab": MIRRORED,
     }
+    assert select("spec/raft/election.py")["tests/impl/b/test_host.py"] == DIRECT
     assert Path("tests/docs") in graph.find_affected(Path("README.md"))
     assert Path("tests/packaging") in graph.find_affected(Path("Makefile"))
     assert select("pyproject.toml") == select("tests/data/sample.json") == {"tests": REMOTE}
