@@ -120,12 +120,13 @@ class Behaviour:
     def last(self) -> State:
         return self.steps[-1].state if self.steps else self.initial
 
+    @property
+    def is_of_nodes(self) -> bool:
+        """Whether this is a behaviour of a cluster of node code."""
+        return is_cluster_state(self.initial)
+
     def text(self, paint: Colouriser = PLAIN) -> list[str]:
         """Return the whole initial state, then the numbered steps, each with what it changed."""
-        if self.rounds:
-            from .round_panels import format_rounds  # noqa: PLC0415  # only for node code
-
-            return format_rounds(self.states(), self.steps, self.rounds, paint)
         width = len(str(len(self.steps)))
         indent = " " * (width + 4)
         lines = [f"  {0:>{width}}  {paint('action', 'initial state')}"]

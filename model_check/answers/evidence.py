@@ -77,8 +77,10 @@ class ReportOnlyDetails:
     """What the headline adds for a variant: its change is untested, or a violation is auxiliary."""
     notes: tuple[str, ...] = ()
     """Further lines about the search."""
+    of_method: tuple[str, ...] = ()
+    """The notes that only say how the search works. A short counterexample leaves them out."""
     pages: tuple[str, ...] = ()
-    """The pages of the manual that explain a failure in the lab, whose run is always drawn."""
+    """The pages of the manual that explain a failure in the lab."""
     postconditions: tuple[str, ...] = ()
     """The properties of the kind ``REACHABLE`` that are TLA+ postconditions."""
     steps_cut: bool = False

@@ -19,6 +19,7 @@ __all__ = [
     "is_map_of_nodes",
     "list_messages",
     "list_nodes",
+    "omit_backups",
     "render_named",
 ]
 
@@ -39,6 +40,13 @@ def is_cluster_state(state: Mapping[str, Any]) -> bool:
 def is_map_of_nodes(value: Any) -> bool:
     """Whether this is the field ``nodes`` of a cluster, or that of one of its roles."""
     return isinstance(value, Map) and is_node_class(type(next(value.values(), None)))
+
+
+def omit_backups(state: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return a state without the model's record of what the disks of faulty nodes have held."""
+    if "faulty_nodes" not in state or not is_cluster_state(state):
+        return state
+    return {name: x for name, x in state.items() if name != "backups"}
 
 
 def list_nodes(state: Mapping[str, Any]) -> dict[Any, Any]:

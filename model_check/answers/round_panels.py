@@ -1,80 +1,236 @@
-"""Print a long run of node code as a paper would: rounds, each with a table of the nodes."""
+"""Print a run of node code as a paper would: rounds, each with a table of the nodes."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from enum import Enum
-from typing import Any, Protocol
+import textwrap
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import groupby
+from typing import Any
 
-from ...spec.lang.node import durable_fields
+from ...spec.lang.values import Map, Set
 from .ansi_colours import Colouriser
-from .node_steps import list_nodes, render_named
-from .value_formatting import record_fields, render, sort_values
+from .node_run import NodeRun, Round
+from .node_steps import HANDLERS, format_cluster_element
+from .node_values import declared_type, format_fields, format_value
+from .state_diff import differences
+from .value_formatting import is_record, record_fields, render, sort_values
 
-__all__ = ["format_rounds"]
+__all__ = ["RoundPanels", "join_names", "wrap"]
 
-TABLE_WIDTH = 92
-"""A table has as many of the changing fields as fit, durable ones and enumerations first."""
-
-
-class _Step(Protocol):
-    @property
-    def arguments(self) -> Mapping[str, Any]: ...
-    def call(self) -> str: ...
-
-
-def format_rounds(
-    states: Sequence[Mapping[str, Any]],
-    all_steps: Sequence[_Step],
-    rounds: Sequence[tuple[Any, int]],
-    paint: Colouriser,
-) -> list[str]:
-    """``rounds`` has the node that acts in each, and its number of steps."""
-    lines, done, width = list[str](), 0, len(str(len(all_steps)))
-    indent, ends = " " * (width + 4), [0]
-    for _, count in rounds:
-        ends.append(ends[-1] + count)
-    tables = _format_tables([list_nodes(states[x]) for x in ends])
-    for number, (actor, count) in enumerate(rounds, start=1):
-        steps = all_steps[done : done + count]
-        others = {x.arguments["node"] for x in steps if "sender" in x.arguments} - {actor}
-        company = f", with {', '.join(map(render, sort_values(others)))}" if others else ""
-        lines += ["", paint("action", f"round {number}: {render(actor)}{company}")]
-        for step in steps:
-            lines.append(f"  {done + 1:>{width}}  {step.call()}")
-            lines += [
-                indent + paint("added", x) for x in _list_results(states[done], states[done + 1])
-            ]
-            done += 1
-        lines += [f"{indent}| {x}" for x in tables[number]]
-    return lines[1:]
+GAP = 2
+"""The spaces between two columns."""
+LEAST_FOLDED = 4
+"""So many repeated steps in a row are printed as one line."""
+WITHOUT_DETAIL = ("tick", "lose", "duplicate")
+"""The line of such a step says all that it changes."""
 
 
-def _list_results(before: Mapping[str, Any], after: Mapping[str, Any]) -> Iterator[str]:
-    for name, verb in (("outputs", "outputs"), ("returns", "replies")):
-        for x in sort_values(set(after.get(name, ())) - set(before.get(name, ()))):
-            yield f"  {verb} {render_named(x[-1])}"
+def wrap(text: str, first: str, rest: str, width: int) -> list[str]:
+    """Wrap a text at its spaces, with one indent for the first line and another for the rest."""
+    options: dict[str, Any] = {"break_long_words": False, "break_on_hyphens": False}
+    room = max(width, len(rest) + 20)
+    return textwrap.wrap(text, room, initial_indent=first, subsequent_indent=rest, **options)
 
 
-def _format_tables(panels: Sequence[Mapping[Any, Any]]) -> list[list[str]]:
-    """Return a table for the nodes of each panel. All have the same columns for one role."""
-    tables: list[list[str]] = [[] for _ in panels]
-    for role in dict.fromkeys(map(type, panels[0].values())):
-        nodes = [[x for x in panel.values() if type(x) is role] for panel in panels]
-        rows = [[{k: render(v) for k, v in record_fields(x)} for x in each] for each in nodes]
-        first, durable = nodes[0][0], durable_fields(role)
-        names = [k for k in rows[0][0] if len({tuple(x[k] for x in each) for each in rows}) > 1]
-        names.sort(key=lambda x: not (x in durable or isinstance(getattr(first, x), Enum)))
-        widths: dict[str, int] = {}
-        for name in ("me", *names):
-            wanted = 2 + max(len(name), *(len(x[name]) for each in rows for x in each))
-            if sum(widths.values()) + wanted <= TABLE_WIDTH:
-                widths[name] = wanted
-        heading = {x: x for x in widths} | {"me": ""}
-        for table, each in zip(tables, rows, strict=True):
-            if len(widths) > 1:
-                table += [
-                    "".join(x[k].ljust(n) for k, n in widths.items()).rstrip()
-                    for x in (heading, *each)
-                ]
-    return tables
+def join_names(names: Iterable[str]) -> str:
+    """
+    >>> join_names("abc")
+    'a, b and c'
+    """
+    *most, last = names
+    return f"{', '.join(most)} and {last}" if most else last
+
+
+class RoundPanels:
+    """Lays out a run. ``own_fields`` are the fields of the cluster whose changes are shown."""
+
+    def __init__(
+        self, run: NodeRun, paint: Colouriser, width: int, own_fields: Sequence[str] = ()
+    ) -> None:
+        self._run, self._paint, self._width, self._own_fields = run, paint, width, own_fields
+        self._steps = run.behaviour.steps
+        self._digits = len(str(len(self._steps)))
+        self._indent = " " * (self._digits + 4)
+        self._ends = [x.last for x in run.rounds] or [0]
+        self._hidden: list[str] = []
+        self._tables = [(x, y) for x in run.list_roles() for y in self._choose_columns(x)]
+
+    def format_rounds(self) -> list[str]:
+        behaviour, lines = self._run.behaviour, list[str]()
+        for number, each in enumerate(self._run.rounds, start=1):
+            repeats = behaviour.loop is not None and each.first > behaviour.loop
+            title = f"round {number}{', which repeats for ever' * repeats}: {each.describe()}"
+            lines += [self._paint("action", title), *self._format_round(each)]
+        if not self._steps:
+            lines += self._format_tables(0)
+        if behaviour.loop is not None:
+            lines.append(self._indent + self._paint("action", behaviour.for_ever()))
+        return lines
+
+    def list_omissions(self) -> list[str]:
+        """Name what the rounds leave out, other than fields that never change."""
+        starts = sum(map(self._is_idle_start, range(1, len(self._steps) + 1)))
+        lost = self._run.count_undelivered()
+        said = [f"{starts} start{'s' * (starts > 1)}"] if starts else []
+        if lost:
+            said.append(f"{lost} undelivered message{'s' * (lost > 1)}")
+        return said + list(dict.fromkeys(self._hidden))
+
+    def format_waiting(self) -> Iterator[str]:
+        """Say what each node waits for in the last state."""
+        timers = sort_values(self._run.states[-1].get("timers", ()))
+        for me in self._run.nodes[-1]:
+            if own := [format_value(x) for owner, x in timers if owner == me]:
+                yield f"{render(me)} waits for a message, or for the timer {' or '.join(own)}"
+            else:
+                yield f"{render(me)} waits for a message, and has no timer"
+
+    # ----------------------------------------------------------------------------------- steps
+    def _format_round(self, each: Round) -> Iterator[str]:
+        numbers = range(each.first, each.last + 1)
+        for is_repeat, group in groupby(numbers, lambda x: self._is_idle_repeat(x, each.first)):
+            steps = list(group)
+            if is_repeat and len(steps) >= LEAST_FOLDED:
+                said = f"steps {steps[0]} to {steps[-1]} repeat earlier ones, and change no field"
+                yield self._indent + self._paint("dim", said)
+                continue
+            for number in (x for x in steps if not self._is_idle_start(x)):
+                yield from self._format_step(number)
+        yield from self._format_tables(each.last)
+
+    def _is_idle_repeat(self, number: int, first: int) -> bool:
+        """Whether a step is like one since step ``first``, and without effect, as a heartbeat."""
+        run, step = self._run, self._steps[number - 1]
+        if step.action not in ("receive", "timeout") or number == len(self._steps):
+            return False
+        earlier = self._steps[first - 1 : number - 1]
+        is_repeat = any((x.action, x.arguments) == (step.action, step.arguments) for x in earlier)
+        return is_repeat and not run.describe_arrival(number) and self._has_no_effect(number)
+
+    def _has_no_effect(self, number: int) -> bool:
+        run = self._run
+        is_remarkable = run.departures[number] or self._steps[number - 1].printed
+        return not (is_remarkable or [*self._list_node_changes(number), *run.list_results(number)])
+
+    def _is_idle_start(self, number: int) -> bool:
+        """Whether a step only starts a node's timers, in a model that has no time."""
+        run, step = self._run, self._steps[number - 1]
+        if step.action != "start" or number == len(self._steps) or "waits" in step.state:
+            return False
+        return not run.sent[number] and self._has_no_effect(number)
+
+    def _format_step(self, number: int) -> Iterator[str]:
+        run, paint, step = self._run, self._paint, self._steps[number - 1]
+        first, below = f"  {number:>{self._digits}}  ", self._indent + "  "
+        arrival = run.describe_arrival(number)
+        mark = f"  [{arrival}]" if arrival else ""
+        call = self._format_call(number, is_short=False)
+        if len(first + call + mark) > self._width and not run.departures[number]:
+            call = self._format_call(number, is_short=True)
+        *lines, last = wrap(call, first, below + "  ", self._width)
+        if len(last + mark) > self._width:
+            lines, last = [*lines, last], self._indent
+        yield from (*lines, last + paint("open", mark))
+        yield from (f"{below}| {x}" for x in step.printed)
+        for departure in run.departures[number]:
+            marked = wrap(departure.text, self._indent + "* ", below, self._width)
+            yield from (paint("bad", x) for x in marked)
+        for change in self._list_changes(number):
+            yield from wrap(change, below, below + "  ", self._width)
+        for result in run.list_results(number):
+            said = wrap(run.format_result(*result), below, below + "  ", self._width)
+            yield from (paint("added", x) for x in said)
+
+    def _format_call(self, number: int, *, is_short: bool) -> str:
+        """The short form lacks the fields that are 0, None or empty in all such messages."""
+        step, me = self._steps[number - 1], self._run.node_of(number)
+        kind = {"receive": "message", "request": "request"}.get(step.action, "")
+        if me is None or kind not in step.arguments:
+            return step.call()
+        value, hint = step.arguments[kind], declared_type(self._run.nodes[0][me], kind)
+        text = format_value(value, hint, named=True)
+        if is_short and is_record(value):
+            like = [y for x in self._steps if type(y := x.arguments.get(kind)) is type(value)]
+            used = {name for x in like for name, y in record_fields(x) if y not in (0, None, ())}
+            fields = format_fields(value, hint)
+            if fields.keys() - used:
+                kept = [f"{name}={x}" for name, x in fields.items() if name in used]
+                text = f"{type(value).__name__}({', '.join([*kept, '...'])})"
+        sender = render(step.arguments["sender"]) if "sender" in step.arguments else "client"
+        drawn = f", draw {step.arguments['draw']}" if "draw" in step.arguments else ""
+        return f"{sender} -> {render(me)}: {text}{drawn}"
+
+    def _list_changes(self, number: int) -> Iterator[str]:
+        """Yield what a table would not explain: the losses of a restart or a log, the effects of
+        an action that is no handler, and changes of the cluster's own fields."""
+        action, (before, after) = self._steps[number - 1].action, self._run.states[number - 1 :][:2]
+        is_own = action not in (*HANDLERS, *WITHOUT_DETAIL)
+        if is_own or action == "restart":
+            if changes := list(self._list_node_changes(number)):
+                yield "; ".join(changes)
+        else:
+            for me, name in self._run.list_overwritten_logs(number):
+                old, new = (self._run.text_of(x, me, name) for x in (number - 1, number))
+                yield f"{render(me)} overwrites {name}: {old} -> {new}"
+        names = [x for x in self._own_fields if x in after and (is_own or x in self._run.read)]
+        yield from differences(before, {x: after[x] for x in names})
+        if is_own:
+            for x in sort_values(set(before["sent"]) - set(after["sent"])):
+                yield f"removes {format_cluster_element('sent', x)}"
+
+    def _list_node_changes(self, number: int) -> Iterator[str]:
+        run = self._run
+        for me, cells in run.cells[number].items():
+            owner = "" if me == run.node_of(number) else f"{render(me)}."
+            for name, cell in cells.items():
+                if (old := run.text_of(number - 1, me, name)) != cell.text:
+                    yield f"{owner}{name}: {old or None} -> {cell.text}"
+
+    # ---------------------------------------------------------------------------------- tables
+    def _measure(self, role: list[Any], name: str) -> int:
+        texts = (self._run.text_of(x, me, name) for x in self._ends for me in role)
+        return GAP + max(len(name), *map(len, texts))
+
+    def _choose_columns(self, role: list[Any]) -> list[list[str]]:
+        """Return the columns of each table of a role. Essential fields that do not fit go into a
+        further table. Others are shown if there is room, and a collection among them only if no
+        step of a variant points at the cause."""
+        run = self._run
+        changing = [
+            name
+            for name in run.list_changing_fields(role)
+            if any(run.text_of(x, me, name) for x in self._ends for me in role)
+        ]
+        if not self._steps:
+            changing = [x for x in run.cells[0][role[0]] if x in run.read]
+        changing.sort(key=lambda x: run.is_log(role, x))
+        room = self._width - len(self._indent) - max(len(render(x)) for x in role) - GAP
+        tables: list[list[str]] = [[]]
+
+        def fits(name: str) -> bool:
+            return sum(self._measure(role, x) for x in (*tables[-1], name)) <= room
+
+        essential = [x for x in changing if run.is_essential(role, x)]
+        for name in essential:
+            if tables[-1] and not fits(name):
+                tables.append([])
+            tables[-1].append(name)
+        for name in (x for x in changing if x not in essential):
+            values = run.list_values(role, name)
+            is_collection = any(isinstance(x, set | frozenset | dict | Map | Set) for x in values)
+            texts = {run.text_of(x, me, name) for x in (0, *self._ends) for me in role}
+            if len(texts) > 1 and fits(name) and not (is_collection and any(run.departures)):
+                tables[-1].append(name)
+            else:
+                self._hidden.append(name)
+        return [sorted(x, key=changing.index) for x in tables if x]
+
+    def _format_tables(self, number: int) -> Iterator[str]:
+        margin = f"{self._indent}| "
+        for role, names in self._tables:
+            widths = [max(len(render(x)) for x in role) + GAP]
+            widths += [self._measure(role, x) for x in names]
+            rows = [[render(x), *(self._run.text_of(number, x, y) for y in names)] for x in role]
+            for row in (["", *names], *rows):
+                line = "".join(map(str.ljust, row, widths)).rstrip()
+                yield from wrap(line, margin, margin + " " * widths[0], self._width)

@@ -12,7 +12,13 @@ from typing import Any
 
 from ...spec.lang.network import Network
 from ...spec.lang.values import Bag, Map, Set
-from .node_steps import format_cluster_element, is_cluster_state, is_map_of_nodes, render_named
+from .node_steps import (
+    format_cluster_element,
+    is_cluster_state,
+    is_map_of_nodes,
+    omit_backups,
+    render_named,
+)
 from .value_formatting import (
     element_multiplicities,
     is_record,
@@ -33,7 +39,7 @@ printed field by field."""
 def differences(before: Mapping[str, Any], after: Mapping[str, Any]) -> list[str]:
     """Return the changes from one state to another, field by field in order of declaration."""
     lines: list[str] = []
-    for name, new in after.items():
+    for name, new in omit_backups(after).items():
         old = before.get(name)
         if is_cluster_state(after) and isinstance(new, COLLECTIONS) and old is not None:
             counts = element_multiplicities(old), element_multiplicities(new)
@@ -124,6 +130,7 @@ def _diff_sequences(place: str, old: tuple[Any, ...], new: tuple[Any, ...]) -> I
 
 def format_whole_state(state: Mapping[str, Any]) -> list[str]:
     """Return a whole state, one line for each field. A constant map shows its value once."""
+    state = omit_backups(state)
     lines = [f"{name} = {_render_collapsing_constant_map(value)}" for name, value in state.items()]
     for at, (name, value) in reversed([*enumerate(state.items())]):
         if is_map_of_nodes(value) and is_cluster_state(state):

@@ -52,6 +52,7 @@ __all__ = [
     "format_run_summary_line",
     "format_violation",
     "format_warning",
+    "has_run_of_nodes",
     "outline_of_counterexamples",
     "wrap_with_hanging_indent",
 ]
@@ -151,8 +152,11 @@ def format_memory_use(evidence: Evidence) -> str | None:
 
 
 # -------------------------------------------------------------------------------------- views
-def format_result_line(result: ModelResult, paint: Colouriser, *, bounds: bool = False) -> str:
-    """Format the result of a model as one line, with or without its ``bounds``."""
+def format_result_line(
+    result: ModelResult, paint: Colouriser, *, bounds: bool = False, brief: bool = False
+) -> str:
+    """Format the result of a model as one line, with or without its ``bounds``. A ``brief`` line
+    has no counts, for a report that follows it."""
     name = result.found.identity
     if result.outcome is None:
         return f"{paint('bad', 'error')}  {name}"
@@ -162,6 +166,8 @@ def format_result_line(result: ModelResult, paint: Colouriser, *, bounds: bool =
     if isinstance(verdict, Unknown) or (holds_vacuously(verdict) and not result.needs_attention):
         mark = paint("open", "open ")  # neither refuted nor shown
     expected = ", as expected" if result.outcome.as_expected else ""
+    if brief:
+        return f"{mark}  {name}: {headline(verdict)}{expected}"
     if evidence.gates is None:
         seen = pluralise(evidence.states, evidence.states_or_orbits_label)
     else:
@@ -187,13 +193,19 @@ def format_full_report(
     """Format one model: the verdict, the counterexamples and warnings, and what was checked.
 
     ``marks`` are the characters of the diagrams; None leaves them out. ``details`` adds the engine,
-    its memory, its validation, and the table of action counts.
+    its memory, its validation, the table of action counts, and every change in a run of node code.
     """
     if (outcome := result.outcome) is None:
         return [paint("action", _format_title(result)), "", str(result.error)]
     lines = [x.removeprefix(INDENT) for x in _format_verdict(outcome, paint, width, compact=True)]
+    if len(lines) > 2 and not details and has_run_of_nodes(outcome.verdict):
+        head = headline(outcome.verdict)
+        text = f"{head} for {outcome.verdict.evidence.bounds}"
+        lines = wrap_with_hanging_indent(text, "", INDENT * 2, width)
+        role = verdict_colour_role(outcome.code, outcome.verdict)
+        lines[0] = lines[0].replace(head, paint(role, head))
     lines.append(INDENT + _format_title(result))
-    if reasons := _format_reasons(result, outcome.verdict, paint, width, marks):
+    if reasons := _format_reasons(result, outcome.verdict, paint, width, marks, details=details):
         lines += ["", *reasons]
     lines += _format_search(outcome, paint, width, details=details)
     if details and outcome.verdict.evidence.actions:
@@ -227,6 +239,12 @@ def outline_of_counterexamples(result: ModelResult) -> str:
     return repr((result.found.module, verdict.evidence.protocol, outlines)) if outlines else ""
 
 
+def has_run_of_nodes(verdict: Verdict) -> bool:
+    """Whether a verdict has a counterexample of node code."""
+    behaviours = (x.counterexample.behaviour for x in violations_of(verdict))
+    return any(x is not None and x.is_of_nodes for x in behaviours)
+
+
 def _format_title(result: ModelResult) -> str:
     found = result.found
     if isinstance(found, DiscoveredTlaModel):
@@ -246,7 +264,13 @@ def _format_verdict(
 
 
 def _format_reasons(
-    result: ModelResult, verdict: Verdict, paint: Colouriser, width: int, marks: Marks | None
+    result: ModelResult,
+    verdict: Verdict,
+    paint: Colouriser,
+    width: int,
+    marks: Marks | None,
+    *,
+    details: bool = True,
 ) -> list[str]:
     if isinstance(result.found, DiscoveredTlaModel):
         marks = None  # a diagram needs the sorts of a protocol
@@ -257,10 +281,13 @@ def _format_reasons(
             lines += [*counterexample.describe_violated_property_lines(paint), ""]
             continue
         shown = counterexample.behaviour
-        draws_rounds = bool(verdict.evidence.remarks.pages)
-        lines += format_violation(
-            violation, paint, width=width, marks=marks, draws_rounds=draws_rounds
-        )
+        if shown is not None and shown.is_of_nodes and not details:
+            from .node_counterexample import format_node_counterexample  # noqa: PLC0415  # only for node code
+
+            assert not isinstance(result.found, DiscoveredTlaModel)
+            lines += format_node_counterexample(counterexample, result.found.model, paint, width)
+        else:
+            lines += format_violation(violation, paint, width=width, marks=marks)
         lines.append("")
     if warned := format_warnings(verdict):
         lines += [*(INDENT + paint("open", text) for text in warned), ""]
@@ -288,9 +315,12 @@ def _format_search(outcome: Outcome, paint: Colouriser, width: int, *, details: 
             lines.append(f"{INDENT}{states} cross-checked against {evidence.remarks.reference}")
             if evidence.not_cross_checked:
                 lines[-1] += f", which is too slow for {', '.join(evidence.not_cross_checked)}"
-        lines += [INDENT + note for note in evidence.remarks.notes]
+        is_short = not details and has_run_of_nodes(verdict)
+        notes = evidence.remarks.notes
+        lines += [INDENT + x for x in notes if not (is_short and x in evidence.remarks.of_method)]
         hashed = [] if evidence.fingerprint is None else [evidence.fingerprint.text()]
-        for text in (*hashed, *format_checked_properties(evidence)):
+        checked = [] if is_short else format_checked_properties(evidence)
+        for text in (*hashed, *checked):
             lines += wrap_with_hanging_indent(text, INDENT, INDENT * 3, width)
     if outcome.expect is not None:
         lines += [INDENT + text for text in format_expectation_result(outcome, paint)]
@@ -425,12 +455,7 @@ def format_dead_action(action: DeadAction, so_far: str) -> list[str]:
 
 
 def format_violation(
-    violation: Violation,
-    paint: Colouriser,
-    *,
-    width: int,
-    marks: Marks | None,
-    draws_rounds: bool = False,
+    violation: Violation, paint: Colouriser, *, width: int, marks: Marks | None
 ) -> list[str]:
     """Format a counterexample: its steps, its diagram, and the violated property."""
     counterexample = violation.counterexample
@@ -438,7 +463,7 @@ def format_violation(
     lines: list[str] = []
     if behaviour is not None:
         lines += [*behaviour.text(paint), ""]
-        if marks is not None and behaviour.steps and (draws_rounds or not behaviour.rounds):
+        if marks is not None and behaviour.steps:
             from .space_time import space_time  # noqa: PLC0415  # only for a diagram
 
             if chart := space_time(behaviour, width=width, marks=marks):

@@ -24,7 +24,7 @@ from .call_history import explain_history
 from .counterexample import Behaviour, ViolatedProperty
 from .value_formatting import render, sort_key
 
-__all__ = ["describe_violated_property", "explain_why_false"]
+__all__ = ["describe_violated_property", "explain_why_false", "find_witnesses"]
 
 KINDS = {
     PropertyKind.INVARIANT: "invariant",
@@ -110,6 +110,20 @@ def explain_why_false(
         return ()
 
 
+def find_witnesses(
+    protocol: type[Protocol],
+    universe: Universe,
+    method: Callable[..., Any],
+    state: Mapping[str, Any],
+) -> list[Any]:
+    """Return the values of the quantified variables for which an invariant is false of a state."""
+    explainer = _ViolationExplainer(protocol)
+    with suppress(Exception), universe:  # as in `explain_why_false`
+        name = next(iter(inspect.signature(method).parameters))
+        explainer.explain_method(method, {name: _build_protocol_state(protocol, state)})
+    return explainer.witnesses
+
+
 def _build_protocol_state(protocol: type[Protocol], values: Mapping[str, Any]) -> Protocol:
     declared = fields_of(protocol)
     return protocol(**{name: value for name, value in values.items() if name in declared})
@@ -121,6 +135,7 @@ class _ViolationExplainer:
     def __init__(self, protocol: type[Protocol]) -> None:
         self.protocol = protocol
         self.bound: dict[str, str] = {}
+        self.witnesses: list[Any] = []
         self.levels = 0
 
     def explain_method(self, method: Callable[..., Any], scope: dict[str, Any]) -> tuple[str, ...]:
@@ -235,6 +250,7 @@ class _ViolationExplainer:
         for name, witness in zip(names, found, strict=True):
             if name != "_":
                 self.bound[name] = render(witness)
+                self.witnesses.append(witness)
         return scope | dict(zip(names, found, strict=True))
 
     def describe_truth_value(self, e: ast.expr, value: bool) -> str:

@@ -35,6 +35,7 @@ from ..answers.text_report import (
     format_result_line,
     format_results_table,
     format_run_summary_line,
+    has_run_of_nodes,
     outline_of_counterexamples,
 )
 from ..answers.verdict import (
@@ -431,7 +432,8 @@ class ModelCommandRunner:
             if alone:
                 return
         if options.quiet == alone:  # with --quiet, several models have only their summary
-            echo_lines(format_result_line(result, self.paint, bounds=alone))
+            brief = not (alone or options.details) and self.is_new_run_of_nodes(result)
+            echo_lines(format_result_line(result, self.paint, bounds=alone, brief=brief))
         if result.outcome is None or result.same_as is not None:
             return
         verdict = result.outcome.verdict
@@ -457,6 +459,13 @@ class ModelCommandRunner:
             echo_lines(["", "line coverage is measured only for code that is translated"])
         elif options.coverage:
             echo_lines(["", *self.measure_line_coverage(result.found)])
+
+    def is_new_run_of_nodes(self, result: ModelResult) -> bool:
+        """Whether a counterexample of node code will follow the line of a result."""
+        if result.outcome is None or result.same_as is not None or not result.needs_attention:
+            return False
+        outline = outline_of_counterexamples(result)
+        return has_run_of_nodes(result.outcome.verdict) and not (outline and outline in self._shown)
 
     def print_error_once(self, error: BallotproofError) -> None:
         """Print an error, unless another model of the file has raised it."""

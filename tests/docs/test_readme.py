@@ -52,6 +52,10 @@ def test_its_change_of_raft_is_refuted(tmp_path: Path) -> None:
     file.write_text(text, "utf-8")
     code, said = run(check, tmp_path)
     assert (count, code, "state_machine_safety violated" in said) == (1, 12, True)
+    for page in (README, ROOT / "docs" / "how_to" / "counterexamples.md"):
+        shown = next(b.text for b in blocks(page) if b.language == "text")
+        assert agrees(f"...\n{shown.strip()}\n...", said), said
+    assert len(said.splitlines()) <= 50
 
 
 def test_the_repair_holds_as_said(first_example: Path) -> None:

@@ -80,12 +80,12 @@ def test_the_cluster_model_can_take_the_run_of_a_trial(tmp_path, monkeypatch):
 
 
 @pytest.mark.costly
-def test_a_skeleton_fails_with_a_diagram_and_a_chapter(tmp_path):
+def test_a_skeleton_fails_with_a_run_and_a_chapter(tmp_path):
     assert "check mine.py/elections" in command(tmp_path, "new", "mine", "--lab", "raft").stdout
     graded = command(tmp_path, "check", "mine.py/elections", "--html", "run.html")
     assert graded.returncode == 13
     assert "They fail to elect" in graded.stdout
-    assert graded.stdout.count("s1: starts") == 2  # in the list and in the diagram
+    assert "The cluster of s1, s2 and s3 stalls." in graded.stdout
     assert "docs/book/03_elections.md" in graded.stdout
     assert "They fail to elect" in (tmp_path / "run.html").read_text("utf-8")
     assert command(tmp_path, "check", "mine.py", "--size", "Id=1").returncode == 64

@@ -58,7 +58,9 @@ class RuntimeErrorWithTrace(SpecError):
     def __str__(self) -> str:
         lines = [super().__str__()]
         if self.behaviour is not None:
-            lines += ["", "in the state reached by", *self.behaviour.text()]
+            from ...answers.node_counterexample import format_run  # noqa: PLC0415  # slow to load
+
+            lines += ["", "in the state reached by", *format_run(self.behaviour)]
             if self.behaviour._failing:
                 lines.append(f"the step that fails: {self.behaviour._failing}")
         if self.instance:

@@ -438,8 +438,11 @@ class LoadedCluster(LoadedProtocol):
             ]
             remarks = replace(remarks, is_translated=False)
         if self._reduced is not None:
-            notes += self._describe_reduction(self._reduced, found)
-            remarks = replace(remarks, qualifier="reduced", steps_cut=found.cut)
+            method, *others = self._describe_reduction(self._reduced, found)
+            notes += [method, *others]
+            remarks = replace(
+                remarks, qualifier="reduced", steps_cut=found.cut, of_method=(method,)
+            )
         dead = [DeadAction(x, 0, ()) for x in self._tables.actions if x not in graph.enabled]
         return replace(
             LoadedModel.build_search_evidence(self, found),

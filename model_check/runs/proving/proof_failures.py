@@ -209,7 +209,11 @@ def format_violation(
     behaviour = broken.behaviour
     goals = [p for p in conditions.spec.properties if p.name in broken.claims]
     sliced = _keep_fields(behaviour, {x for p in goals for x in _names_read(p.body)})
-    if details or behaviour.rounds or _count_rows(behaviour) <= BEHAVIOUR_LINES:
+    if behaviour.is_of_nodes and not details:
+        from ...answers.node_counterexample import format_broken_invariant  # noqa: PLC0415  # only for node code
+
+        yield from format_broken_invariant(broken.claims[0], behaviour, broken.model, paint)
+    elif details or _count_rows(behaviour) <= BEHAVIOUR_LINES:
         yield from behaviour.text(paint)
     else:
         calls = [f"{i:>2}  {step.call()}" for i, step in enumerate(behaviour.steps, start=1)]

@@ -45,6 +45,8 @@ class Clients(Host):
 
     def __init__(self, solution: Solution, seed: int) -> None:
         self.winners: list[int] = []
+        self._elections: list[int] = []
+        """The number of each step in which a new leader appears."""
         self.requested: set[Any] = set()
         self._values = cycle(self.data)
         super().__init__(solution, seed)
@@ -63,6 +65,10 @@ class Clients(Host):
 
     def load(self, n: int, requests: int) -> None:
         """Send a leader some requests."""
+
+    def list_elections_after(self, step: int) -> list[int]:
+        """Return the later steps in which a new leader appears."""
+        return [x for x in self._elections if x > step]
 
     def count_decisions(self) -> int:
         return len(self.winners)
@@ -142,6 +148,7 @@ class Elections(Clients):
                 raise self.refuse("leader_has_majority", n, x, "it has heard from no majority")
             if x.term not in self.leaders:
                 self.leaders[x.term], self._elected_at = n, self.now
+                self._elections.append(len(self.history))
                 self.winners.append(n)
             if (other := self.leaders[x.term]) != n:
                 raise self.refuse("election_safety", n, x, f"so has {self.ids[other]}")

@@ -19,7 +19,8 @@ from ..model_check.answers.call_history import explain_history
 from ..model_check.answers.counterexample import Behaviour, Counterexample, ViolatedProperty
 from ..model_check.answers.evidence import CheckedProperty, Evidence, ReportOnlyDetails
 from ..model_check.answers.instance_bounds import InstanceBounds
-from ..model_check.answers.node_steps import list_nodes, render_named
+from ..model_check.answers.node_steps import list_nodes
+from ..model_check.answers.node_values import format_value
 from ..model_check.answers.verdict import Holds, Verdict, Violated, Violation
 from ..model_check.checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ..model_check.discovery.system_loading import Engine
@@ -214,7 +215,7 @@ class _Grader:
 
     # --------------------------------------------------------------------------------- reports
     def _explain(self, trial: Trial, failure: Failure) -> Counterexample:
-        error, behaviour = failure.error, _in_rounds(failure.behaviour)
+        error, behaviour = failure.error, failure.behaviour
         match error:
             case SpecError():
                 raise RuntimeErrorWithTrace(error, behaviour)
@@ -269,26 +270,17 @@ def _explain_stall(trial: Trial, failure: Failure) -> Iterator[str]:
         f"From then on only {healthy} run, without faults."
     )
     yield f"They {failure.error}.".replace(f"{limit} timeouts", f"{limit} s")
+    if len(elected := last.list_elections_after(failure.faulty_steps)) > 1:
+        yield (
+            f"They elect {len(elected):,} leaders, one after another; "
+            f"the second in step {elected[1]:,}."
+        )
     yield f"Only the beginning is shown. After {len(last.history):,} steps, the nodes are:"
     for n in sorted(last.up):
-        text = render_named(last.servers[n])
+        text = format_value(last.servers[n], named=True)
         if len(text) > LONGEST_STATE:
             text = f"{text[: LONGEST_STATE // 3]} ... {text[-2 * LONGEST_STATE // 3 :]}"
         yield f"  {text}"
-
-
-def _in_rounds(behaviour: Behaviour) -> Behaviour:
-    """Begin a round at each timeout or request of another node."""
-    rounds: list[tuple[Any, int]] = []
-    actor, count = None, 0
-    for step in behaviour.steps:
-        if step.action in ("timeout", "request") and step.arguments["node"] != actor:
-            if actor is not None:
-                rounds.append((actor, count))
-                count = 0
-            actor = step.arguments["node"]
-        count += 1
-    return behaviour if actor is None else replace(behaviour, rounds=(*rounds, (actor, count)))
 
 
 # ------------------------------------------------------------- members of the grader's cluster

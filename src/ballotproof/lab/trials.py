@@ -28,6 +28,8 @@ BRIEF = Limits(timeouts=8, messages=1000)
 LATENCY_MS = 5
 SHRINKING_STEPS = 300_000
 SHOWN_AFTER_FAULTS = 12
+MOST_SHOWN = 200
+"""A stall is shown up to its second election, if that comes within so many steps."""
 
 
 class Failure(NamedTuple):
@@ -60,8 +62,9 @@ class Trial:
         last, faulty = self._world, len(self._world.nodes) + len(events)
         shown = self._kind(self._solution, self._seed)
         shown.begin_recording()
+        elected = [x for x in last.list_elections_after(faulty) if x <= faulty + MOST_SHOWN]
         with suppress(Broken, SpecError):
-            shown.replay(last.history[: faulty + SHOWN_AFTER_FAULTS])
+            shown.replay(last.history[: max([faulty + SHOWN_AFTER_FAULTS, *elected[:2]])])
         return Failure(error, shown.behaviour, faulty, last)
 
     def _attempt(

@@ -97,7 +97,7 @@ def test_a_counterexample_of_the_reduced_search_is_shortened_and_reads_as_messag
     assert result.exit_code == 12
     assert int(re.match(r"agreement violated in (\d+) steps", result.output)[1]) <= 15
     assert re.search(r"\d  s\d -> s\d: Ask\(colour=(True|False)\)\n", result.output)
-    assert "▶●" in result.output
+    assert "round 1: " in result.output
     assert "may not be the shortest" in result.output
     with open("run.html", encoding="utf-8") as page:
         assert "def on_message(self, sender" in page.read()
@@ -164,7 +164,7 @@ def test_a_property_may_look_for_messages_of_a_class(run, claim, code):
     text = f"{VOTE.rpartition('return')[0]}return {claim}"
     reduced, full = run(text, nodes=2), run(text, "--full", nodes=2)
     assert reduced.exit_code == full.exit_code == code
-    assert "reduced search:" in reduced.output
+    assert ("may not be the shortest" if reduced.exit_code else "reduced search:") in reduced.output
 
 
 @pytest.mark.usefixtures("always_reduced")

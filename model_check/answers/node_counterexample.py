@@ -1,0 +1,169 @@
+"""The short report of a counterexample of node code: what went wrong, and then the rounds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from types import FunctionType
+from typing import Any
+
+from ...spec.lang.callees import names_in
+from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method, roles_of
+from ...spec.lang.values import Universe
+from ..explore.property_checks import PropertyKind
+from . import terminal
+from .ansi_colours import PLAIN, Colouriser
+from .counterexample import Behaviour, Counterexample, ViolatedProperty
+from .node_run import NodeRun
+from .node_values import format_value
+from .round_panels import RoundPanels, join_names, wrap
+from .value_formatting import render
+from .violation_explanation import find_witnesses
+
+__all__ = [
+    "format_broken_invariant",
+    "format_node_counterexample",
+    "format_run",
+    "study_counterexample",
+]
+
+OF_PROGRESS = (PropertyKind.LIVENESS, PropertyKind.DEADLOCK)
+
+
+def study_counterexample(counterexample: Counterexample, model: Model | None) -> NodeRun:
+    """Return the run of a counterexample, with the fields that its property reads."""
+    assert counterexample.behaviour is not None
+    read = _list_read_names(model, counterexample.claim.name)
+    return NodeRun(counterexample.behaviour, model, read)
+
+
+def format_node_counterexample(
+    counterexample: Counterexample, model: Model | None, paint: Colouriser, width: int
+) -> list[str]:
+    """The reasons for a failure of progress come last, since the stall follows the steps."""
+    claim, run = counterexample.claim, study_counterexample(counterexample, model)
+    has_cluster = model is not None and is_cluster(model.protocol)
+    own_fields = description_of(model.protocol).own_fields if model and has_cluster else ()
+    panels = RoundPanels(run, paint, width, own_fields)
+    head, *_ = counterexample.describe_violated_property_lines()
+    reasons, doc = list(claim.because), claim.doc
+    is_shipped = model is not None and _is_shipped(getattr(model.protocol, claim.name, None))
+    if claim.kind in OF_PROGRESS:
+        opening = f"The cluster of {join_names(map(render, run.nodes[0]))} stalls."
+        if run.behaviour.stops or claim.kind is PropertyKind.DEADLOCK:
+            reasons += panels.format_waiting()
+    elif claim.place is None and doc:  # the lab's clients say what they have seen
+        opening, doc = f"{doc.rstrip('.')}.", ""
+    else:
+        opening = _describe_witnesses(counterexample, run, model)
+        if opening and is_shipped:  # the names of its variables would mean nothing
+            reasons = []
+        opening = opening or _describe_last_step(run)
+    if claim.place is not None and not is_shipped:
+        reasons.append(f"stated at {claim.place}")
+    parts = [opening.replace("\n", " ")] if len(opening) <= width else opening.split("\n")
+    lines = [paint("bad", x) for part in parts for x in wrap(part, "", "  ", width)]
+    lines += wrap(f"{head}: {doc}" if doc else head, "", "  ", width)
+    because = [x for reason in reasons for x in wrap(reason, "  ", "      ", width)]
+    if claim.kind not in OF_PROGRESS:
+        lines += because
+    lines += ["", *panels.format_rounds()]
+    omitted = panels.list_omissions()
+    note = f"left out: {', '.join(omitted) or 'what never changes'}; see --details"
+    lines += [paint("dim", x) for x in wrap(note, "", "  ", width)]
+    if claim.kind in OF_PROGRESS and because:
+        lines += ["", paint("action", "the stall:"), *because]
+    return lines
+
+
+def format_broken_invariant(
+    name: str, behaviour: Behaviour, model: Model, paint: Colouriser
+) -> list[str]:
+    """Format a behaviour that refutes a proof. Its report names the invariant and the place."""
+    claim = ViolatedProperty(PropertyKind.INVARIANT, name)
+    return format_node_counterexample(
+        Counterexample(claim, behaviour), model, paint, terminal.width()
+    )
+
+
+def format_run(behaviour: Behaviour) -> list[str]:
+    """Format the steps that lead to an error: of node code in rounds, and otherwise in full."""
+    if not (behaviour.is_of_nodes and behaviour.steps):
+        return behaviour.text()
+    panels = RoundPanels(NodeRun(behaviour), PLAIN, terminal.width())
+    omitted = ", ".join(panels.list_omissions())
+    return panels.format_rounds() + ([f"left out: {omitted}"] if omitted else [])
+
+
+def _is_shipped(method: Any) -> bool:
+    return getattr(method, "__module__", "").startswith("ballotproof.")
+
+
+def _list_read_names(model: Model | None, name: str) -> set[str]:
+    """Return the names in a property, and in the methods of its cluster and nodes that it calls."""
+    if model is None:
+        return set()
+    names = [name]
+    for each in names:  # the list grows during iteration
+        for owner in (model.protocol, *roles_of(model.protocol)):
+            member = getattr(owner, each, None)
+            method = member.fget if isinstance(member, property) else member
+            if isinstance(method, FunctionType) and not is_model_method(method):
+                names += [x for x in names_in(method.__code__) if x not in names]
+    return set(names)
+
+
+def _describe_last_step(run: NodeRun) -> str:
+    if not (last := len(run.behaviour.steps)):
+        return f"{join_names(map(render, run.nodes[0]))} begin in a state that is not allowed."
+    if results := [run.format_result(*x) for x in run.list_results(last)]:
+        return f"{join_names(results)} in step {last}, which is not allowed."
+    if (me := run.node_of(last)) is None:
+        return f"Step {last}, {run.behaviour.steps[-1].call()}, leads to the violation."
+    changed = [
+        f"{name}={x.text}"
+        for name, x in run.cells[last][me].items()
+        if name in run.read and x.text != run.text_of(last - 1, me, name)
+    ]
+    if changed:
+        return f"{render(me)} sets {join_names(changed)} in step {last}, which is not allowed."
+    return f"{render(me)} causes the violation in step {last}."
+
+
+def _describe_witnesses(counterexample: Counterexample, run: NodeRun, model: Model | None) -> str:
+    """Name the outputs or the nodes for which an invariant is false, each on a line of its own;
+    empty if there are none."""
+    claim, universe = counterexample.claim, run.universe
+    if model is None or universe is None or claim.kind is not PropertyKind.INVARIANT:
+        return ""
+    witnesses = _find_witnesses(model, universe, claim.name, run)
+    nodes = [me for me in run.nodes[0] if any(x is me for x in witnesses)]
+    read = _list_read_names(model, claim.name)
+    facts = list(_describe_outputs(run, witnesses, nodes)) if "outputs" in read else []
+    if not facts:
+        for me in nodes:
+            if fields := [f"{k}={x.text}" for k, x in run.cells[-1][me].items() if k in read]:
+                facts.append(f"{render(me)} has {join_names(fields)}")
+    return ",\nand ".join(facts) + "." if facts else ""
+
+
+def _find_witnesses(model: Model, universe: Universe, name: str, run: NodeRun) -> list[Any]:
+    method: Callable[..., Any] | None = getattr(model.protocol, name, None)
+    if method is None:
+        return []
+    return find_witnesses(model.protocol, universe, method, run.states[-1])
+
+
+def _describe_outputs(run: NodeRun, witnesses: Sequence[Any], nodes: list[Any]) -> Iterator[str]:
+    """If the property names no nodes, each value stands for its first output."""
+    wanted, seen = {*map(format_value, witnesses)}, set[str]()
+    for number in range(1, len(run.states)):
+        for me, verb, value in run.list_results(number):
+            text = format_value(value)
+            if (
+                verb == "outputs"
+                and text in wanted
+                and (me in nodes or not (nodes or text in seen))
+            ):
+                seen.add(text)
+                yield f"{run.format_result(me, verb, value)} in step {number}"
