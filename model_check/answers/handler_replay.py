@@ -120,8 +120,9 @@ def _compare_durability(node: Any) -> Iterator[Departure]:
     for name in durable_fields(base):
         if old[name] != new[name]:
             at = member_span(cls, name) or class_span(cls)
-            place = "" if at is None else f" ({Path(at.file).name}:{at.line})"
-            text = f"{name}{place} is lost; in {base.__name__} it is durable"
+            text = (
+                f"{name} ({Path(at.file).name}:{at.line}) is lost; in {base.__name__} it is durable"
+            )
             yield Departure(text, frozenset({name}))
 
 
@@ -170,7 +171,9 @@ class _Watcher:
         self._originals: dict[CodeType, FunctionType] = {}
         self._open: list[tuple[_Outcome | None, int]] = []
         self.departures: list[Departure] = []
-        for name in () if self._base is None else dir(self._base):
+        if self._base is None:
+            return
+        for name in dir(self._base):
             own, original = _find_function(cls, name), _find_function(self._base, name)
             if own and original and own is not original and not name.startswith("__"):
                 self._originals[own.__code__] = original
@@ -247,5 +250,6 @@ def _find_function(cls: type[Any], name: str) -> FunctionType | None:
     """Return a plain method or the getter of a property."""
     member = inspect.getattr_static(cls, name, None)
     member = member.fget if isinstance(member, property) else member
-    is_plain = isinstance(member, FunctionType) and not inspect.isgeneratorfunction(member)
-    return member if is_plain else None
+    if not isinstance(member, FunctionType) or member.__code__.co_flags & inspect.CO_GENERATOR:
+        return None
+    return member

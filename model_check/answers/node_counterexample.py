@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from inspect import getattr_static
 from types import FunctionType
 from typing import Any
 
@@ -106,7 +107,7 @@ def _list_read_names(model: Model | None, name: str) -> set[str]:
     names = [name]
     for each in names:  # the list grows during iteration
         for owner in (model.protocol, *roles_of(model.protocol)):
-            member = getattr(owner, each, None)
+            member = getattr_static(owner, each, None)  # a constant has no value here
             method = member.fget if isinstance(member, property) else member
             if isinstance(method, FunctionType) and not is_model_method(method):
                 names += [x for x in names_in(method.__code__) if x not in names]
@@ -155,8 +156,12 @@ def _find_witnesses(model: Model, universe: Universe, name: str, run: NodeRun) -
 
 
 def _describe_outputs(run: NodeRun, witnesses: Sequence[Any], nodes: list[Any]) -> Iterator[str]:
-    """If the property names no nodes, each value stands for its first output."""
+    """If the property names no nodes, each value stands for its first output. If it names no
+    values, each node stands for its last."""
     wanted, seen = {*map(format_value, witnesses)}, set[str]()
+    if len(nodes) == len({*map(id, witnesses)}):
+        results = [x for number in range(1, len(run.states)) for x in run.list_results(number)]
+        wanted |= {*{me: format_value(x) for me, _, x in results if me in nodes}.values()}
     for number in range(1, len(run.states)):
         for me, verb, value in run.list_results(number):
             text = format_value(value)

@@ -15,9 +15,10 @@ from ...spec.lang.errors import BallotproofError
 from ...spec.lang.graded_model import GradedModel
 from ...spec.lang.model import Model
 from ...spec.lang.node import durable_fields
+from ...spec.lang.nodes.life_cycle import field_hints
 from ...spec.lang.values import Universe
 from .counterexample import Behaviour
-from .handler_replay import Departure, replay_step
+from .handler_replay import Departure, base_of, replay_step
 from .node_steps import HANDLERS, list_messages, list_nodes
 from .node_values import declared_type, format_value, is_sequence, list_fields
 from .value_formatting import render, sort_values
@@ -129,8 +130,8 @@ class NodeRun:
         for other in between:
             if (overtaking := self._received(other)) is not None:
                 is_late |= overtaking[:2] == received[:2] and self.causes[other] > cause
-            elif self.behaviour.steps[other - 1].action == "restart":
-                is_late |= self.node_of(other) in received[:2]
+            elif self.behaviour.steps[other - 1].action in ("restart", "roll_back"):
+                is_late |= self.behaviour.steps[other - 1].arguments.get("node") in received[:2]
         return f"late, sent in step {cause}" if is_late else ""
 
     def count_undelivered(self) -> int:
@@ -223,9 +224,13 @@ class NodeRun:
                     yield me, name
 
     def is_essential(self, role: list[Any], name: str) -> bool:
-        """Whether a field is durable, a role or a log, or read by the property or the change."""
+        """Whether a field is durable, a role or a log, is read by the property or a marked method,
+        or is one that a variant adds."""
+        cls = type(self.nodes[0][role[0]])
+        base = None if self._is_lab else base_of(cls)
         return (
-            name in durable_fields(type(self.nodes[0][role[0]]))
+            name in durable_fields(cls)
+            or (base is not None and name.partition(".")[0] not in field_hints(base))
             or name.rpartition(".")[2] in self.read
             or self.is_log(role, name)
             or any(isinstance(x, Enum) for x in self.list_values(role, name))

@@ -21,6 +21,7 @@ GAP = 2
 """The spaces between two columns."""
 LEAST_FOLDED = 4
 """So many repeated steps in a row are printed as one line."""
+COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""
 
@@ -109,8 +110,9 @@ class RoundPanels:
 
     def _has_no_effect(self, number: int) -> bool:
         run = self._run
-        is_remarkable = run.departures[number] or self._steps[number - 1].printed
-        return not (is_remarkable or [*self._list_node_changes(number), *run.list_results(number)])
+        if run.departures[number] or self._steps[number - 1].printed:
+            return False
+        return not (any(self._list_node_changes(number)) or any(run.list_results(number)))
 
     def _is_idle_start(self, number: int) -> bool:
         """Whether a step only starts a node's timers, in a model that has no time."""
@@ -215,11 +217,15 @@ class RoundPanels:
             if tables[-1] and not fits(name):
                 tables.append([])
             tables[-1].append(name)
-        for name in (x for x in changing if x not in essential):
-            values = run.list_values(role, name)
-            is_collection = any(isinstance(x, set | frozenset | dict | Map | Set) for x in values)
+        collections = [
+            name
+            for name in changing
+            if any(isinstance(x, COLLECTIONS) for x in run.list_values(role, name))
+        ]
+        others = [x for x in changing if x not in essential]
+        for name in sorted(others, key=lambda x: x in collections):
             texts = {run.text_of(x, me, name) for x in (0, *self._ends) for me in role}
-            if len(texts) > 1 and fits(name) and not (is_collection and any(run.departures)):
+            if len(texts) > 1 and fits(name) and not (name in collections and any(run.departures)):
                 tables[-1].append(name)
             else:
                 self._hidden.append(name)

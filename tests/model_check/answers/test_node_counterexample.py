@@ -23,6 +23,8 @@ class Counter(Node[Id, Add, int]):
     seen: Durable[dict[Id, list[int]]] = {}
     has_asked: bool = False
 
+    step = Const[int]()
+
     def on_request(self, request: bool) -> None:
         if not self.has_asked and self.total == 0:
             self.has_asked = True
@@ -43,10 +45,10 @@ CHANGE
 class Counters(Cluster[Mine]):
     @invariant
     def once(self) -> bool:
-        return all(self.nodes[n].total <= len(self.nodes[n].seen) for n in Id)
+        return all(self.nodes[n].total <= self.step * len(self.nodes[n].seen) for n in Id)
     MORE
 
-MODELS = [Model(name="one", protocol=Counters, sizes={Id: 1})]
+MODELS = [Model(name="one", protocol=Counters, sizes={Id: 1}, constants={"step": 1})]
 """
 
 ALWAYS_NEW = "def is_new(self, sender: Id) -> bool:\n    return True  # here"
@@ -109,7 +111,7 @@ def test_an_action_of_the_cluster_shows_what_it_changes(tmp_path):
     )
     report = check_text(write_counter("pass", more), tmp_path, "wiped").report()
     assert "3  wipe(s1)\n       s1.seen: {s1: [1]} -> {}\n       is_wiped: False -> True" in report
-    assert "*" not in report
+    assert "Counter returns" not in report
 
 
 OBJECTS = """
