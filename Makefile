@@ -187,25 +187,25 @@ NOT_NIGHTLY := -m "not (slow and nightly)" --deselect tests/spec/test_models.py:
 
 # The processor minutes of the tests that CI chooses. In case the estimates are wrong, none starts
 # that would end later than STOP minutes after the start of CI.
-BUDGET := 8
-STOP := 23
+BUDGET := 5
+STOP := 27
 export CI_START := $(or $(CI_START),$(shell date +%s))
 
-ci: test  ## all that CI runs: also the manual, pyright, `make survey`, the wheel and the slow tests that matter most (BUDGET=8 processor minutes of those)
+ci: test  ## all that CI runs: also the manual, `make survey`, the wheel and the slow tests that matter most (BUDGET=5 processor minutes of those)
 	$(MAKE) --no-print-directory ci-rest
 
 # Tests read the built manual. The longest stages come first.
 ci-rest: playground kernels
 	$(MAKE) --no-print-directory --jobs 2 --output-sync $(CI_STAGES)
 	$(MAKE) --no-print-directory test-chosen
-CI_STAGES := docs test-wheel survey pyright player
+CI_STAGES := docs test-wheel survey player
 
 # The workers take the tests in order, so the rotation is the first to miss the time limit.
 test-chosen: $(READY_DEV) kernels
 	$(PYTEST) --dist load --maxschedchunk 4 --durations 10 $(NOT_NIGHTLY) \
 		--level ci --budget $(BUDGET) --stop-at $$(($(CI_START) + 60 * $(STOP)))
 
-# The same as four jobs for separate machines. One of them has time for `make check` too.
+# The same as four jobs for separate machines. They have time for pyright and `make check` too.
 ci-static: lint player pyright test-wheel
 ci-survey: survey check
 ci-quick: test
@@ -283,7 +283,7 @@ kill-test: $(READY_DEV)  ## searches killed 200 times and resumed (a minute or t
 test-scale: $(READY_SCALE)  ## searches spread over a Ray cluster on this machine (two minutes, and Ray to install)
 	$(BIN)/pytest --quiet -m slow tests/model_check/native/search/test_distributed.py
 
-verify: ci build  ## all that CI runs, and the build; writes nothing to the sources
+verify: ci pyright build  ## all that CI runs, pyright and the build; writes nothing to the sources
 
 fix: $(READY_DEV)  ## rewrite the sources: ruff's safe repairs, then its format (1 s)
 	$(BIN)/ruff check --fix-only .

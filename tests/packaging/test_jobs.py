@@ -84,5 +84,5 @@ def test_a_release_has_every_stage_of_ci() -> None:
         set(re.findall(rf"^{name} := (.*)", read("Makefile"), re.MULTILINE)[0].split())
         for name in ("CI_STAGES", "PARTS")
     )
-    assert stages == {"docs", "player", "pyright", "survey", "test-wheel"}
-    assert {*stages, "lint", "mypy", "test-all", "test-nightly"} <= parts
+    assert stages == {"docs", "player", "survey", "test-wheel"}
+    assert {*stages, "lint", "mypy", "pyright", "test-all", "test-nightly"} <= parts
