@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import msgspec
 
 from .ansi_colours import Colouriser
+from .cost_table import Costs, format_cost_table
 from .json_output import violations_of
 from .phrases import describe_trace_length, pluralise
 from .text_report import align_columns
@@ -179,6 +180,8 @@ class Comparison(msgspec.Struct, kw_only=True):
     proof: ProofReuseResult | None = None
     unfinished: list[str] = msgspec.field(default_factory=list)
     """The instances that have no result, because time ran out."""
+    costs: list[Costs] = msgspec.field(default_factory=list)
+    """Of node code: the base and the variant, for each number of nodes."""
 
     @property
     def code(self) -> ExitCode:
@@ -204,6 +207,7 @@ class Comparison(msgspec.Struct, kw_only=True):
             align_columns([head, *changes]) if changes else (),
             self._describe_trace_inclusion(self.mine, self.base, gained, paint, with_run=True),
             self._describe_trace_inclusion(self.base, self.mine, lost, paint, with_run=shows_lost),
+            format_cost_table(self.costs, ("base", "variant")),
             self._state_count_table(),
             self._action_coverage_table() if details else (),
             () if self.proof is None else self.proof.text(),

@@ -90,7 +90,8 @@ def compare(proof_time: float, no_proof: bool, **given: Any) -> int:
     """Compare a variant with the protocol that it extends, or with BASE, in each of its instances.
 
     Shows state counts, properties gained and lost, whether either refines the other,
-    the shortest runs that only one of them allows, and which proof obligations still hold.
+    the shortest runs that only one of them allows, and which proof obligations still hold. For node
+    code, it also shows what a command and a crash cost in simulated runs.
 
     With --size or a similar option, only the first instance is used, with these changes. Two TLA+
     modules are compared on the variables of BASE, each with its own configuration.

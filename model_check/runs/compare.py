@@ -11,9 +11,11 @@ import msgspec
 
 from ...spec.lang.errors import BallotproofError
 from ...spec.lang.model import Model
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import Protocol, fields_of, methods_of
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import PLAIN, Colouriser
+from ..answers.cost_table import Costs
 from ..answers.counterexample import Behaviour
 from ..answers.errors import error_message_and_exit_code
 from ..answers.instance_bounds import liveness_property_names
@@ -53,6 +55,9 @@ __all__ = ["ComparisonRun", "Failure"]
 SEARCH_S = 20.0
 """The time limit of each search, if the run has none."""
 
+COSTS = "the costs"
+"""The name of the task that measures node code in the simulator."""
+
 GRACE_S = 1.0
 """Searches stop by themselves at the deadline. Work that goes on for this much longer is killed."""
 
@@ -68,7 +73,7 @@ class Failure(NamedTuple):
     code: int
 
 
-Task = Callable[[Deadline], InstanceComparison | ProofReuseResult]
+Task = Callable[[Deadline], InstanceComparison | ProofReuseResult | list[Costs]]
 
 
 class ComparisonRun:
@@ -91,6 +96,8 @@ class ComparisonRun:
         ]
         if self.proof_s is not None:
             tasks.insert(0, (None, partial(self._reuse_proof, base, models[0], self.proof_s)))
+        if is_cluster(base) and is_cluster(models[0].protocol):
+            tasks.insert(0, (COSTS, partial(_measure_costs, base, models)))
         if self.deadline.at_s is not None:
             tasks.reverse()  # small instances are the likeliest to give a verdict in time
         return self._run(whole, tasks)
@@ -120,7 +127,9 @@ class ComparisonRun:
         """Add the results of the tasks. Each has the name of its instance; the proof has none."""
         jobs, left_s = self.options.jobs or count_processors(), self.deadline.left_s
 
-        def run_task(number: int) -> InstanceComparison | ProofReuseResult | Failure | None:
+        def run_task(
+            number: int,
+        ) -> InstanceComparison | ProofReuseResult | list[Costs] | Failure | None:
             if number and self.deadline.left_s == 0:
                 return None
             try:
@@ -137,6 +146,10 @@ class ComparisonRun:
                 return result
             if isinstance(result, InstanceComparison):
                 whole.instances.append(result)
+            elif isinstance(result, list):
+                whole.costs = result
+            elif name is COSTS:  # they decide nothing, so their lack is no reason for exit code 20
+                whole.costs = [Costs(protocol=whole.mine, nodes=0, reason="time ran out")]
             elif name is None:
                 whole.proof = result or ProofReuseResult(reason="the time limit was reached.")
             else:
@@ -144,6 +157,14 @@ class ComparisonRun:
         if left_s is None:
             whole.instances.reverse()
         return whole
+
+
+def _measure_costs(
+    base: type[Protocol], models: Sequence[Model], deadline: Deadline
+) -> list[Costs]:
+    from .compare_costs import compare_costs  # noqa: PLC0415  # only for node code
+
+    return compare_costs(base, models)
 
 
 def allot_search_time(deadline: Deadline, searches: int) -> float:

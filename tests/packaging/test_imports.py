@@ -29,6 +29,7 @@ ALLOWED = {
     "spec.lang": {"spec.lang"},
     "model_check": {"model_check", "spec"},
     "model_check.runs.variant_checks.recovery": {"model_check", "spec", "impl.refine.recovery"},
+    "model_check.runs.compare_costs": {"model_check", "spec", "impl.refine.recovery"},
     "proofs": {"proofs", "model_check", "spec"},
     "proofs.impl": {"proofs", "spec", "impl.core", "impl.paxos", "impl.raft", "impl.testing"},
     "proofs.impl.raft_turn.storms": CORES | {"proofs", "impl.cluster"},  # tests the real host

@@ -14,8 +14,10 @@ from contextlib import redirect_stdout
 from dataclasses import replace
 from typing import Any, NamedTuple, assert_never
 
+from ..impl.refine.recovery.costs import measure_costs
 from ..impl.refine.recovery.timed_cluster import Stalled
 from ..model_check.answers.call_history import explain_history
+from ..model_check.answers.cost_table import format_cost_table
 from ..model_check.answers.counterexample import Behaviour, Counterexample, ViolatedProperty
 from ..model_check.answers.evidence import CheckedProperty, Evidence, ReportOnlyDetails
 from ..model_check.answers.instance_bounds import InstanceBounds
@@ -250,10 +252,18 @@ class _Grader:
         notes = (
             f"safety: {sampling.describe()}",
             f"safety and progress: {self._trials:,} runs in which the faults end",
+            *self._describe_costs(),
         )
         effort = "" if self._effort == 1 else f" with effort {self._effort:g}"
         remarks = ReportOnlyDetails(caveat=f"in the grader's runs{effort}", notes=notes)
         return self._describe(SIZES[-1], self._steps + sampling.steps, remarks)
+
+    def _describe_costs(self) -> Iterator[str]:
+        if not self._task.requests:
+            return
+        sizes = ({**self._model.sizes, self._id: x} for x in (SIZES[0], SIZES[-1]))
+        models = (replace(self._model, sizes=x) for x in sizes)
+        yield from format_cost_table([measure_costs(x, self._effort) for x in models])
 
     def _describe_failure(self, behaviour: Behaviour) -> Evidence:
         pages = tuple(f"book/{x}" for x in self._task.chapters)
