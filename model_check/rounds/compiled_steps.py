@@ -10,7 +10,6 @@ from zlib import crc32
 from ...spec.lang.errors import Unsupported
 from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model
-from ...spec.lang.node import durable_fields
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.nodes.roles import node_fields
 from ...spec.lang.reflection_cache import cached_during_run
@@ -24,7 +23,7 @@ from ..native.step.words import Words
 from ..native.step.writer import Parameter, ParameterKind, is_mask, is_record
 from .instances import needs_whole_states, safety_names
 from .kernel import memory as mem
-from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler
+from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, list_stored_fields
 from .scripts import PlainStep
 from .simulator import Reading
 
@@ -208,16 +207,16 @@ class CompiledSteps(Sampler):
                 assert_never(sort)
 
     def _describe_roles(self) -> None:
-        durable = {x for cls in self.description.roles for x in durable_fields(cls)}
+        durable = list_stored_fields(self.description.roles)
         records = [x.record for x in self.program.roles]
         names = [[name for name, _ in x.fields] for x in records]
         clocks = [2 + x.index("now") if "now" in x else 0 for x in names]
         self.set_roles([[*self._list_columns(x, durable)] for x in records], clocks)
 
     def _list_columns(self, node: ir.RecordSort, durable: set[str]) -> Iterator[Column]:
-        """Yield a column for each field but ``me``. If none is durable, all count as stored."""
+        """Yield a column for each field but ``me``."""
         for offset, (name, sort) in enumerate(node.fields[1:], start=3):
-            is_stored = name in durable or not durable
+            is_stored = name in durable
             if isinstance(sort, ir.RecordSort) and len(sort.fields) > MOST_RECORD_FIELDS:
                 for item, (inner, part) in enumerate(sort.fields, start=2):
                     yield Column(offset, item, self._describe(part), is_stored, f"{name}.{inner}")

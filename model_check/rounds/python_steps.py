@@ -6,7 +6,6 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Any, overload
 
-from ...spec.lang.node import durable_fields
 from ..native.step import layout as at
 from ..native.step.linking import assemble
 from ..native.step.program import ACTION_NAMES, ACTIONS
@@ -15,7 +14,7 @@ from ..nodes.system import ClusterState
 from .boxes import Boxes, fields_of
 from .kernel import containers, tables
 from .kernel import memory as mem
-from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, Trail
+from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, Trail, list_stored_fields
 from .scripts import PlainStep
 from .simulator import ERROR, LocalStep, Simulator, Tick
 
@@ -103,12 +102,12 @@ class PythonSteps(Sampler):
 
     def _describe_roles(self) -> None:
         names, columns, clocks = self.graph.nodes.names, list[list[Column]](), list[int]()
-        durable = {x for cls in self._places for x in durable_fields(cls)}
+        durable = list_stored_fields(self.description.roles)
         for places in self._places.values():
             fields = [names[slot] for slot, _ in places]
             box = self.words[mem.BOX_SORT]
             shown = [f"{names[slot]}.{inner}".rstrip(".") for slot, inner in places]
-            stored = [x in durable or not durable for x in fields]
+            stored = [x in durable for x in fields]
             columns.append([Column(2 + i, 0, box, stored[i], x) for i, x in enumerate(shown)])
             clocks.append(2 + fields.index("now") if "now" in fields else 0)
         self.set_roles(columns, clocks)

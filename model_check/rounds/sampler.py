@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
-from dataclasses import is_dataclass
+from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any, NamedTuple
 
 from ...spec.lang.model import Model
-from ...spec.lang.node import node_types
+from ...spec.lang.node import durable_fields, node_types
 from ...spec.lang.nodes.description import description_of
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.values import Sort
@@ -27,6 +27,7 @@ from .kernel import (
     extent,
     features,
     groups,
+    instant_replies,
     late_messages,
     outlines,
     own_steps,
@@ -48,6 +49,7 @@ __all__ = [
     "Event",
     "Sampler",
     "Trail",
+    "list_stored_fields",
     "sampler_kernel",
 ]
 
@@ -68,7 +70,7 @@ ENTRY_POINTS = (
 def sampler_kernel() -> Kernel:
     modules = (
         containers, choices, parts, state, features, outlines, copies, extent, steps, stimuli,
-        groups, late_messages, own_steps, schedule, archives, exploration,
+        groups, late_messages, own_steps, instant_replies, schedule, archives, exploration,
     )  # fmt: skip
     return Kernel(assemble(modules, [mem]), ENTRY_POINTS, mem.allocator.end)
 
@@ -89,6 +91,15 @@ class Column(NamedTuple):
     descriptor: int
     is_stored: bool
     name: str
+
+
+def list_stored_fields(roles: Sequence[type[Any]]) -> set[str]:
+    """Return the fields that the guides take for a node's stored data: the durable ones. If those
+    are at most counters, as in a protocol without a disk, the data is in the other fields."""
+    durable = {name: kind for cls in roles for name, kind in durable_fields(cls).items()}
+    if all(x in (int, bool) for x in durable.values()):
+        return {x.name for cls in roles for x in fields(cls)}
+    return {*durable}
 
 
 class Event(NamedTuple):

@@ -43,7 +43,7 @@ class Profile(NamedTuple):
 
 CALM = Profile(
     restarts=(0, 0, 0, 20),
-    ticks=(20, 50),
+    ticks=(0, 20, 50),
     late=(0, 0, 20),
     requests=(90,),
     stays=(20, 40),

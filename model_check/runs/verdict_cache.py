@@ -150,7 +150,7 @@ def _renumber(text: str, moves: Sequence[_Move]) -> str:
             return f"{found['file']}:{by_name[found['file']].lines[int(found['at'])]}"
         line, quote = int(found["line"]), found["quote"]
         moved = [x for x in moves if x.lines.get(line, line) != line]
-        meant = {x.lines[line] for x in moved if quote and quote in x.text[line]}
+        meant = {x.lines[line] for x in moves if quote and quote in x.text.get(line, "")}
         if moved and len(meant) != 1:
             raise LookupError(line)  # the report does not say of which file it speaks
         return f"line {next(iter(meant), line)}"

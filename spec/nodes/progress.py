@@ -155,21 +155,23 @@ class RaftRivalsProgress(RaftProgress):
         )
 
 
-def may_lead(node: raft.Raft, servers: frozenset[raft.Id]) -> bool:
+def _may_lead(node: raft.Raft, servers: frozenset[raft.Id]) -> bool:
     return node.is_election_quorum(servers) and node.is_commit_quorum(servers)
 
 
-def lags_behind_leader(node: raft.Raft, other: raft.Raft) -> bool:
+def _lags_behind_leader(node: raft.Raft, other: raft.Raft) -> bool:
     return other.role == raft.Role.LEADER and node.commit_index < other.commit_index
 
 
-def may_choose(node: paxos.Paxos, nodes: frozenset[paxos.Id]) -> bool:
+def _may_choose(node: paxos.Paxos, nodes: frozenset[paxos.Id]) -> bool:
     return node.is_phase_1_quorum(nodes) and node.is_phase_2_quorum(nodes)
 
 
 RECOVERY = {
-    raft.RaftCluster: RecoveryGoal("apply", raft.ELECTION_TIMEOUT_MS, may_lead, lags_behind_leader),
-    paxos.PaxosCluster: RecoveryGoal("output", is_quorum=may_choose),
+    raft.RaftCluster: RecoveryGoal(
+        "apply", raft.ELECTION_TIMEOUT_MS, _may_lead, _lags_behind_leader
+    ),
+    paxos.PaxosCluster: RecoveryGoal("output", is_quorum=_may_choose),
 }
 
 UNBOUNDED = {"max_term": 9, "max_log": 9}  # the constraints above are narrower

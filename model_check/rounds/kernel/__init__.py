@@ -9,7 +9,8 @@ compiled handlers, or :mod:`.tables` in front of the Python ones. The modules, f
 * :mod:`.parts` describes values, and :mod:`.state` keeps those descriptions and snapshots.
 * :mod:`.features`, :mod:`.outlines` and :mod:`.copies` are the guides: they say what is rare.
 * :mod:`.steps` takes single steps. :mod:`.stimuli`, :mod:`.groups`, :mod:`.late_messages` and
-  :mod:`.own_steps` choose them, and :mod:`.schedule` plays a round of them.
+  :mod:`.own_steps` choose them, :mod:`.instant_replies` tries some, and :mod:`.schedule` plays a
+  round of them.
 * :mod:`.archives` keeps rare states, and :mod:`.exploration` continues runs from them.
 * :mod:`.extent` measures the runs for the report.
 

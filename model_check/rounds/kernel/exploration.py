@@ -24,9 +24,10 @@ from .choices import chance
 from .containers import dequeue, enqueue, extend_vector
 from .copies import least_copies
 from .extent import measure_nodes
-from .features import OF_COPIES, add_features_of_step
+from .features import OF_COPIES, OF_LEASES, add_features_of_step
+from .instant_replies import summarise_calls
 from .late_messages import MOST_RECALLED, list_inbox
-from .outlines import outline_state
+from .outlines import outline_leases, outline_state
 from .schedule import play_round, resume
 from .state import describe_all_nodes, restore, restore_logs, save
 from .steps import (
@@ -71,14 +72,6 @@ def digit(digits: int, turns: int) -> int:
     return digits >> 4 * mod(M[mem.RUNS], turns) & 15
 
 
-def summarise_calls() -> int:
-    history = 0
-    if M[mem.COUNTS_CALLS]:
-        for node in range(M[at.NODE_COUNT]):
-            history += query(at.HISTORY, node)
-    return history
-
-
 def record(announced: int) -> int:
     """Show the guides the state after a round, before which these outputs had been given."""
     if M[at.ANNOUNCED] != announced:
@@ -100,6 +93,9 @@ def record(announced: int) -> int:
         length = max(M[mem.OUTLINE_LENGTHS + detail], calls)
         news |= add_outline(detail, length, mix(M[mem.OUTLINES + detail], public), weight) << detail
     length = M[mem.OUTLINE_LENGTHS]
+    if M[mem.DURATIONS]:
+        leases = mix(outline_leases() ^ OF_LEASES, M[at.ANNOUNCED] != 0)
+        count_feature(mix(leases, M[mem.OUTLINES] if length < 2 else 0))
     if news & 3:  # short runs with little data are probed first, and the coarsest outlines
         cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
         enqueue(mem.UNPROBED, div(cost, weight), save())

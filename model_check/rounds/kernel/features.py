@@ -18,7 +18,7 @@ from .state import columns_of, parts_of, stored_columns_of
 
 MOST_MEASURES = 16
 """Each pair of a node's measures is compared, so only this many are."""
-OF_CHANGE, OF_SENDER, OF_ORDER, OF_COPIES = range(1, 5)
+OF_CHANGE, OF_SENDER, OF_ORDER, OF_COPIES, OF_LEASES = range(1, 6)
 
 
 def action_of(event: int) -> int:

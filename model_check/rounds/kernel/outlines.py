@@ -46,6 +46,20 @@ def list_outlined(node: int, detail: int) -> int:
     return shape
 
 
+def outline_leases() -> int:
+    """Hash which columns of each node have a time in the future, as a lease or a promise does."""
+    least_time = M[M[mem.DURATIONS] + 1] >> 1
+    outline = 0
+    for node in range(M[at.NODE_COUNT]):
+        now = clock_of(node)
+        code = M[mem.ROLE_OF + node]
+        for i in range(0 if now == at.NONE else M[columns_of(node)]):
+            largest = M[M[parts_of(node) + i] + mem.PART_LARGEST] >> mem.NUMBER_SHIFT
+            code = mix(code, largest >= least_time and largest > now)
+        outline = outline + mix(code, 0) & at.HASH_MASK
+    return outline
+
+
 def find_conflict(ends: int) -> int:
     """Whether the numbers of some node are not the beginning of the longest list, as with logs that
     contradict each other. ``ends`` lists where the numbers of each node end."""

@@ -20,6 +20,7 @@ from . import memory as mem
 from .choices import below, chance, pick, shuffle
 from .containers import append, reverse
 from .groups import choose_actor, choose_group
+from .instant_replies import count_replies, try_instant_replies
 from .late_messages import catch_up, flood, recall
 from .own_steps import (
     echo_messages,
@@ -177,6 +178,7 @@ def play_round() -> int:
     """Play one round, and judge the state after it."""
     steps = M[mem.STEPS]
     sent = M[at.SENT_COUNT]
+    replies = count_replies()
     begin_round()
     if M[mem.HAS_ASKED] and M[mem.WAS_REQUEST]:
         M[mem.TURN] ^= 1
@@ -194,4 +196,6 @@ def play_round() -> int:
         hold(mem.FLYING)
     if M[mem.STEPS] > steps and not M[at.STATUS]:
         judge_state()
+    if not M[at.STATUS] and count_replies() > replies:
+        try_instant_replies()
     return 0

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -13,7 +12,7 @@ from ...rounds.campaign import Campaign
 __all__ = ["BranchCoverage", "describe_extent"]
 
 PACKAGE = Path(__file__).parents[3]
-MOST_MEASURES, MOST_LINES = 8, 8
+MOST_MEASURES, MOST_LINES = 8, 6
 """A line of the report names at most so many."""
 
 
@@ -30,15 +29,9 @@ def _is_users(span: Span) -> bool:
 
 
 def _format_places(spans: Iterable[Span]) -> str:
-    lines = defaultdict[str, set[int]](set)
-    for span in spans:
-        lines[span.file].add(span.line)
-    said = []
-    for file, numbers in sorted(lines.items()):
-        more = f" and {len(numbers) - MOST_LINES} more" * (len(numbers) > MOST_LINES)
-        listed = ", ".join(map(str, sorted(numbers)[:MOST_LINES]))
-        said.append(f"{shown_path(file)}:{listed}{more}")
-    return "; ".join(said)
+    places = sorted({(shown_path(x.file), x.line) for x in spans})
+    more = f", and {len(places) - MOST_LINES} more" * (len(places) > MOST_LINES)
+    return ", ".join(f"{file}:{line}" for file, line in places[:MOST_LINES]) + more
 
 
 class BranchCoverage:

@@ -80,7 +80,8 @@ class StagedCheck:
             return
         if left_s is None or left_s >= LEAST_SHARED_S:
             with suppress(BallotproofError):  # the written models report it better
-                self._run(SAMPLING, self._growth.sample, Deadline(left_s and left_s / 2))
+                half = Deadline(left_s and left_s / 2)
+                self._run(SAMPLING, self._sample_without_shrinking, half)
                 if self._findings[SAMPLING].reason:
                     del self._findings[SAMPLING]
                 else:
@@ -148,9 +149,12 @@ class StagedCheck:
         elif subject.why_not_grown or subject.unsafe:
             found.skip(subject.why_not_grown or "an earlier stage has failed")
         else:
-            self._growth.sample(found)
+            self._sample_without_shrinking(found)
             if self._growth.has_failed:
                 found.failure = self._growth.report_failure()
+
+    def _sample_without_shrinking(self, found: Findings) -> None:
+        self._growth.sample(found)
 
     def _search_larger(self, found: Findings) -> None:
         subject, instances = self.subject, LargerInstances(self.subject, found)

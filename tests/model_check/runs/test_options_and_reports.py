@@ -12,6 +12,7 @@ from ballotproof.model_check.discovery.discover import import_file
 from ballotproof.model_check.induction.solving.prover import Prover
 from ballotproof.model_check.native.search import memory_budget
 from ballotproof.model_check.runs import compare, models
+from ballotproof.model_check.runs.limits import jobs
 from ballotproof.model_check.runs.proving import bounded_proofs
 from ballotproof.model_check.support import shell, worker_pool
 from ballotproof.model_check.support.memory_share import sharing_memory
@@ -113,6 +114,7 @@ def test_searches_share_one_time_limit(write, monkeypatch, command, module, minu
             + 'MODELS = [Model(name="v", protocol=V, sizes={Id: 2})]'
         )
     monkeypatch.setattr(worker_pool, "can_fork", lambda: False)
+    monkeypatch.setattr(jobs, "_start", lambda *_: None)
     clock, check, given = time.monotonic, models.check, []
 
     def slow_check(model, **options):

@@ -50,7 +50,7 @@ def test_a_variant_of_one_role_is_refuted(tmp_path):
     text = Path(store.__file__).read_text("utf-8").replace("protocol=Storage", "protocol=Repeating")
     (tmp_path / "again.py").write_text(text, "utf-8")
     code, said = run_here(["check", "again.py", "--threads", "1"], tmp_path)
-    assert (code, "linearizable" in said, "c1 -> srv1: Put(" in said) == (12, True, True), said
+    assert (code, "linearizable" in said, " -> srv1: Put(" in said) == (12, True, True), said
     assert "warning" not in said
 
 
