@@ -43,11 +43,19 @@ STYLE = """\
 
 
 def render_page(
-    title: str, behaviour: Behaviour | None, text: str, story: TraceData | None = None
+    title: str,
+    behaviour: Behaviour | None,
+    text: str,
+    story: TraceData | None = None,
+    short: str = "",
 ) -> str:
-    """Return an HTML page with a player for the behaviour, and the text report."""
+    """Return an HTML page with a player for the behaviour, and the text report. If there is a
+    ``short`` report, the whole one is folded away below it."""
     figure = _render_figure_with_player(behaviour, story, "step")
-    return wrap_in_html_page(title, f"{figure}<pre>{escape(text)}</pre>", bad=behaviour is not None)
+    report = f"<pre>{escape(text)}</pre>"
+    if short:
+        report = f"<pre>{escape(short)}</pre><details><summary>details</summary>{report}</details>"
+    return wrap_in_html_page(title, figure + report, bad=behaviour is not None)
 
 
 def wrap_in_html_page(title: str, content: str, *, bad: bool = False) -> str:
@@ -63,7 +71,7 @@ def wrap_in_html_page(title: str, content: str, *, bad: bool = False) -> str:
 <style>
 body {{ margin: 0; font: 15px/1.5 system-ui, sans-serif; }}
 main {{ min-height: 100vh; box-sizing: border-box; padding: min(2rem, 4vw); }}
-h1 {{ overflow-wrap: anywhere; }}
+h1 {{ font-size: clamp(1.2rem, 5vw, 2em); overflow-wrap: anywhere; }}
 {STYLE}</style>
 </head>
 <body>

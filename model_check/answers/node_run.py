@@ -149,6 +149,16 @@ class NodeRun:
         hint = declared_type(self.nodes[0][me], "output") if me in self.nodes[0] else Any
         return f"{render(me)} {verb} {format_value(value, hint, named=True)}"
 
+    def summarise_step(self, number: int) -> str:
+        """Say in a few sentences what is remarkable about a step, and what it changes."""
+        said = [f"The message arrives {x}" for x in [self.describe_arrival(number)] if x]
+        said += [x.text for x in self.departures[number]]
+        said += [self.format_result(*x) for x in self.list_results(number)]
+        for me, cells in self.cells[number].items():
+            if names := [k for k, x in cells.items() if x.text != self.text_of(number - 1, me, k)]:
+                said.append(f"{render(me)} changes {', '.join(names)}")
+        return " ".join(f"{x}." for x in said) or "No field of a node changes."
+
     # ---------------------------------------------------------------------------------- rounds
     def _divide(self) -> list[Round]:
         """A cycle begins a round of its own."""

@@ -124,20 +124,18 @@ class Result:
             case _:
                 raise UsageError(f"{file}: end the name in .html, .svg or .itf.json")
 
-    def write_page(self, file: Path) -> None:
-        """Write the full report as HTML, with a player for the counterexample.
+    def write_page(self, file: Path, explore_command: str = "") -> None:
+        """Write the full report as HTML, with a player for the counterexample. It offers to go on
+        from each step with ``explore_command``, if that is given.
 
         **Errors** UsageError when the file cannot be written.
         """
-        write_text(
-            file,
-            render_page(
-                headline(self.verdict),
-                self._counterexample_behaviour,
-                self.report(details=True),
-                self._player_trace_data(),
-            ),
-        )
+        behaviour, story = self._counterexample_behaviour, self._player_trace_data()
+        if story is not None and explore_command:
+            story["explore"] = explore_command
+        short = self.report() if behaviour is not None and behaviour.is_of_nodes else ""
+        text = self.report(details=True)
+        write_text(file, render_page(headline(self.verdict), behaviour, text, story, short))
 
     @property
     def _protocol_name(self) -> str:
@@ -152,7 +150,14 @@ class Result:
         if found is None or found.behaviour is None:
             return None
         protocol = self.model.protocol if isinstance(self.model, Model) else None
-        return build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
+        story = build_trace_data(headline(self.verdict), found.behaviour, protocol, found.claim)
+        if isinstance(self.model, Model) and found.behaviour.is_of_nodes:
+            from .node_counterexample import study_counterexample  # noqa: PLC0415  # only for node code
+
+            run = study_counterexample(found, self.model)
+            for number, moment in enumerate(story["moments"][1:], start=1):
+                moment["caption"] = run.summarise_step(number)
+        return story
 
 
 def pair_with_origin(model: AnyModel) -> FoundModel | DiscoveredTlaModel:

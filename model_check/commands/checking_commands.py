@@ -137,6 +137,9 @@ from .main_command import EXIT_CODES, main
     "--html",
     "Write the result as a page that steps through the counterexample (one model only).",
 )
+@output_file_option(
+    "--figure", "Draw the first counterexample of node code for a paper: FILE.svg, or FILE.tex."
+)
 @DETAILS
 @OUTPUT
 @DEBUG

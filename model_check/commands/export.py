@@ -92,7 +92,7 @@ def render_export_files(
     model = found.model
     match to:
         case "latex":
-            return {f"{name}.tex": export_latex(read(model.protocol, model))}, []
+            return {f"{name}.tex": export_latex(read(model.protocol, model), model.protocol)}, []
         case "smt2":
             return export_obligations(found, options)
         case _:

@@ -60,7 +60,7 @@ TLC_OPTIONS = {
 OPTION_SECTIONS = {
     "Common options": "size const property steps time auto write strict details json quiet help",
     "The instance": "quorum network restarts config invariant deadlock all",
-    "Output": "html itf no-diagram coverage replay-module certify smtlib graph debug",
+    "Output": "html figure itf no-diagram coverage replay-module certify smtlib graph debug",
     "Large searches": "engine symmetry max-states threads memory disk checkpoint every cluster "
     "workers forget-outside fingerprint hash-only fingerprint-seed",
 }

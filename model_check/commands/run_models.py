@@ -64,6 +64,7 @@ from ..runs.settings import (
     simulation_settings_from_options,
 )
 from ..runs.unreduced import add_unreduced_counts, describe_lost_reduction
+from ..support.shell import join_words
 from ..support.stage_status import showing_stages
 from ..support.supervision import is_supervised, keep_result, take_interrupted_call, tell_supervisor
 from ..support.time_limit import GRACE_S
@@ -306,6 +307,8 @@ class ModelCommandRunner:
         self.progress = Progress(sys.stderr, quiet=options.json or options.quiet)
         self.start_s = time.monotonic()
         self._said: set[str] = set()  # the errors and warnings that have been printed
+        self._written: Sequence[FoundModel | DiscoveredTlaModel] = ()
+        self._has_figure = False
         self._shown: dict[str, str] = {}  # the model of each printed counterexample, by its outline
 
     def run(self) -> int:
@@ -321,6 +324,11 @@ class ModelCommandRunner:
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
                     raise UsageError(f"--{option} is for one model, and these are meant: {names}")
+            if self.options.figure is not None:
+                from .figure_file import refuse_unfit_figure  # noqa: PLC0415  # only on request
+
+                refuse_unfit_figure(self.options.figure, [x.model for x in found])
+            self._written = found
             with caching_reflection(), showing_stages(self.show_stage):
                 return self.check_and_report(found, left_out)
         except BallotproofError as error:
@@ -376,6 +384,8 @@ class ModelCommandRunner:
             from .targets import has_unchecked_specification  # noqa: PLC0415  # TLA+ does not need it
 
             code = ExitCode.VACUOUS if has_unchecked_specification(self.options.targets) else code
+        if self.options.figure is not None and not self._has_figure:
+            click.echo(f"{self.options.figure} is not written: there is no run to draw", err=True)
         if self.options.json:
             self.print_json(code)
         elif alone:
@@ -523,9 +533,13 @@ class ModelCommandRunner:
         )
 
     def write_counterexample_outputs(self, result: ModelResult) -> None:
-        """Write the files of ``--itf``, ``--replay-module`` and ``--html``."""
+        """Write the files of ``--itf``, ``--replay-module``, ``--figure`` and ``--html``."""
         if result.outcome is None:
             return
+        if self.options.figure is not None and not self._has_figure:
+            from .figure_file import write_figure  # noqa: PLC0415  # only on request
+
+            self._has_figure = write_figure(self.options.figure, result)
         found, verdict = result.found, result.outcome.verdict
         if isinstance(found, DiscoveredTlaModel):
             write_counterexample_files(found, verdict, self.options)
@@ -538,7 +552,29 @@ class ModelCommandRunner:
         if self.options.html is not None:
             from ..answers.result import Result  # noqa: PLC0415  # loads the player
 
-            Result(found.model, verdict).write_page(Path(self.options.html))
+            page = Result(found.model, verdict)
+            page.write_page(Path(self.options.html), self.format_explore_command(result))
+
+    def format_explore_command(self, result: ModelResult) -> str:
+        """Return the command that explores the instance of a counterexample of node code."""
+        written, model, options = self._written[0], result.found.model, self.options
+        if result.outcome is None or not has_run_of_nodes(verdict := result.outcome.verdict):
+            return ""
+        if not (isinstance(model, Model) and isinstance(written.model, Model)):
+            return ""
+        if isinstance(model, GradedModel) or not verdict.evidence.remarks.is_translated:
+            return ""
+        if model.protocol is not written.model.protocol:  # a model of progress, or one with faults
+            return ""
+        from ..rounds.instances import overrides_between  # noqa: PLC0415  # only for node code
+
+        overrides = replace(
+            overrides_between(written.model, model),
+            quorums=options.quorums,
+            network=options.network,
+            restarts=options.restarts,
+        )
+        return join_words(["ballotproof", "explore", written.identity, *overrides.words()])
 
 
 def _to_json(result: ModelResult) -> ModelResultJson:

@@ -7,11 +7,19 @@ copied into a paper.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from inspect import getdoc, isfunction
+from typing import Any
 
+from ...spec.lang.node import Node, durable_fields
+from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method
+from ..answers.handler_replay import base_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
+from ..ir.walk import statements_in, subexpressions
 from .math_notation import format_enum_member_or_string, format_property, format_statements
+from .pseudocode import typeset_method
 
 __all__ = ["export_latex"]
 
@@ -45,15 +53,19 @@ TOKENS = re.compile(rf'"([^"]*)"|({WORDS.pattern})|([^\W\d][^\W₀-₉]*)([₀-�
 DIGITS = str.maketrans("₀₁₂₃₄₅₆₇₈₉", "0123456789")
 
 
-def export_latex(spec: n.Spec) -> str:
-    """Typeset types, state, helpers, actions and properties, each with its docstring's summary."""
+def export_latex(spec: n.Spec, protocol: type[Any] | None = None) -> str:
+    """Typeset types, state, helpers, actions and properties, each with its docstring's summary. If
+    the ``protocol`` is a cluster, its nodes' methods take the place of the cluster model."""
+    sections = _typeset_sections(spec)
+    if protocol is not None and is_cluster(protocol):
+        sections = _typeset_cluster(spec, protocol)
     lines = [
         PREAMBLE,
         r"\begin{document}",
         rf"\section*{{{_escape_first_paragraph(spec.name)}}}",
         _escape_first_paragraph(spec.doc),
     ]
-    for title, parts in _typeset_sections(spec).items():
+    for title, parts in sections.items():
         if parts:
             lines += ["", rf"\subsection*{{{title}}}", *parts]
     return "\n".join([*lines, r"\end{document}", ""])
@@ -96,6 +108,74 @@ def _typeset_sections(spec: n.Spec) -> dict[str, list[str]]:
             _typeset_definition(r.name, r.doc, format_statements(body))
         )
     return made
+
+
+def _typeset_cluster(spec: n.Spec, protocol: type[Any]) -> dict[str, list[str]]:
+    description = description_of(protocol)
+    roles = {x.__name__ for x in description.roles}
+    actions = [x for x in spec.actions if x.name in description.own_actions]
+    properties = [
+        x for x in spec.properties if not is_model_method(getattr(protocol, x.name, None))
+    ]
+    own = replace(
+        spec,
+        records=tuple(x for x in spec.records if x.name not in roles),
+        fields=tuple(x for x in spec.fields if x.name in description.own_fields),
+        functions=_list_called(spec, [*actions, *properties]),
+        actions=tuple(actions),
+        properties=tuple(properties),
+    )
+    rest = _typeset_sections(own)
+    del rest["Actions"][0]  # `init`
+    sections = {x: rest.pop(x) for x in ("Sorts and constants", "Records")}
+    for role in description.roles:
+        name, base = _escape_first_paragraph(role.__name__), base_of(role)
+        record = next((x for x in spec.records if x.name == role.__name__), None)
+        sections[f"State of {name}"] = [
+            _typeset_line(f"{x} ∈ {_format_sort(sort)}", "durable" * (x in durable_fields(role)))
+            for x, sort in (() if record is None else record.fields)
+        ]
+        methods, known = _list_methods(role), {} if base is None else _list_methods(base)
+        sections[f"Methods of {name}"] = [
+            _typeset_method(x, y) for x, y in methods.items() if known.get(x) is not y
+        ]
+        if base is not None:
+            title = f"Methods that {name} inherits from {_escape_first_paragraph(base.__name__)}"
+            sections[title] = [
+                _typeset_method(x, y) for x, y in methods.items() if known.get(x) is y
+            ]
+    return sections | rest
+
+
+def _list_methods(role: type[Any]) -> dict[str, Callable[..., Any]]:
+    """Return the methods and properties of a node class that were written, by their names."""
+    classes = (x for x in reversed(role.__mro__) if x not in Node.__mro__)
+    members = {name: getattr(x, "fget", x) for cls in classes for name, x in vars(cls).items()}
+    return {name: x for name, x in members.items() if isfunction(x) and not name.startswith("__")}
+
+
+def _list_called(spec: n.Spec, parts: Iterable[n.Action | n.Property]) -> tuple[n.Function, ...]:
+    """Return the helpers that these parts need."""
+    functions, needed = {x.name: x for x in spec.functions}, set[str]()
+    work: list[n.Action | n.Property | n.Function] = list(parts)
+    for part in work:  # the list grows during iteration
+        inside = (*statements_in(part.body), *subexpressions(part.body))
+        for name in sorted(
+            {x.function for x in inside if isinstance(x, n.Call | n.EffectCall)} - needed
+        ):
+            needed.add(name)
+            work.append(functions[name])
+    return tuple(x for x in spec.functions if x.name in needed)
+
+
+def _typeset_method(name: str, method: Callable[..., Any]) -> str:
+    parameters, body = typeset_method(method, _escape_first_paragraph)
+    head = _to_math_mode(f"{name}({', '.join(parameters)})")
+    lines = [rf"\begin{{specdef}}{{{head}}}"]
+    if doc := getdoc(method) if method.__doc__ else "":
+        lines.append(rf"\speccomment{{{_escape_first_paragraph(doc)}}}")
+    lines += [rf"\specline{{{depth}}}{{{x}}}" for depth, x in body]
+    return "\n  ".join(lines) + "\n\\end{specdef}"
 
 
 def _format_sort_and_constant_declarations(spec: n.Spec) -> Iterator[str]:

@@ -93,6 +93,7 @@ class Options(SearchOptions):
     diagram: bool = True
     itf: str | None = None
     html: str | None = None
+    figure: str | None = None
     form: str = "text"
 
     @property

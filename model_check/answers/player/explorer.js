@@ -63,8 +63,19 @@ class Explorer extends Run {
     return [choices.join("."), [...this.down].join("."), first || ""].join("_").replace(/_+$/, "");
   }
 
-  /** @param {string} position */
+  /** Take the steps with these texts, as far as the model has them. @param {string[]} calls */
+  async retrace(calls) {
+    this.start(0);
+    for (const call of calls) {
+      const choice = this.path[this.last].place.choices.findIndex((x) => x.call === call);
+      if (!(await this.take(this.last, choice))) break;
+    }
+    this.show(this.last);
+  }
+
+  /** A report links here with "~" and the texts of its steps, as JSON. @param {string} position */
   async restore(position) {
+    if (position.startsWith("~")) return this.retrace(JSON.parse(position.slice(1)));
     const [choices, down = [], first = []] = position.split("_").map((x) => x.split(".").filter(Boolean).map(Number));
     this.start(first[0] in this.first ? first[0] : 0);
     this.down = new Set(down);

@@ -3,6 +3,11 @@
 
 const WIDTH = 400, REACH_X = 122, REACH_Y = 125, ROW = 16, LETTER = 7.3;
 const MOST_FIELDS = 5, MOST_CELLS = 3;
+/** Around more servers than this there is no room for their fields, which go into rows below. */
+const MOST_WITH_FIELDS = 4, FIELDS_IN_ROW = 2;
+
+/** The class that colours a log entry by its first number, the term. @param {string} cell */
+const tint = (cell) => `tint${Number(/\d+/.exec(cell)?.[0] ?? 0) % 4}`;
 
 /** @param {string} text @param {number} most */
 const clipped = (text, most) => (text.length <= most ? text : `${text.slice(0, most - 1)}…`);
@@ -75,16 +80,36 @@ function field([name, value], changed, [x, y]) {
   const left = x + (label.length * LETTER - cells.length * wide) / 2;
   return h("g", {},
     h("text", { class: kind, x: left - (label.length * LETTER) / 2 - 3, y }, label),
-    cells.map((cell, i) => h("g", { class: `cell tint${Number(/\d+/.exec(cell)?.[0] ?? 0) % 4}` },
+    cells.map((cell, i) => h("g", { class: `cell ${tint(cell)}` },
       h("title", {}, cell),
       h("rect", { x: left + i * wide, y: y - 11, width: wide - 1, height: 15, rx: 2 }),
       h("text", { x: left + (i + 0.5) * wide, y }, clipped(cell, 6)))));
 }
 
+/** The area that two boxes share. Each is its centre, width and height.
+ * @param {number[]} box @param {number[]} other */
+function overlap([x, y, width, height], [otherX, otherY, otherWidth, otherHeight]) {
+  return Math.max(0, (width + otherWidth) / 2 - Math.abs(x - otherX)) *
+    Math.max(0, (height + otherHeight) / 2 - Math.abs(y - otherY));
+}
+
+/** The first place near `wanted` at which a label covers none of the boxes `taken`, which it joins.
+ * @param {Point} wanted @param {number} width @param {number} height @param {number[][]} taken
+ * @returns {Point} */
+function freePlace([x, y], width, height, taken) {
+  const shifts = Array.from({ length: 25 }, (_, i) => (i - 12) * 10);
+  const boxes = shifts.flatMap((dx) => shifts.map((dy) => [x + dx, y + dy, width, height]))
+    .sort((a, b) => Math.hypot(a[0] - x, a[1] - y) - Math.hypot(b[0] - x, b[1] - y));
+  const box = boxes.find((b) => Math.abs(b[0]) + width / 2 <= WIDTH / 2 && !taken.some((t) => overlap(b, t))) ?? boxes[0];
+  taken.push(box);
+  return [box[0], box[1]];
+}
+
 /** An arrow, and the message on it. It keeps to its right, so that a reply does not cover its request.
  * @param {Sending} message @param {"sent" | "received" | "waiting"} kind
- * @param {Point} from @param {Point} to @param {number} row among those that go the same way */
-function flight(message, kind, from, to, row) {
+ * @param {Point} from @param {Point} to @param {number} row among those that go the same way
+ * @param {number[][]} taken the boxes that its label must not cover */
+function flight(message, kind, from, to, row, taken) {
   const long = Math.hypot(to[0] - from[0], to[1] - from[1]) || 1;
   const [dx, dy] = [(to[0] - from[0]) / long, (to[1] - from[1]) / long];
   /** @param {number} along @returns {Point} */
@@ -93,8 +118,8 @@ function flight(message, kind, from, to, row) {
   const name = kind === "waiting" ? "" : clipped(message.name, 18);
   const [width, height] = name ? [name.length * LETTER + 10, 19] : [14, 10];
   const clear = 13 + (Math.abs(dy) * width + Math.abs(dx) * height) / 2; // just beside the arrow
-  const [x, y] = name ? at(long / 2, clear) : at(RADIUS + 14 + 16 * row);
-  const top = y - height / 2 + (name ? 21 * row : 0);
+  const [x, y] = name ? freePlace(at(long / 2, clear), width, height + 2, taken) : at(RADIUS + 14 + 16 * row);
+  const top = y - height / 2;
   const style = `--x: ${from[0] - x}px; --y: ${from[1] - y}px`;
   return {
     way: name && h("g", { class: `way ${kind}` },
@@ -107,8 +132,8 @@ function flight(message, kind, from, to, row) {
   };
 }
 
-/** @param {Story} story @param {number} at @param {Point[]} places */
-function flights(story, at, places) {
+/** @param {Story} story @param {number} at @param {Point[]} places @param {number[][]} taken */
+function flights(story, at, places, taken) {
   /** @type {Map<string, number>} */
   const rows = new Map();
   /** A message without an addressee goes from the hub to everybody, or from a server to the middle.
@@ -124,7 +149,7 @@ function flights(story, at, places) {
   const drawn = (messages, kind) => messages.flatMap((m) => ways(m).map(([from, to]) => {
     const key = `${from} ${to} ${kind === "waiting"}`, row = rows.get(key) ?? 0;
     rows.set(key, row + 1);
-    return flight(m, kind, from, to, row);
+    return flight(m, kind, from, to, row, taken);
   }));
   const { received, sent } = story.moments[at];
   return [...drawn(underWay(story.moments, at), "waiting"), ...drawn(received, "received"), ...drawn(sent, "sent")];
@@ -134,22 +159,32 @@ function flights(story, at, places) {
  *           pressed?: (node: number) => void}} given */
 function Figure({ story, at, moving, down, pressed }) {
   const moment = story.moments[at], before = story.moments[Math.max(0, at - 1)];
-  const places = seats(story), fields = shownFields(story.moments);
-  const room = RADIUS + 12 + ROW * fields.length;
+  const places = seats(story), inRows = story.nodes.length - Number(story.hub) > MOST_WITH_FIELDS;
+  const fields = shownFields(story.moments).slice(0, inRows ? FIELDS_IN_ROW : MOST_FIELDS);
+  const room = RADIUS + 12 + (inRows ? ROW : ROW * fields.length);
+  const taken = places.map(([x, y]) => [x, y, 2 * RADIUS + 8, 2 * RADIUS + 12]);
   const top = Math.min(-60, ...places.map(([, y]) => y - (y < -1 ? room : RADIUS + 8)));
-  const bottom = Math.max(0, ...places.map(([, y]) => y)) + room;
+  const below = Math.max(0, ...places.map(([, y]) => y)) + room;
+  const bottom = below + (inRows ? (ROW + 2) * story.nodes.length : 0);
+  taken.push([0, below + WIDTH / 2, WIDTH, WIDTH], [0, top - WIDTH / 2, WIDTH, WIDTH]);
   const nodes = story.nodes.map((name, i) => {
     const [x, y] = places[i], was = new Map(before.own[i]), hub = story.hub && i === 0;
     const own = moment.own[i].filter(([field]) => fields.includes(field));
     const first = y < -1 ? y - RADIUS - 13 - ROW * (own.length - 1) : y + RADIUS + ROW + 5;
+    const rowY = below + (ROW + 2) * i + 12;
+    /** @param {number} k @returns {Point} */
+    const where = (k) => (inRows ? [-70 + 170 * k, rowY] : [x, first + ROW * k]);
+    own.forEach(([field, value], k) =>
+      taken.push([where(k)[0], where(k)[1] - 4, LETTER * Math.min(21, `${field} ${value}`.length + 2), ROW]));
     const role = down.has(i) ? "crashed" : roleOf(moment, i), radius = RADIUS + (hub ? 4 : 0);
     return h("g", { class: hub ? "server hub" : "server", onClick: () => hub || pressed?.(i) },
       h("g", { transform: `translate(${x} ${y})` },
         moment.node === i && !moment.lost && h("circle", { class: "acts", r: radius + 6 }),
         h(ServerSymbol, { role, radius, name: clipped(name, hub ? 9 : 5) })),
-      own.map((line, k) => field(line, `${was.get(line[0])}` !== `${line[1]}`, [x, first + ROW * k])));
+      inRows && own.length > 0 && h("text", { x: 20 - WIDTH / 2, y: rowY }, clipped(name, 5)),
+      own.map((line, k) => field(line, `${was.get(line[0])}` !== `${line[1]}`, where(k))));
   });
-  const messages = flights(story, at, places);
+  const messages = flights(story, at, places, taken);
   return h("svg", { viewBox: `${-WIDTH / 2} ${top} ${WIDTH} ${bottom - top}`, "aria-hidden": "true" },
     messages.map((m) => m.way),
     nodes,

@@ -146,21 +146,22 @@ class Run extends HTMLElement {
         h("input", { type: "range", min: 0, max: last, value: at, "aria-label": WORDS.step, onInput })),
       h("p", { class: "now", "aria-live": "polite", "aria-atomic": true },
         h("small", {}, WORDS.position(at, last)), h("b", {}, at ? moments[at].call : WORDS.initial),
-        at > 0 && h(Explanation, { notes, at, last, rule })),
+        at > 0 && h(Explanation, { notes, at, last, rule, caption: moments[at].caption })),
       h("div", { class: complete ? "stage recorded" : "stage" },
         complete && status,
         h("div", { class: "drawing" },
           story.nodes.length > 0 && h("div", { class: "scene", ...swipes },
             h(Figure, { story, at, moving, down, pressed: (node) => this.pressed(node) }),
             h(RoleLegend, { roles: legendRoles(story, !complete) })),
-          [...moments[at].received, ...moments[at].sent].slice(0, MOST_SPELLED).map((m) =>
+          [...new Map([...moments[at].received, ...moments[at].sent].map((m) => [m.text, m])).values()].slice(0, MOST_SPELLED).map((m) =>
             h("small", {}, h("b", {}, m.name), ` ${m.fields}`)),
           !complete && status,
           this.offer()),
         complete && at === 0 && last > 0
           ? h(Invitation, { story, note: notes.get(0), start })
-          : h(State, { moments, at, complete }),
+          : h(State, { story, at, complete }),
         rule && h(RuleText, { rule, changed: changes(moments[at - 1], moments[at]) })),
+      story.explore && h(Branch, { command: story.explore, moments: moments.slice(0, at + 1) }),
       last > 0 && h("details", { class: "steps" }, h("summary", {}, WORDS.steps),
         h("ol", {}, moments.slice(1).map(({ call }, i) =>
           h("li", { "aria-current": i + 1 === at && "step" }, button(call, () => this.go(i + 1)))))),

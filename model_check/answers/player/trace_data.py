@@ -12,7 +12,7 @@ import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
@@ -28,8 +28,9 @@ from ..node_steps import (
     is_cluster_state,
     is_map_of_nodes,
     list_nodes,
-    render_named,
+    omit_backups,
 )
+from ..node_values import format_value, is_sequence, list_fields
 from ..sequence_chart import NOBODY, Event, Message, SequenceChart
 from ..value_formatting import (
     element_multiplicities,
@@ -77,6 +78,9 @@ class StateData(TypedDict):
 class StateWithIncomingStep(StepData, StateData):
     """A state, and the step that led to it; the initial state has an empty one."""
 
+    caption: NotRequired[str]
+    """What happens in this step. It takes the place of the summary of the action."""
+
 
 class ActionSource(TypedDict):
     """The source text of an action, and its location."""
@@ -104,6 +108,8 @@ class TraceData(ProtocolData):
     end: list[str]
     good: bool
     """Whether the behaviour ends in a desired state."""
+    explore: NotRequired[str]
+    """The command that explores the same instance."""
 
 
 def build_trace_data(
@@ -192,16 +198,27 @@ def build_state_data(
 
 def _build_cluster_state_data(state: Mapping[str, Any], nodes: Sequence[Sort | None]) -> StateData:
     lines: list[tuple[str, str | list[str]]] = []
-    for name, value in state.items():
+    own = {
+        me: {name: _format_node_field(x, hint) for name, x, hint in list_fields(node)}
+        for me, node in list_nodes(state).items()
+    }
+    for name in dict.fromkeys(x for fields in own.values() for x in fields):
+        lines += [(f"{name}[{render(me)}]", x[name]) for me, x in own.items() if name in x]
+    for name, value in omit_backups(state).items():
         if is_map_of_nodes(value):
-            lines += [(f"{name}[{render(k)}]", render_named(x)) for k, x in value.items()]
-        elif isinstance(value, Set | Network):
+            continue
+        if isinstance(value, Set | Network):
             elements = sort_values(element_multiplicities(value))
             lines.append((name, [format_cluster_element(name, x) for x in elements]))
         else:
             lines += _format_field_lines(name, value)
-    fields = [[] if x is None else record_fields(list_nodes(state)[x])[1:] for x in nodes]
-    return {"state": lines, "own": [[(k, _format_entry(x)) for k, x in each] for each in fields]}
+    return {"state": lines, "own": [[] if x is None else [*own[x].items()] for x in nodes]}
+
+
+def _format_node_field(value: Any, hint: Any) -> str | list[str]:
+    if is_sequence(value):
+        return [*map(_abbreviate_sequence_item, value)]
+    return format_value(value, hint)
 
 
 def _format_entry(entry: Any) -> str | list[str]:

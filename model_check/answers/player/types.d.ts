@@ -29,7 +29,9 @@ interface Scene {
   own: Line[][];
 }
 
-interface Moment extends Happening, Scene {}
+interface Moment extends Happening, Scene {
+  caption?: string;
+}
 
 interface Rule {
   place: string;
@@ -48,6 +50,7 @@ interface Story extends Cast {
   moments: Moment[];
   end: string[];
   good: boolean;
+  explore?: string;
 }
 
 interface Choice extends Happening {

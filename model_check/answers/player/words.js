@@ -22,8 +22,10 @@ const ENGLISH = {
   over: "No step is possible: the model ends here.",
   blocked: "Only a crashed server could take a step. Heal one, or go back.",
   gone: "ballotproof explore does not answer. Start it again and reload this page.",
+  branch: ["To choose other steps from here, run ", ", and then ", "open this state"],
   roles: { follower: "follower", candidate: "candidate", leader: "leader", crashed: "crashed" },
   position: (at = 0, last = 0) => `step ${at} of ${last}`,
+  earlier: (count = 0) => `${count} unchanged`,
   span: (first = 0, last = 0) => `Steps ${first} to ${last}: `,
   outlook: (steps = 0, good = false) =>
     `${good ? "This run has" : "The checker found a counterexample of"} ${steps} step${steps === 1 ? "" : "s"}.`,
@@ -52,8 +54,10 @@ const CHINESE = {
   over: "没有可执行的步骤：模型到此结束。",
   blocked: "只有已宕机的服务器还有步骤可执行。请恢复一台，或者后退。",
   gone: "ballotproof explore 没有响应。请重新启动它并刷新本页。",
+  branch: ["要从这里选择其他步骤，请运行 ", "，然后", "打开此状态"],
   roles: { follower: "跟随者", candidate: "候选人", leader: "领导者", crashed: "已宕机" },
   position: (at = 0, last = 0) => `第 ${at} 步，共 ${last} 步`,
+  earlier: (count = 0) => `${count} 项未变`,
   span: (first = 0, last = 0) => `第 ${first} 至 ${last} 步：`,
   outlook: (steps = 0, good = false) => (good ? `这次运行共有 ${steps} 步。` : `检查器找到了一个 ${steps} 步的反例。`),
 };

@@ -1,0 +1,80 @@
+"""The figure of a counterexample, and the pseudocode of a variant, for a paper."""
+
+import re
+import shutil
+import subprocess
+from xml.etree import ElementTree
+
+import pytest
+
+from ballotproof.model_check.answers.paper_figure import (
+    COLUMN,
+    Figure,
+    Label,
+    render_figure_as_svg,
+    render_figure_as_tikz,
+)
+
+from ...docs.command import run_here
+
+BUG = "broken.node_raft_no_up_to_date_check/3-servers-2-terms"
+ODD = Figure(400, 20, [Label(0, 4, "\\end{x} 100% & $a_b^c ~#<ü>")])
+
+
+def typeset(text, folder):
+    if shutil.which("pdflatex") is None:
+        pytest.skip("pdflatex is not installed")
+    (folder / "paper.tex").write_text(text, "utf-8")
+    command = ["pdflatex", "-draftmode", "-halt-on-error", "-no-shell-escape", "paper.tex"]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    if "tikz.sty' not found" in done.stdout:
+        pytest.skip("TikZ is not installed")
+    assert done.returncode == 0, done.stdout
+    return done.stdout
+
+
+@pytest.mark.slow
+def test_the_svg_has_the_logs_and_the_changed_method(tmp_path):
+    assert run_here(["check", BUG, "--figure", "run.svg"], tmp_path)[0] == 0
+    root = ElementTree.parse(tmp_path / "run.svg").getroot()
+    texts = [x.text for x in root if x.text]
+    assert float(root.get("width").removesuffix("pt")) <= COLUMN
+    assert {"1 c1", "2 c1", "current_term", "log"} <= {*texts}
+    assert any(x.endswith("is_up_to_date differs") for x in texts)
+
+
+@pytest.mark.slow
+def test_the_tikz_compiles_and_fits_a_column(tmp_path):
+    assert run_here(["check", BUG, "--figure", "run.tex"], tmp_path)[0] == 0
+    (tmp_path / "odd.tex").write_text(render_figure_as_tikz(ODD), "utf-8")
+    measure = r"\sbox0{\input{%s}\unskip}\typeout{WIDTH \the\wd0}"
+    body = measure % "run" + measure % "odd"
+    text = r"\documentclass{article}\usepackage{tikz}\begin{document}%s\end{document}"
+    widths = re.findall(r"WIDTH ([\d.]+)pt", typeset(text % body, tmp_path))
+    assert [0 < float(x) <= COLUMN for x in widths] == [True, True]
+
+
+def test_a_users_text_stays_text_in_svg():
+    assert ElementTree.fromstring(render_figure_as_svg(ODD))[1].text == ODD.shapes[0].text
+
+
+@pytest.mark.parametrize(
+    ("target", "file", "advice"), [(BUG, "run.png", ".svg"), ("examples.lease", "a.svg", "--html")]
+)
+def test_an_unfit_figure_is_refused_before_the_search(target, file, advice, tmp_path):
+    code, said = run_here(["check", target, "--figure", file], tmp_path)
+    assert (code, advice in said, "violated" in said) == (64, True, False)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("target", [BUG, "nodes.paxos", "nodes.lease", "nodes.abd"])
+def test_the_latex_of_node_code_has_its_methods_and_no_cluster_model(target, tmp_path):
+    assert run_here(["export", target, "--to", "latex"], tmp_path)[0] == 0
+    (text,) = (x.read_text("utf-8") for x in tmp_path.glob("*.tex"))
+    assert r"\begin{specdef}{\textit{on\_message}(\textit{sender}" in text
+    assert not re.search(r"create\\_nodes|inbox|\\_enter|\\_crash", text)
+    if target == BUG:
+        changed, _, inherited = text.partition("inherits from Raft")
+        assert r"{\textit{is\_up\_to\_date}(m)}" in changed
+        assert r"\textit{voted\_for} \gets \textit{sender}" in inherited
+    typeset(text, tmp_path)
