@@ -402,9 +402,11 @@ class ModelCommandRunner:
         """The report of a single model has these lines at its end. So they are printed before it
         only if the user has had to wait, and then with the progress."""
         self.progress.clear()
+        if not lines:
+            return
         if not (alone or self.options.json):
             echo_lines(lines)
-        elif lines and time.monotonic() - self.start_s > PATIENCE_S:
+        elif time.monotonic() - self.start_s > PATIENCE_S:
             self.progress.print_notes(lines)
 
     def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:

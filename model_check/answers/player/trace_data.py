@@ -130,7 +130,7 @@ def build_trace_data(
     moments: list[StateWithIncomingStep] = [
         {
             **build_step_data(call, action, event, nodes),
-            **build_state_data(state, nodes, behaviour.notation),
+            **build_state_data(state, nodes, behaviour.notation),  # type: ignore[typeddict-item]  # no caption
         }
         for call, action, event, state in steps
     ]

@@ -1,5 +1,6 @@
 """The short report of a counterexample of node code, on small clusters with known bugs."""
 
+import json
 import re
 import textwrap
 
@@ -189,3 +190,14 @@ def test_figure_8_fits_70_lines_of_100_columns(monkeypatch):
     assert re.search(r"\* may_commit \(.*\) returns True; Raft returns False", report)
     assert len(report.splitlines()) <= 70
     assert max(map(len, report.splitlines())) <= 100
+
+
+def test_the_page_has_a_row_for_each_field_and_says_what_each_step_does(tmp_path):
+    result = check_text(write_counter(ALWAYS_NEW), tmp_path, "page")
+    result.write_page(tmp_path / "run.html", "ballotproof explore page.py")
+    page = (tmp_path / "run.html").read_text("utf-8")
+    story = json.loads(re.search(r'<script type="application/json">(.*?)</script>', page)[1])
+    last = story["moments"][-1]
+    assert ["seen[s1]", "{s1: [1]}"] in last["state"]
+    assert last["caption"].startswith("The message arrives again, sent in step 1. is_new (page.py:")
+    assert story["explore"] == "ballotproof explore page.py"
