@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import hashlib
 import importlib
-from collections.abc import Sequence
+from collections.abc import Generator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from enum import Enum
 from functools import cache
-from typing import Any, cast
+from typing import Any, Protocol, cast
 
 import z3  # type: ignore[import-untyped]  # ships no types; all of it that is used is below
 
@@ -27,6 +29,7 @@ __all__ = [
     "cvc5_version",
     "solve_with_cvc5",
     "solve_with_z3",
+    "storing_answers",
     "z3_version",
 ]
 
@@ -69,12 +72,40 @@ def solve_with_z3(
     most, reply = _answered.get(key, (0, None))
     if reply is not None and (resources == most or _is_reusable_result(reply, most, resources)):
         return reply
-    reply = _run_z3(text, problem, resources, seed, models, tuning)
-    if reply.reason in ("", NO_INSTANCE) or reply.work >= resources:  # not interrupted
-        if len(_answered) >= MAX_CACHED_ANSWERS:
-            _answered.clear()
-        _answered[key] = resources, reply
+    store, name = _store.get(), repr((key[0].hex(), seed, models, tuning))
+    most, reply = (store and store.get(name)) or (0, None)
+    if reply is None or not (resources == most or _is_reusable_result(reply, most, resources)):
+        most, reply = resources, _run_z3(text, problem, resources, seed, models, tuning)
+        if reply.reason not in ("", NO_INSTANCE) and reply.work < resources:  # it was interrupted
+            return reply
+        if store is not None:
+            store.put(name, (most, reply))
+    if len(_answered) >= MAX_CACHED_ANSWERS:
+        _answered.clear()
+    _answered[key] = most, reply
     return reply
+
+
+class AnswerStore(Protocol):
+    """Keeps answers between runs, each with its limit. A name identifies the text of a query and
+    the solver's options."""
+
+    def get(self, name: str) -> tuple[int, SolverResult] | None: ...
+
+    def put(self, name: str, value: tuple[int, SolverResult]) -> None: ...
+
+
+_store: ContextVar[AnswerStore | None] = ContextVar("answer_store", default=None)
+
+
+@contextmanager
+def storing_answers(store: AnswerStore | None) -> Generator[None]:
+    """Within the block, look up each query for Z3 in ``store``, and add the new answers to it."""
+    token = _store.set(store)
+    try:
+        yield
+    finally:
+        _store.reset(token)
 
 
 BY_RELEVANCE = {"auto_config": False, "case_split": 5}

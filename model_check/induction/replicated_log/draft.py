@@ -12,6 +12,7 @@ from ..inference.proof_source import LANGUAGE, ProofSource
 from ..inference.starting_proof import StartingProof
 from .candidates import Candidate, Samples, Stage
 from .history import History
+from .last_proof import make_log_proof
 from .slot_lemmas import SLOT_STAGES, add_slot_candidates
 from .whole_log_lemmas import add_whole_log_candidates
 from .whole_log_stages import whole_log_stages
@@ -61,7 +62,7 @@ class Draft:
         self, names: Collection[str], hints: Mapping[str, tuple[str, ...]]
     ) -> ProofSource:
         """Return the proof with these lemmas, and the members of the history that they use."""
-        history, old = self.history, self._start.proof
+        history = self.history
         actions = [*history.overrides()]
         lemmas = [x.text for x in self.candidates if x.name in names]
         used, work = set[str](), [*lemmas, *(x.text for x in actions)]
@@ -84,11 +85,4 @@ class Draft:
             tuple(text.splitlines()),
             {**homes_of_types(kinds), "Set": LANGUAGE, "require": LANGUAGE},
         )
-        unproved = tuple(x for x in old.candidates if hasattr(old.of, x))
-        proof = replace(
-            old, protocol=old.of, lemmas=hints, triggers="positions", candidates=unproved, last=()
-        )
-        start = replace(
-            self._start, proof=proof, bases=(old.of,), inherited=None, note="", overrides=[body]
-        )
-        return ProofSource(start)
+        return make_log_proof(self._start, body, hints)

@@ -23,13 +23,15 @@ from ....spec.lang import classes
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import is_in_cluster_model
 from ....spec.lang.proof import Proof
+from ...backends.fol import solver
 from ...backends.fol.signature import EncodingOptions
-from ...backends.fol.solver import z3_version
+from ...backends.fol.solver import SolverResult, z3_version
 from ...ir import nodes as n
-from ...native.machine.cache import Cache, find_cache_folder, hash_key_parts
+from ...native.machine.cache import MOST_BYTES, Cache, find_cache_folder, hash_key_parts
 from ..obligations.proof_obligations import ProofObligation, VerificationConditions
 
 __all__ = [
+    "AnswerCache",
     "CachedProof",
     "CachedProofs",
     "JsonCache",
@@ -42,6 +44,8 @@ __all__ = [
 T = TypeVar("T")
 
 MOST_FAILURES = 5_000
+MOST_ANSWER_BYTES = 3 << 20
+"""This holds about 20,000 answers, which are those of ten proofs of a replicated log."""
 PROOFS_PER_OBLIGATION = 4
 """Several proofs are kept for each obligation, so that undoing an edit needs no new proof."""
 
@@ -67,11 +71,13 @@ CachedProofs = dict[str, list[CachedProof]]
 class JsonCache(Generic[T]):
     """Values of one type, stored by name as JSON in a subfolder of the cache."""
 
-    def __init__(self, what: str, kind: type[T], *, enabled: bool) -> None:
+    def __init__(
+        self, what: str, kind: type[T], *, enabled: bool, most_bytes: int = MOST_BYTES
+    ) -> None:
         place = find_cache_folder() if enabled else None
         if place is not None and place.name == "native":  # use a sibling of the native code cache
             place = place.parent
-        self._cache = Cache(None if place is None else place / what)
+        self._cache = Cache(None if place is None else place / what, most_bytes)
         self._kind = kind
 
     def get(self, name: str) -> T | None:
@@ -83,6 +89,27 @@ class JsonCache(Generic[T]):
 
     def put(self, name: str, value: T) -> None:
         self._cache.put(name, msgspec.json.encode(value))
+
+
+class AnswerCache:
+    """Z3's answers by the text of their queries. An obligation about ``receive`` has one digest for
+    all handlers, but an edit of one leaves the queries of the others as they were.
+
+    Each answer is a file of its own, so worker processes share them, and a kill loses none.
+    """
+
+    def __init__(self, *, enabled: bool) -> None:
+        self._kept = JsonCache(
+            "answers", tuple[int, SolverResult], enabled=enabled, most_bytes=MOST_ANSWER_BYTES
+        )
+        source = Path(solver.__file__).read_text(encoding="utf-8")
+        self._solver = hash_key_parts([z3_version(), source])
+
+    def get(self, name: str) -> tuple[int, SolverResult] | None:
+        return self._kept.get(hash_key_parts([self._solver, name]))
+
+    def put(self, name: str, value: tuple[int, SolverResult]) -> None:
+        self._kept.put(hash_key_parts([self._solver, name]), value)
 
 
 class ProofCache:

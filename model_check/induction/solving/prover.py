@@ -70,6 +70,7 @@ __all__ = [
     "ProofStatus",
     "Prover",
     "ProverSettings",
+    "TooManyOpenError",
 ]
 
 
@@ -151,10 +152,16 @@ class ProverSettings:
     """Whether the lemmas were inferred, and so not written with triggers in mind."""
     largest_share: float = math.inf
     """An obligation that needs more work in one turn stays open."""
+    most_open: float = math.inf
+    """With more open obligations, the prover gives up and raises :class:`TooManyOpenError`."""
     jobs: int = 1
     solver: str = "z3"
     seeds: int = 0
     smtlib: Path | None = None
+
+
+class TooManyOpenError(Exception):
+    """More obligations are open than ``ProverSettings.most_open``; the others were not tried."""
 
 
 Problem = list[tuple[str, Term]]
@@ -204,7 +211,7 @@ class Prover:
         """
         found: dict[str, ObligationResult] = {}
         implied: dict[str, ObligationResult] = {}
-        left = cells
+        left, open_count = cells, 0
         for in_haste in (True, False):
             self._in_haste = in_haste
             new = self.find_implied_invariants(left)
@@ -226,6 +233,10 @@ class Prover:
                     found[result.name] = result
                     if report is not None:
                         report(result)
+                    if (
+                        open_count := open_count + (not result.status.holds)
+                    ) > self.settings.most_open:
+                        raise TooManyOpenError
             left = [cell for cell in cells if cell.name not in found]
             if in_haste and left and is_refuted and is_refuted([cell.name for cell in left]):
                 self.settings = replace(self.settings, thorough=False)

@@ -20,6 +20,7 @@ from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsup
 from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.reflection_cache import caching_reflection
 from ...answers.verdict import ExitCode
+from ...backends.fol.solver import storing_answers
 from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.concrete_replay import (
     explain_failed_replay,
@@ -52,12 +53,15 @@ from ...induction.inference.search import (
 from ...induction.inference.starting_proof import StartingProof, hints_with_own_invariants
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
+from ...induction.replicated_log.last_proof import LastProofCache
+from ...induction.solving.cache import AnswerCache
 from ...induction.solving.prover import (
     FIRST_SHARE,
     RESOURCES,
     ObligationResult,
     ProofStatus,
     ProverSettings,
+    TooManyOpenError,
 )
 from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
 from ...induction.solving.strategies import FIRST_TRY_RESOURCES, default_encoding
@@ -67,7 +71,7 @@ from ...induction.vacuity_witnesses import (
     find_non_vacuity_witnesses,
 )
 from ...support.time_limit import interrupt_after
-from .inference_result import InferenceResult, UnresolvedCti
+from .inference_result import MISREADINGS, InferenceResult, LogReport, UnresolvedCti
 from .inherited_lemmas import adapt_to_new_quorums, adapt_to_switches, weaken_false_lemma
 from .open_obligations import describe_obstacle
 from .prove import ProofResult, cpu_time_s, prove
@@ -137,7 +141,10 @@ def infer_lemmas_and_prove(
     )
     run.show = show
     try:
-        with interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S):
+        with (
+            interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S),
+            storing_answers(AnswerCache(enabled=cache) if is_cluster(start.proof.of) else None),
+        ):
             made = run.run()
             while run.drop_refuted_lemmas(made):
                 made = run.run()
@@ -172,6 +179,7 @@ class _InferenceRun:
         self.settings, self.limits, self.report = settings, limits, report
         self.cache, self.least = cache, least
         self.lemma_cache = LemmaCache(start.proof, enabled=cache)
+        self.last_proofs = LastProofCache(start.proof.of, enabled=cache)
         self.show: Callable[[InferenceResult], None] | None = None
         self.false_lemmas: list[str] = []
         self.refuted: dict[str, str] = {}
@@ -238,6 +246,8 @@ class _InferenceRun:
     def run(self) -> InferenceResult:
         try:
             is_node_code = is_cluster(self.start.proof.of)
+            if is_node_code and (settled := self.try_last_proof()):
+                return settled
             if is_node_code and (refused := self.obligations_without_first_order_form()):
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
                 return self.build_incomplete_result("no lemma can help until the prover reads this")
@@ -273,6 +283,37 @@ class _InferenceRun:
                 self.prove(ProofSource(self.start, dropped=self.unused), self.settings)
             return self.build_incomplete_result(f"no lemmas were inferred: {error}")
 
+    @property
+    def has_no_lemmas_of_user(self) -> bool:
+        return bool(self.start.inherited) or self.start.proof.protocol is self.start.proof.of
+
+    @property
+    def log_prover_settings(self) -> ProverSettings:
+        return replace(self.settings, resources=max(self.settings.resources, RESOURCES))
+
+    def try_last_proof(self) -> InferenceResult | None:
+        """Check the proof that the theorem of replicated logs gave before the latest edit. Return
+        None as soon as a part of it fails. **Errors** _RefutedError."""
+        if not self.has_no_lemmas_of_user or (last := self.last_proofs.read()) is None:
+            return None
+
+        def look_for_bug(_: Sequence[str]) -> bool:
+            if violation := self.refuter.continue_swarm_search(FIRST_TURNS):
+                raise _RefutedError(violation)
+            return False
+
+        settings = replace(self.log_prover_settings, most_open=0)
+        try:
+            source = last.to_source(self.start)
+            result = self.prove(source, settings, is_refuted=look_for_bug)
+        except (TooManyOpenError, *MISREADINGS):
+            return None
+        if result.code is not ExitCode.HOLDS:
+            self.last = None
+            return None
+        log = LogReport(last.meaning, last.lemmas, is_from_last_proof=True)
+        return replace(self.build_inference_result(source, result), log=log)
+
     def try_log_theorem(self) -> InferenceResult | None:
         """Apply the theorem of replicated logs. If that fails, general inference gets its turn,
         and ``log_failure`` is the answer unless it succeeds."""
@@ -280,9 +321,9 @@ class _InferenceRun:
 
         start, report, history = self.start, self.report_phase_and_time_left, None
         try:
-            if start.inherited or start.proof.protocol is start.proof.of:  # no lemmas of the user
+            if self.has_no_lemmas_of_user:
                 history = logs.guess_history(start)
-        except logs.MISREADINGS as error:
+        except MISREADINGS as error:
             self.start = replace(start, note=logs.describe_misreading(error))
             report(self.start.note)
         if history is None:
@@ -293,8 +334,9 @@ class _InferenceRun:
         self.log_failure = replace(unproved, log=logs.describe_guess(history))
         source, reason, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
         if source is not None:
-            resources = max(self.settings.resources, RESOURCES)
-            result = self.prove(source, replace(self.settings, resources=resources))
+            result = self.prove(source, self.log_prover_settings)
+            if result.code is ExitCode.HOLDS:
+                self.last_proofs.write(source, log.meaning, log.lemmas)
             reason = "the prover does not confirm the selected lemmas"
             unproved = replace(self.build_inference_result(source, result), log=log)
             if result.code is not ExitCode.INCONCLUSIVE:
@@ -674,7 +716,11 @@ class _InferenceRun:
             self.last = whole  # a part must never be the answer
 
     def prove(
-        self, source: ProofSource, settings: ProverSettings, selection: Sequence[str] = ()
+        self,
+        source: ProofSource,
+        settings: ProverSettings,
+        selection: Sequence[str] = (),
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
     ) -> ProofResult:
         def report(done: int, of: int, name: str) -> None:
             self.report(f"proving {done} of {of}: {name}")
@@ -688,6 +734,7 @@ class _InferenceRun:
             least=self.least,
             report=report,
             related=source.start.inherited,
+            is_refuted=is_refuted,
         )
         self.last = source, result
         if result.unproved and time.monotonic() >= (settings.deadline_s or 0):

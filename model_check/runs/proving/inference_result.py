@@ -7,13 +7,20 @@ from dataclasses import field
 from typing import NamedTuple
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model
 from ...answers.counterexample import Behaviour
 from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
 from .prove import ProofResult
 
-__all__ = ["InferenceResult", "LogReport", "UnresolvedCti"]
+__all__ = ["MISREADINGS", "InferenceResult", "LogReport", "UnresolvedCti"]
+
+MISREADINGS = (
+    SpecError, Unsupported, ArithmeticError, AssertionError, AttributeError, LookupError, NameError,
+    TypeError, ValueError,
+)  # fmt: skip
+"""What a wrong guess or declaration can raise. It must only lose this proof."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +43,7 @@ class LogReport(NamedTuple):
     lemmas: int = 0
     failure: tuple[str, ...] = ()
     is_outside: bool = False
+    is_from_last_proof: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

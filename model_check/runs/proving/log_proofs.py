@@ -27,10 +27,9 @@ from ...induction.replicated_log.whole_log_guess import guess_whole_log
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import INT
-from .inference_result import LogReport
+from .inference_result import MISREADINGS, LogReport
 
 __all__ = [
-    "MISREADINGS",
     "describe_misreading",
     "LogAttempt",
     "attempt_log_proof",
@@ -42,11 +41,6 @@ EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
 ENCODED = re.compile(r"^(is\.|sent|started|message\.\d)|= $")
 """Values of a candidate model that only repeat the message, in the terms of its encoding."""
-MISREADINGS = (
-    SpecError, Unsupported, ArithmeticError, AssertionError, AttributeError, LookupError, NameError,
-    TypeError, ValueError,
-)  # fmt: skip
-"""What a wrong guess or declaration can raise. It must only lose this proof."""
 
 
 class LogAttempt(NamedTuple):
