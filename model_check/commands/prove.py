@@ -22,13 +22,14 @@ from ..induction.solving.prover import ProofStatus, ProverSettings
 from ..runs.options import Options
 from ..runs.proving.certify import Certifier, prepend_inherited_proofs
 from ..runs.proving.composition import describe_composition
+from ..runs.proving.inference_report import format_meaning
 from ..runs.proving.lemma_inference import (
     StartingProofFinder,
     validate_inference_options,
     write_inferred_proof,
 )
 from ..runs.proving.proof_details import summarise_needed_lemmas
-from ..runs.proving.proof_failures import format_open_obligations
+from ..runs.proving.proof_failures import format_open_obligations, suggest_next_step
 from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
@@ -155,8 +156,9 @@ def _keep_draft(options: Options, answer: ProofAnswer) -> None:
     proved = len(answer.result.results) - len(unproved)
     text = f"{answer.found.identity}: {proved} proof obligations proved, {len(unproved)} open"
     text += "".join(f"\n    {name}" for name in unproved[:10])
-    if (made := answer.inference) and made.log and made.log.failure:
-        text = "\n    ".join([f"{answer.found.identity}: {made.reason}", *made.log.failure])
+    if (made := answer.inference) and made.log and made.reason:
+        lines = [*(f"  {x}" for x in made.log.failure), *format_meaning(made.log)]
+        text = "\n  ".join([f"{answer.found.identity}: {made.reason}", *lines])
     tell_supervisor(draft=(answer.code, "proofs", entry, text))
 
 
@@ -165,9 +167,10 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
     if not (options.json or options.quiet):
         is_exhausted = answer.inference is not None and answer.inference.is_exhausted
         state = "a lemma is probably missing" if is_exhausted else "the search goes on"
+        lines = [*format_open_obligations(answer, colouriser_for(sys.stderr), details=False)]
         if answer.inference and answer.inference.log:
-            state = f"{answer.inference.reason}; other searches go on"
-        lines = format_open_obligations(answer, colouriser_for(sys.stderr), details=False)
+            state = f"{answer.inference.reason}; other searches go on until --time or Ctrl-C"
+            lines += [*format_meaning(answer.inference.log), *suggest_next_step(answer)]
         print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
 
 

@@ -36,7 +36,7 @@ def report_overrun(command: str, given: Mapping[str, Any], facts: Facts, overrun
     if overrun.is_interrupt:
         own, why = ExitCode.INTERRUPTED, StopReason.INTERRUPTED
     code = worst_exit_code([own, *(ExitCode(x[0]) for x in facts.results)])
-    lines = list(describe_overrun(facts, overrun))
+    lines = list(describe_overrun(facts, overrun, is_proof=command == "prove"))
     stop = {"verdict": "unknown", "why": why.value, "stopped_by": "\n".join(lines)}
     if facts.conclusion is not None and not overrun.is_interrupt:
         code, verdict = ExitCode(facts.conclusion[0]), facts.conclusion[1]

@@ -11,6 +11,9 @@ from .watch import Facts, Overrun
 __all__ = ["describe_overrun"]
 
 CHECKER = Path(__file__).parents[2]
+STUCK_S = 8.0
+"""A command that has run for longer, and has told its progress within this time, is not stuck in
+the user's code, even if the kill happens to find it there."""
 PHASES = {
     "discovery": "loading the model",
     "frontend": "reading the model",
@@ -33,8 +36,11 @@ PHASES = {
 """What each part of the checker does. The innermost call in one of them names the phase."""
 
 
-def describe_overrun(facts: Facts, overrun: Overrun, setting: str = "--time") -> Iterator[str]:
-    """Yield the lines that say what was running. ``setting`` is where the time limit was set."""
+def describe_overrun(
+    facts: Facts, overrun: Overrun, setting: str = "--time", *, is_proof: bool = False
+) -> Iterator[str]:
+    """Yield the lines that say what was running. ``setting`` is where the time limit was set. A
+    proof covers every size, so it has no smaller input to try."""
     if overrun.is_memory:
         flag, limit = "--memory", f"memory limit of {(facts.memory_bytes or 0) >> 20:,} MiB"
     else:
@@ -46,10 +52,14 @@ def describe_overrun(facts: Facts, overrun: Overrun, setting: str = "--time") ->
     yield f"unknown: {cause}" + (f" while {phase}" if phase else "")
     if facts.subject:
         yield f"  {facts.subject}"
-    if call := next(filter(None, map(find_users_call, overrun.stacks)), None):
+    is_advancing = overrun.seconds - facts.progress_at_s < STUCK_S < facts.progress_at_s
+    stacks = [] if is_advancing and not overrun.is_memory else overrun.stacks
+    if call := next(filter(None, map(find_users_call, stacks)), None):
         yield f"  {call.describe()}"
     if facts.progress:
         yield f"  so far: {facts.progress}"
     advice = "look for an endless loop or a huge value there" if call else "try a smaller input"
-    if not overrun.is_interrupt:
+    if is_proof and not (call or overrun.is_memory or overrun.is_interrupt):
+        yield f"  next: run this again with a larger {flag}"
+    elif not overrun.is_interrupt:
         yield f"  next: {advice}, or raise {flag}"

@@ -37,6 +37,8 @@ class Facts(msgspec.Struct):
     subject: str = ""
     phase: str = ""
     progress: str = ""
+    progress_at_s: float = 0.0
+    """How long after the start the command last told its progress."""
     results: list[tuple[int, str, Any, str]] = []
     draft: tuple[int, str, Any, str] | None = None
     """A result whose report is not ready."""
@@ -139,6 +141,8 @@ class Watch:
                         getattr(self.facts, name).extend(value)
                     else:
                         setattr(self.facts, name, value)
+                    if name == "progress":
+                        self.facts.progress_at_s = time.monotonic() - self.start_s
         return True
 
     def kill(self) -> list[list[Call]]:

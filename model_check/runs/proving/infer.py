@@ -17,8 +17,9 @@ from functools import partial
 from itertools import islice
 
 from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
-from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.nodes.description import description_of, is_cluster
 from ....spec.lang.reflection_cache import caching_reflection
+from ....spec.lang.stored_types import alternatives
 from ...answers.verdict import ExitCode
 from ...backends.fol.solver import storing_answers
 from ...induction.inference.concepts import authors_lemmas
@@ -126,11 +127,13 @@ def infer_lemmas_and_prove(
     least: bool = False,
     report: Callable[[str], None] = lambda _: None,
     show: Callable[[InferenceResult], None] = lambda _: None,
+    keep: Callable[[InferenceResult], None] = lambda _: None,
 ) -> InferenceResult:
     """Infer the lemmas that a proof lacks and prove it, within a time limit.
 
     About ``states`` reachable states are sampled in each instance. After Ctrl-C the result has what
-    was found so far. A long search calls ``show`` once with such a result.
+    was found so far. A long search calls ``show`` once with such a result. ``keep`` gets the
+    result that should be reported if the process is killed from then on.
 
     **Errors** as :func:`.prove.prove`.
     """
@@ -139,7 +142,7 @@ def infer_lemmas_and_prove(
     run = _InferenceRun(
         start, replace(settings, deadline_s=deadline_s), limits, report, cache, least
     )
-    run.show = show
+    run.show, run.keep = show, keep
     try:
         with (
             interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S),
@@ -153,8 +156,8 @@ def infer_lemmas_and_prove(
         made = run.failure or run.build_incomplete_result("the time limit was reached")
     except KeyboardInterrupt:
         made = replace(run.build_incomplete_result("interrupted"), interrupted=True)
-    if made.code is ExitCode.INCONCLUSIVE and run.log_failure is not None:
-        made = run.log_failure
+    if made.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED) and run.log_failure is not None:
+        made = run.explain_log_failure(run.log_failure, is_interrupted=made.interrupted)
     spent_s, cpu_s = time.monotonic() - run.start_s, cpu_time_s() - run.start_cpu_s
     return replace(made, result=replace(made.result, seconds=spent_s, cpu_s=cpu_s))
 
@@ -176,11 +179,13 @@ class _InferenceRun:
         least: bool,
     ) -> None:
         self.start_s, self.start_cpu_s = time.monotonic(), cpu_time_s()
-        self.settings, self.limits, self.report = settings, limits, report
+        self.settings, self.limits, self._report = settings, limits, report
+        self.stage = self.status = "reading the protocol"
         self.cache, self.least = cache, least
         self.lemma_cache = LemmaCache(start.proof, enabled=cache)
         self.last_proofs = LastProofCache(start.proof.of, enabled=cache)
         self.show: Callable[[InferenceResult], None] | None = None
+        self.keep: Callable[[InferenceResult], None] = lambda _: None
         self.false_lemmas: list[str] = []
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
@@ -227,6 +232,8 @@ class _InferenceRun:
         self.last: tuple[ProofSource, ProofResult] | None = None
         self.failure: InferenceResult | None = None
         """The result of the first search, if it has failed while others go on."""
+        self.nearly_proved: ProofSource | None = None
+        """The given lemmas, if only a few of their obligations are open after a short try."""
         self._exact: LemmaSearch | None = None
 
     def drop_refuted_lemmas(self, made: InferenceResult) -> bool:
@@ -243,18 +250,44 @@ class _InferenceRun:
         action = broken.behaviour.steps[-1].action if broken.behaviour.steps else "init"
         self.refuted |= dict.fromkeys(broken.claims, action)
 
+    def list_stages(self) -> Iterator[tuple[str, Callable[[], InferenceResult | None]]]:
+        """Yield each stage that comes before general inference, with its name for the status line.
+        The first that returns a result ends the run."""
+        if is_cluster(self.start.proof.of):
+            yield "checking the last proof", self.try_last_proof
+            yield "reading the protocol", self.refuse_unreadable_code
+        yield "adapting the base's lemmas", self.adapt_quorums
+        if not self.start.proof.instances:
+            return
+        yield "looking for a bug", self.look_for_bug_before_proof
+        if self.is_variant_of_log and self.has_new_messages:  # its base's lemmas ignore them
+            yield "applying the theorem of logs", self.try_log_theorem
+        yield "trying the given lemmas", self.try_given_lemmas
+        if is_cluster(self.start.proof.of) and self.log_failure is None:
+            yield "applying the theorem of logs", self.try_log_theorem
+        yield "trying the given lemmas again", self.try_given_lemmas_thoroughly
+        yield "looking for a bug", self.look_for_bug_before_inference
+
+    def report(self, text: str) -> None:
+        self.status = f"{self.stage}: {text}"
+        self._report(self.status)
+
+    def explain_log_failure(
+        self, made: InferenceResult, *, is_interrupted: bool
+    ) -> InferenceResult:
+        """Return the answer of the theorem of logs. If it was cut short, say how far it came."""
+        if made.is_exhausted:
+            return replace(made, interrupted=is_interrupted)
+        cause = "interrupted" if is_interrupted else made.reason
+        return replace(made, reason=f"{cause} while {self.status}", interrupted=is_interrupted)
+
     def run(self) -> InferenceResult:
         try:
-            is_node_code = is_cluster(self.start.proof.of)
-            if is_node_code and (settled := self.try_last_proof()):
-                return settled
-            if is_node_code and (refused := self.obligations_without_first_order_form()):
-                self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
-                return self.build_incomplete_result("no lemma can help until the prover reads this")
-            if (adapted := adapt_to_new_quorums(self.start, self.prove_some)) is not self.start:
-                self.begin_with(adapted)
-            if self.start.proof.instances and (settled := self.try_refuting_or_existing_lemmas()):
-                return settled
+            for name, attempt in self.list_stages():
+                self.stage = name
+                if settled := attempt():
+                    return settled
+            self.stage = "inferring lemmas"
             made = self.infer_and_prove_lemmas()
             if made.obstacle and (violation := self.refuter.continue_swarm_search(LAST_TURNS)):
                 return self.build_refuted_result(violation)
@@ -290,6 +323,31 @@ class _InferenceRun:
     @property
     def log_prover_settings(self) -> ProverSettings:
         return replace(self.settings, resources=max(self.settings.resources, RESOURCES))
+
+    @property
+    def is_variant_of_log(self) -> bool:
+        """Whether the inherited lemmas are about a node's sequences, and so slow to check."""
+        is_inherited = is_cluster(self.start.proof.of) and self.start.inherited is not None
+        return is_inherited and self.conditions.uses_sequences
+
+    @property
+    def has_new_messages(self) -> bool:
+        assert self.start.inherited is not None
+        own, base = (
+            {x.__name__ for x in alternatives(description_of(cluster).types.message)}
+            for cluster in (self.start.proof.of, self.start.inherited.of)
+        )
+        return not own <= base
+
+    def refuse_unreadable_code(self) -> InferenceResult | None:
+        if not (refused := self.obligations_without_first_order_form()):
+            return None
+        self.prove(ProofSource(self.start, dropped=self.unused), self.settings, refused)
+        return self.build_incomplete_result("no lemma can help until the prover reads this")
+
+    def adapt_quorums(self) -> None:
+        if (adapted := adapt_to_new_quorums(self.start, self.prove_some)) is not self.start:
+            self.begin_with(adapted)
 
     def try_last_proof(self) -> InferenceResult | None:
         """Check the proof that the theorem of replicated logs gave before the latest edit. Return
@@ -328,11 +386,19 @@ class _InferenceRun:
             report(self.start.note)
         if history is None:
             return None
-        if violation := self.refuter.continue_swarm_search(FIRST_TURNS):
-            return self.build_refuted_result(violation)
         unproved = self.build_incomplete_result("the time limit was reached")
-        self.log_failure = replace(unproved, log=logs.describe_guess(history))
-        source, reason, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
+
+        def keep(log: LogReport) -> None:
+            self.log_failure = replace(unproved, log=log)
+            self.keep(self.log_failure)
+
+        keep(logs.describe_guess(history))
+        turns = 0 if self.is_variant_of_log else FIRST_TURNS  # a variant has had these turns
+        if violation := self.refuter.continue_swarm_search(turns):
+            return self.build_refuted_result(violation)
+        source, reason, log = logs.attempt_log_proof(
+            start, history, report, cache=self.cache, keep=keep
+        )
         if source is not None:
             result = self.prove(source, self.log_prover_settings)
             if result.code is ExitCode.HOLDS:
@@ -342,6 +408,7 @@ class _InferenceRun:
             if result.code is not ExitCode.INCONCLUSIVE:
                 return unproved
         self.log_failure = replace(unproved, reason=reason, log=log, is_exhausted=True)
+        self.keep(self.log_failure)
         self.show_once(self.log_failure)
         if violation := self.refuter.continue_swarm_search(LAST_TURNS):
             return self.build_refuted_result(violation)
@@ -395,18 +462,19 @@ class _InferenceRun:
                 break
         return found
 
-    def try_refuting_or_existing_lemmas(self) -> InferenceResult | None:
-        """Look for a violation in the user's instances, and try the inherited lemmas as they are,
-        without those that are seen to be false."""
+    def look_for_bug_before_proof(self) -> InferenceResult | None:
+        """Search a variant, since that is sooner done than the solver gives up on a large proof."""
         turns = FIRST_TURNS if self.conditions.uses_sequences else 1
         if violation := self.refuter.continue_swarm_search(turns if self.start.inherited else 0):
-            return self.build_refuted_result(
-                violation
-            )  # sooner than the solver gives up on a large proof
-        is_node_code = is_cluster(self.start.proof.of)
-        is_long = is_node_code and self.start.inherited and self.conditions.uses_sequences
-        if is_long and (violation := self.refuter.check_models_briefly()):
             return self.build_refuted_result(violation)
+        if self.is_variant_of_log and (violation := self.refuter.check_models_briefly()):
+            return self.build_refuted_result(violation)
+        return None
+
+    def try_given_lemmas(self) -> InferenceResult | None:
+        """Look for a violation in the user's instances, and try the inherited lemmas as they are,
+        without those that are seen to be false."""
+        is_node_code, is_long = is_cluster(self.start.proof.of), self.is_variant_of_log
         dropped = list(self.unused)
         while True:
             self.report_phase_and_time_left("searching the instances")
@@ -451,13 +519,19 @@ class _InferenceRun:
         if may_suffice and not is_long and (violation := self.refuter.check_models_briefly()):
             return self.build_refuted_result(violation)
         if self.begin_with_switches():
-            return self.try_refuting_or_existing_lemmas()
-        if is_node_code and self.log_failure is None and (settled := self.try_log_theorem()):
-            return settled
-        if may_suffice and not self.prove(source, self.settings).unproved:
+            return self.look_for_bug_before_proof() or self.try_given_lemmas()
+        self.nearly_proved = source if may_suffice else None
+        return None
+
+    def try_given_lemmas_thoroughly(self) -> InferenceResult | None:
+        if self.nearly_proved and not self.prove(self.nearly_proved, self.settings).unproved:
             return self.build_incomplete_result("")
+        return None
+
+    def look_for_bug_before_inference(self) -> InferenceResult | None:
         # A variant that its base's proof does not fit has had no search yet.
-        is_unfit = is_node_code and bool(self.start.note) and not self.start.inherited
+        has_note = is_cluster(self.start.proof.of) and bool(self.start.note)
+        is_unfit = has_note and not self.start.inherited
         if is_unfit and (violation := self.refuter.check_models_briefly()):
             return self.build_refuted_result(violation)
         turns = FIRST_TURNS if self.start.inherited or is_unfit else 0

@@ -12,7 +12,7 @@ from ...answers.verdict import ExitCode
 from ...induction.inference.overrides import copy_of
 from .inference_result import InferenceResult, LogReport
 
-__all__ = ["format_inference"]
+__all__ = ["format_inference", "format_meaning"]
 
 
 def format_inference(made: InferenceResult, *, details: bool, written: bool) -> Iterator[str]:
@@ -24,10 +24,11 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         return ", ".join(shown) + f" and {len(names) - len(shown)} more" * (shown != names)
 
     if made.log is not None:
-        yield from _format_meaning(made.log)
+        yield from format_meaning(made.log)
         if made.log.lemmas:
             advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
-            yield f"  {pluralise(made.log.lemmas, 'lemma')} inferred{'' if details else advice}"
+            origin = "inferred in an earlier run" if made.log.is_from_last_proof else "inferred"
+            yield f"  {pluralise(made.log.lemmas, 'lemma')} {origin}{'' if details else advice}"
             yield from ("", *source.method_lines(), "") if details else ()
         if made.log.lemmas or start.inherited is None:
             return
@@ -63,7 +64,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         yield f"  no {'further ' * bool(start.inherited)}lemma is needed"
 
 
-def _format_meaning(log: LogReport) -> Iterator[str]:
+def format_meaning(log: LogReport) -> Iterator[str]:
+    """Show what the fields were taken to mean."""
     yield "  read as a replicated log; a method of the cluster with such a name corrects a guess:"
     for head, text in log.meaning.items():
         yield f"    {head}: {text}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import linecache
 import re
 import traceback
 from collections.abc import Callable, Iterable, Iterator
@@ -9,13 +10,14 @@ from functools import partial
 from itertools import filterfalse, product
 from typing import NamedTuple
 
-from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.errors import SpecError, Unsupported, shown_path
 from ....spec.lang.nodes.description import description_of, is_cluster
 from ...answers.value_formatting import render
 from ...induction.candidate_model import find_model_of_query
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...induction.replicated_log.blame import fields_read_by, find_changes
 from ...induction.replicated_log.draft import Draft
 from ...induction.replicated_log.history import History, Meaning, template_members
 from ...induction.replicated_log.refuting_run import find_refuting_run
@@ -39,6 +41,8 @@ __all__ = [
 
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
+MOST_LINES = 3
+"""A report quotes this many lines of a handler, so that it fits a screen."""
 ENCODED = re.compile(r"^(is\.|sent|started|message\.\d)|= $")
 """Values of a candidate model that only repeat the message, in the terms of its encoding."""
 
@@ -88,18 +92,29 @@ def describe_misreading(error: Exception) -> str:
 
 
 def attempt_log_proof(
-    start: StartingProof, history: History, report: Callable[[str], object], *, cache: bool
+    start: StartingProof,
+    history: History,
+    report: Callable[[str], object],
+    *,
+    cache: bool,
+    keep: Callable[[LogReport], object] = lambda _: None,
 ) -> LogAttempt:
-    """Select lemmas for the theorem. **Errors** those of ``report``."""
+    """Select lemmas for the theorem. ``keep`` gets what is open before each further effort, in case
+    a limit ends that. **Errors** those of ``report``."""
     try:
-        return _attempt(start, history, report, cache=cache)
+        return _attempt(start, history, report, keep, cache=cache)
     except MISREADINGS as error:
         lines, reason = (describe_misreading(error),), "the guessed meaning cannot be used"
         return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
 
 
 def _attempt(
-    start: StartingProof, history: History, report: Callable[[str], object], *, cache: bool
+    start: StartingProof,
+    history: History,
+    report: Callable[[str], object],
+    keep: Callable[[LogReport], object],
+    *,
+    cache: bool,
 ) -> LogAttempt:
     report("testing lemmas on sampled runs")
     draft, said = Draft(start, history), describe_guess(history)
@@ -120,9 +135,14 @@ def _attempt(
             lemmas = [x for x in selection.needed() if x not in (*selection.conditions.goals, "")]
             source = draft.to_source(lemmas, selection.hints())
             return LogAttempt(source, "", said._replace(lemmas=len(lemmas)))
+        keep(said._replace(failure=(*_describe_open_fact(history, selection),)))
     assert selection is not None
     reason = "the sampled runs fit the theorem of replicated logs, but a lemma is missing"
-    lines = *_describe_open_part(selection), *_describe_free_constants(selection.conditions)
+    lines = (
+        *_describe_open_fact(history, selection),
+        *_describe_state_before(selection),
+        *_describe_free_constants(selection.conditions),
+    )
     return LogAttempt(None, reason, said._replace(failure=lines))
 
 
@@ -169,14 +189,36 @@ def _describe_part(selection: Selection, part: Part) -> str:
     return f"{handler} may break {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
 
 
-def _describe_open_part(selection: Selection) -> Iterator[str]:
-    """Name the fact that stays open, and the lemma whose loss has caused that."""
-    part = last = [*selection.dropped.values()][-1]
-    yield _describe_part(selection, last)
+def _describe_changes(history: History, selection: Selection, part: Part) -> Iterator[str]:
+    """Quote the lines of a part's handler that change a field which its fact reads."""
+    if (lemma := selection.candidates.get(part.obligation.property_name)) is None:
+        return
+    fields, action = fields_read_by(history, lemma.text), part.obligation.action_name
+    for span in find_changes(history.subject.node, action, part.message or "", fields)[:MOST_LINES]:
+        line = linecache.getline(span.file, span.line).strip()
+        yield f"    {shown_path(span.file)}:{span.line}: {line}"
+
+
+def _find_first_loss(selection: Selection) -> Part:
+    """Return the part whose failure has led to the last one."""
+    part = [*selection.dropped.values()][-1]
     while part.lost is not None:  # each was dropped before the one that had used it
         part = selection.dropped[part.lost]
-    if part is not last:
-        yield f"It rests on a lemma that is not preserved. {_describe_part(selection, part)}"
+    return part
+
+
+def _describe_open_fact(history: History, selection: Selection) -> Iterator[str]:
+    """Name the fact that stays open, the lemma whose loss has caused that, and the lines."""
+    last, cause = [*selection.dropped.values()][-1], _find_first_loss(selection)
+    yield _describe_part(selection, last)
+    if cause is not last:
+        yield f"It rests on a lemma that is not preserved. {_describe_part(selection, cause)}"
+    if lines := [*_describe_changes(history, selection, cause)]:
+        yield from ("That handler changes what it is about here:", *lines)
+
+
+def _describe_state_before(selection: Selection) -> Iterator[str]:
+    part = _find_first_loss(selection)
     obligation = part.obligation
     for query in (selection.query_with(part, x) for x in reversed(part.saturated)):
         if model := find_model_of_query(selection.encoder, obligation, query):

@@ -262,7 +262,9 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     premises = [p.conditions.premises.get(r.name.partition("/")[2]) for r in asked]
     if p.run is not None:
         yield "  next: correct the code, and run this again"
-    elif answer.code is ExitCode.INTERRUPTED and answer.inference is None:
+    elif answer.code is ExitCode.INTERRUPTED and (
+        answer.inference is None or (answer.inference.log and not answer.inference.is_exhausted)
+    ):
         yield "  next: run this again, and let it finish"
     elif answer.searched and not answer.timed_out and not _is_goal_broken(answer):
         said = f"No violation of the theorem was found in {' or '.join(answer.searched)}."

@@ -16,6 +16,7 @@ from pathlib import Path
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.proof import Proof
+from ....spec.lang.reflection_cache import caching_reflection
 from ....spec.lang.restriction import contracts_of
 from ...answers.progress import Progress
 from ...answers.verdict import ExitCode, TimeLimitError
@@ -95,6 +96,7 @@ class ProofRun:
         self._interrupted = False
         self._earlier: list[ProofResult] = []
 
+    @caching_reflection()  # the proof, its scope and its warnings share one translation
     def prove(
         self, found: FoundProof, start: StartingProof | None = None, smtlib: Path | None = None
     ) -> ProofAnswer:
@@ -187,12 +189,12 @@ class ProofRun:
     def _infer(
         self, found: FoundProof, start: StartingProof, settings: ProverSettings
     ) -> InferenceResult:
+        def to_answer(made: InferenceResult) -> ProofAnswer:
+            return ProofAnswer(found, made.result, made.code, (), made, made.obstacle)
+
         def show(made: InferenceResult) -> None:
             self.progress.clear()
-            answer = ProofAnswer(found, made.result, made.code, (), made, made.obstacle)
-            self.show_obstacle(answer)
-            if made.log is not None:
-                self.keep_draft(answer)
+            self.show_obstacle(to_answer(made))
 
         return infer_lemmas_and_prove(
             replace(start, may_drop_lemmas=True),
@@ -202,6 +204,7 @@ class ProofRun:
             least=self.options.minimise,
             report=lambda text: self.progress.report_lazy_text_if_due(lambda: text),
             show=show,
+            keep=lambda made: self.keep_draft(to_answer(made)),
         )
 
     def _prove_or_find_cti(

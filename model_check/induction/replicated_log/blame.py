@@ -1,0 +1,86 @@
+"""Find the lines of a handler that change what an open fact is about.
+
+This reads the syntax of the node class, and only serves a report. It may miss a line.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from ....spec.lang.errors import Span
+from ....spec.lang.source import method_ast, span_in
+from ...frontend.analysis.local_uses import MUTATING
+from .history import History
+
+__all__ = ["fields_read_by", "find_changes"]
+
+HANDLERS = {
+    "receive": "on_message",
+    "timeout": "on_timeout",
+    "request": "on_request",
+    "start": "on_start",
+    "restart": "on_start",
+}
+"""The method of a node that each action of its cluster calls."""
+
+
+def fields_read_by(history: History, text: str) -> set[str]:
+    """Return the fields of a node that a lemma reads, also through the methods of the history."""
+    texts, seen = [text], set[str]()
+    for each in texts:  # the list grows during iteration
+        new = history.members.keys() & {*re.findall(r"\bself\.(\w+)", each)} - seen
+        seen |= new
+        texts += [history.members[x].text for x in new]
+    return {*re.findall(r"\bself\.nodes\[\w+\]\.(\w+)", "\n".join(texts))}
+
+
+def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -> list[Span]:
+    """Return the statements by which a handler changes these fields. If it has a branch for the
+    class ``message``, only that branch counts."""
+    handlers = [*_definitions(node, HANDLERS.get(action, ""))]
+    branches = [(file, x) for file, tree in handlers for x in _branches_for(tree, message)]
+    work, seen, found = branches or handlers, {HANDLERS.get(action)}, list[Span]()
+    for file, tree in work:  # the list grows during iteration
+        for part in ast.walk(tree):
+            if _changed_field(part) in fields:
+                found.append(span_in(file, part))
+            if isinstance(part, ast.Call) and isinstance(part.func, ast.Attribute):
+                if ast.unparse(part.func.value) == "self" and part.func.attr not in seen:
+                    seen.add(part.func.attr)
+                    work += _definitions(node, part.func.attr)
+    return [*dict.fromkeys(found)]
+
+
+def _definitions(node: type[Any], name: str) -> Iterator[tuple[str, ast.AST]]:
+    """Yield the file and the syntax of a method, and of those that it reaches by ``super()``."""
+    for cls in node.__mro__:
+        if inspect.isfunction(method := vars(cls).get(name)):
+            yield method.__code__.co_filename, method_ast(method)
+            if "super" not in method.__code__.co_names:
+                return
+
+
+def _branches_for(handler: ast.AST, message: str) -> Iterator[ast.AST]:
+    for part in ast.walk(handler):
+        match part:
+            case ast.match_case(test, _, body) | ast.If(test, body):
+                if any(isinstance(x, ast.Name) and x.id == message for x in ast.walk(test)):
+                    yield from body
+            case _:
+                pass
+
+
+def _changed_field(part: ast.AST) -> str | None:
+    match part:
+        case ast.Attribute(ctx=ast.Store()) | ast.Subscript(ctx=ast.Store() | ast.Del()):
+            target: ast.expr = part
+        case ast.Call(ast.Attribute(target, method)) if method in MUTATING:
+            pass
+        case _:
+            return None
+    found = re.match(r"self\.(\w+)", ast.unparse(target))
+    return found[1] if found else None
