@@ -232,13 +232,22 @@ def _encode_best(
     if each.name not in walk.variable_names(value):
         return v.OptionValue(some, every[0].value if every else None)
     tops: list[v.Value] = []
-    if not keys and isinstance(g.domain, n.Range) and g.domain.low == n.Literal(0, INT):
-        # With -1 for no position, the test for a match needs no quantifier.
-        _, position = extrema.encode(
-            again((), 1), INT, evaluator.unfold, greatest=is_last, default=t.int_literal(-1)
-        )
-        found = select_element(again((position,), 0), value.sort, extrema, evaluator.unfold)
-        return v.OptionValue(t.compare("<=", t.int_literal(0), position), found.value)
+    if not keys and isinstance(g.domain, n.Range):
+        # With -1 for no position, the test for a match needs no quantifier. The solver cannot match
+        # two copies of that test if it has quantifiers itself, as in Raft's rule for committing.
+        guards = (evaluator.unfold(f.guard) for f in every)
+        binders = (x.binders for guard in guards for x in t.subterms(guard))
+        if g.domain.low == n.Literal(0, INT) or any(binders):
+            low = v.as_term(
+                evaluator.wrap_to_skip_obligations(evaluator.evaluate)(g.domain.low, env)
+            )
+            offsets = [replace(f, value=t.add(v.as_term(f.value), low, -1)) for f in again((), 1)]
+            _, offset = extrema.encode(
+                offsets, INT, evaluator.unfold, greatest=is_last, default=t.int_literal(-1)
+            )
+            last = again((t.add(low, offset),), 0)
+            found = select_element(last, value.sort, extrema, evaluator.unfold)
+            return v.OptionValue(t.compare("<=", t.int_literal(0), offset), found.value)
     for column, (sort, greatest) in enumerate(orders, 1):
         tops.append(
             extrema.encode(again(tops, column), sort, evaluator.unfold, greatest=greatest)[1]

@@ -116,9 +116,10 @@ class ProofCache:
     """The cache entry of one proof."""
 
     def __init__(self, proof: Proof, *, enabled: bool = True) -> None:
-        self._name = hash_key_parts(
-            [proof.protocol.__module__, proof.protocol.__qualname__, proof.name]
-        )
+        home = proof.protocol.__module__
+        if proof.triggers == "positions":  # the module of an inferred one is numbered by the run
+            home = f"{proof.of.__module__} by positions"
+        self._name = hash_key_parts([home, proof.protocol.__qualname__, proof.name])
         self._kept = JsonCache("proofs", CachedProofs, enabled=enabled)
         self._failed = JsonCache("attempts", dict[str, str], enabled=enabled)
 

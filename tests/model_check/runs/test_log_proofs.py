@@ -1,5 +1,6 @@
 """The theorem of replicated logs on users' node code: guesses, proofs, and each kind of failure."""
 
+import linecache
 from itertools import count
 from pathlib import Path
 
@@ -10,8 +11,10 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
-from ballotproof.model_check.induction.replicated_log import runs
+from ballotproof.model_check.induction.replicated_log import last_proof, runs
+from ballotproof.model_check.induction.replicated_log.blame import find_changes
 from ballotproof.model_check.induction.replicated_log.draft import Draft
+from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving import infer
 from ballotproof.model_check.runs.proving.log_proofs import (
@@ -20,6 +23,7 @@ from ballotproof.model_check.runs.proving.log_proofs import (
     describe_guess,
     guess_history,
 )
+from ballotproof.spec.lang.nodes.description import roles_of
 
 ROOT = Path(__file__).parents[3]
 LOGS = ROOT / "benchmarks/proving/inference_fresh/logs"
@@ -135,6 +139,66 @@ def test_a_bug_beyond_the_samples_is_shown_as_a_step_of_its_handler(few_runs, tm
     assert not made.report.is_outside
     assert "may break leaders_take_over" in made.report.failure[0]
     assert any("P2a" in x for x in made.report.failure)
+
+
+def test_the_lines_of_a_handler_that_change_a_field_are_found(tmp_path):
+    (cluster, *_) = (
+        x.model.protocol for x in find_models(copy("variant_raft_noop_notice", tmp_path))
+    )
+    (node,) = roles_of(cluster)
+
+    def quote(message, *fields):
+        found = find_changes(node, "receive", message, {*fields})
+        return [linecache.getline(x.file, x.line).strip().partition(" =")[0] for x in found]
+
+    assert quote("CommitNotice", "commit_index") == ["self.commit_index"]
+    assert quote("CommitNotice", "log") == []
+
+
+@pytest.mark.costly
+def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypatch, tmp_path):
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
+    monkeypatch.setattr(Selection, "_prove_part", interrupt)
+    run = command("prove", copy("viewstamped", tmp_path), "--no-cache")
+    said = " ".join(run.stdout.split())
+    assert run.exit_code == 130
+    assert "interrupted while applying the theorem of logs: proving 0 of" in said
+    assert "term_of(s): self.nodes[s].view" in said
+    assert "next: run this again, and let it finish" in said
+
+
+@pytest.mark.slow
+def test_the_last_proof_serves_a_safe_edit_and_never_an_unsafe_one(monkeypatch, tmp_path):
+    """Each copy takes the place of the first in the cache. The bug needs a round above 99, so only
+    the prover can reject it."""
+
+    class FellThroughError(Exception): ...
+
+    def fall_through(_):
+        raise FellThroughError
+
+    def prove_edit(old, new):
+        start = start_of(copy("paxos_complex", tmp_path, old, new))
+        return infer.infer_lemmas_and_prove(start, ProverSettings())
+
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+    monkeypatch.setattr(last_proof, "hash_key_parts", lambda _: "0" * 64)
+    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
+    test = "if pv.b == self.ballot_num:"
+    first = prove_edit("", "")
+    assert (first.code, first.log.is_from_last_proof) == (0, False)
+    monkeypatch.setattr(infer._InferenceRun, "refuse_unreadable_code", fall_through)
+    again = prove_edit(test, "if self.ballot_num == pv.b:")
+    assert (again.code, again.log.is_from_last_proof) == (0, True)
+    assert again.log.meaning == first.log.meaning
+    with pytest.raises(FellThroughError):
+        prove_edit(test, "if pv.b == self.ballot_num or pv.b.round > 99:")
+    hidden = "    @invariant\n    def leaders_take_over(self) -> bool:\n        return False\n\n"
+    with pytest.raises(FellThroughError):
+        prove_edit("    @invariant", hidden + "    @invariant")
 
 
 @pytest.mark.costly
