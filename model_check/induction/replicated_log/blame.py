@@ -1,6 +1,7 @@
 """Find the lines of a handler that change what an open fact is about.
 
-This reads the syntax of the node class, and only serves a report. It may miss a line.
+This reads the syntax of the node class, and may miss a line. It only serves reports, and the order
+in which proofs are tried.
 """
 
 from __future__ import annotations
@@ -9,14 +10,17 @@ import ast
 import inspect
 import re
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, get_origin
 
 from ....spec.lang.errors import Span
-from ....spec.lang.source import method_ast, span_in
+from ....spec.lang.nodes.description import description_of, roles_of
+from ....spec.lang.protocol import persistence
+from ....spec.lang.source import method_ast, span_in, written_hints_of
+from ....spec.lang.stored_types import alternatives
 from ...frontend.analysis.local_uses import MUTATING
 from .history import History
 
-__all__ = ["fields_read_by", "find_changes"]
+__all__ = ["fields_read_by", "find_changes", "has_new_message_for_log"]
 
 HANDLERS = {
     "receive": "on_message",
@@ -40,7 +44,7 @@ def fields_read_by(history: History, text: str) -> set[str]:
 
 def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -> list[Span]:
     """Return the statements by which a handler changes these fields. If it has a branch for the
-    class ``message``, only that branch counts."""
+    class ``message``, only that branch counts. The name ``output`` stands for the outputs."""
     handlers = [*_definitions(node, HANDLERS.get(action, ""))]
     branches = [(file, x) for file, tree in handlers for x in _branches_for(tree, message)]
     work, seen, found = branches or handlers, {HANDLERS.get(action)}, list[Span]()
@@ -53,6 +57,20 @@ def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -
                     seen.add(part.func.attr)
                     work += _definitions(node, part.func.attr)
     return [*dict.fromkeys(found)]
+
+
+def has_new_message_for_log(variant: type[Any], base: type[Any]) -> bool:
+    """Return whether a cluster adds a message whose handler changes a sequence, or outputs."""
+    own, old = (
+        {x.__name__ for x in alternatives(description_of(cluster).types.message)}
+        for cluster in (variant, base)
+    )
+    for node in roles_of(variant):
+        kinds = {name: persistence(x)[0] for name, x in written_hints_of(node).items()}
+        logs = {name for name, x in kinds.items() if get_origin(x) in (list, tuple)}
+        if any(find_changes(node, "receive", x, {*logs, "output"}) for x in own - old):
+            return True
+    return False
 
 
 def _definitions(node: type[Any], name: str) -> Iterator[tuple[str, ast.AST]]:
@@ -79,6 +97,8 @@ def _changed_field(part: ast.AST) -> str | None:
         case ast.Attribute(ctx=ast.Store()) | ast.Subscript(ctx=ast.Store() | ast.Del()):
             target: ast.expr = part
         case ast.Call(ast.Attribute(target, method)) if method in MUTATING:
+            pass
+        case ast.Call(ast.Attribute(_, "output") as target):
             pass
         case _:
             return None

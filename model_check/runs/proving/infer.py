@@ -17,9 +17,8 @@ from functools import partial
 from itertools import islice
 
 from ....spec.lang.errors import SOURCE_MAPS, BallotproofError, SpecError, Unsupported
-from ....spec.lang.nodes.description import description_of, is_cluster
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.reflection_cache import caching_reflection
-from ....spec.lang.stored_types import alternatives
 from ...answers.verdict import ExitCode
 from ...backends.fol.solver import storing_answers
 from ...induction.inference.concepts import authors_lemmas
@@ -260,7 +259,7 @@ class _InferenceRun:
         if not self.start.proof.instances:
             return
         yield "looking for a bug", self.look_for_bug_before_proof
-        if self.is_variant_of_log and self.has_new_messages:  # its base's lemmas ignore them
+        if self.is_variant_of_log and self.outgrows_base_lemmas:
             yield "applying the theorem of logs", self.try_log_theorem
         yield "trying the given lemmas", self.try_given_lemmas
         if is_cluster(self.start.proof.of) and self.log_failure is None:
@@ -331,13 +330,13 @@ class _InferenceRun:
         return is_inherited and self.conditions.uses_sequences
 
     @property
-    def has_new_messages(self) -> bool:
+    def outgrows_base_lemmas(self) -> bool:
+        """Whether a message that the base's lemmas know nothing about can change a log or cause an
+        output. Those lemmas then take a minute to fail."""
+        from ...induction.replicated_log.blame import has_new_message_for_log  # noqa: PLC0415  # slow to load
+
         assert self.start.inherited is not None
-        own, base = (
-            {x.__name__ for x in alternatives(description_of(cluster).types.message)}
-            for cluster in (self.start.proof.of, self.start.inherited.of)
-        )
-        return not own <= base
+        return has_new_message_for_log(self.start.proof.of, self.start.inherited.of)
 
     def refuse_unreadable_code(self) -> InferenceResult | None:
         if not (refused := self.obligations_without_first_order_form()):

@@ -12,7 +12,10 @@ from ballotproof.model_check.discovery.discover import find_models, find_proofs
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.replicated_log import last_proof, runs
-from ballotproof.model_check.induction.replicated_log.blame import find_changes
+from ballotproof.model_check.induction.replicated_log.blame import (
+    find_changes,
+    has_new_message_for_log,
+)
 from ballotproof.model_check.induction.replicated_log.draft import Draft
 from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
@@ -24,6 +27,7 @@ from ballotproof.model_check.runs.proving.log_proofs import (
     guess_history,
 )
 from ballotproof.spec.lang.nodes.description import roles_of
+from ballotproof.spec.nodes.raft import RaftCluster
 
 ROOT = Path(__file__).parents[3]
 LOGS = ROOT / "benchmarks/proving/inference_fresh/logs"
@@ -153,6 +157,15 @@ def test_the_lines_of_a_handler_that_change_a_field_are_found(tmp_path):
 
     assert quote("CommitNotice", "commit_index") == ["self.commit_index"]
     assert quote("CommitNotice", "log") == []
+
+
+@pytest.mark.parametrize(
+    ("name", "is_first"),
+    [("variant_raft_noop_notice", True), ("variant_raft_sticky_prevote", False)],
+)
+def test_a_new_message_that_commits_puts_the_theorem_before_the_base(name, is_first, tmp_path):
+    (cluster, *_) = (x.model.protocol for x in find_models(copy(name, tmp_path)))
+    assert has_new_message_for_log(cluster, RaftCluster) == is_first
 
 
 @pytest.mark.costly

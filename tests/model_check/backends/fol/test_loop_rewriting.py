@@ -57,6 +57,12 @@ EACH = "for i, e in enumerate(r.entries, start=r.start):\n"
 FAILS_AFTER_GAP = (
     EACH + " if i == len(self.log) or self.log[i] != e:\n  self.log = self.log[:i] + [e]"
 )
+COMMIT_RULE = (
+    "for n in range(self.done + 1, len(self.log) + 1):\n"
+    " copies = sum(1 for p in Id if len(r.entries) + 1 >= n or p != self.me)\n"
+    " if copies > len(Id) // 2 and self.log[n - 1] == 1:\n"
+    "  self.done = n"
+)
 OTHER = "self.best = {0: 1, 1: 2}\nother = {1: r.start + 1, 2: 0}\n"
 
 READ = {
@@ -106,6 +112,8 @@ READ = {
     "merge records": "self.votes = {1: Vote(1)}\nother = {1: Vote(r.start), 2: Vote(0)}\n"
     "for k, v in other.items():\n if k not in self.votes or v.ballot > self.votes[k].ballot:\n"
     "  self.votes[k] = v",
+    "the last index with a majority": COMMIT_RULE,
+    "the first index with a majority": COMMIT_RULE + "\n  break",
     "an entry from a helper": "for k in frozenset({0, 1}):\n self.best[k] = self.size()",
 }
 REFUSED = {
@@ -188,6 +196,13 @@ def test_a_read_after_a_gap_remains_an_error(gap):
 )
 def test_a_search_beyond_a_list_remains_an_error(text, right, wrong):
     assert [is_proved_free_of_errors(text.format(x)) for x in (right, wrong)] == [True, False]
+
+
+@pytest.mark.parametrize("slack", [0, 1])
+def test_the_commit_rule_of_the_paper_stays_within_its_range(slack):
+    claim = f"assert r.start + {slack} <= self.done <= max(r.start, len(self.log))"
+    loop = "if r.start >= 0:\n" + textwrap.indent(f"{COMMIT_RULE}\n{claim}", " ")
+    assert is_proved_free_of_errors(loop) == (slack == 0)
 
 
 @pytest.mark.sampled(5)

@@ -1,0 +1,19 @@
+"""A killed command blames the user's code only if it has stopped making progress."""
+
+import pytest
+
+from ballotproof.model_check.runs.limits import overrun_text
+from ballotproof.model_check.runs.limits.watch import Facts, Overrun
+from ballotproof.model_check.support.user_code import Call
+
+STACK = [Call("/mine.py", 7, "agreement"), Call(str(overrun_text.CHECKER / "cli.py"), 1, "main")]
+
+
+@pytest.mark.parametrize(("told_s", "is_blamed"), [(239.0, False), (100.0, True), (0.0, True)])
+def test_only_code_that_is_stuck_is_blamed(told_s, is_blamed):
+    facts = Facts(time_s=240, memory_bytes=None, progress="proving 3 of 9", progress_at_s=told_s)
+    *lines, advice = overrun_text.describe_overrun(
+        facts, Overrun(False, 242, [STACK]), is_proof=True
+    )
+    assert any("agreement() had not returned" in x for x in lines) == is_blamed
+    assert (advice == "  next: run this again with a larger --time") != is_blamed
