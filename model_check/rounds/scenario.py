@@ -35,6 +35,18 @@ MOST_EXCHANGED = 10_000
 """An exchange with more messages is taken to have no end."""
 
 
+class _RecordingSet(Set[Any]):
+    """The field ``sent`` during one step. It also notes a message that is sent again."""
+
+    def __init__(self, elements: Iterable[Any]) -> None:
+        super().__init__(elements)
+        self.added = set[Any]()
+
+    def add(self, x: Any) -> None:
+        super().add(x)
+        self.added.add(x)
+
+
 class Scenario:
     """A run of a cluster whose steps you choose. Use it in a ``with`` statement.
 
@@ -119,14 +131,15 @@ class Scenario:
             arguments = (*arguments, 0)
         if len(arguments) != len(names):
             raise UsageError(f"{action} takes the arguments {', '.join(names)}")
+        self.cluster.sent = recording = _RecordingSet(self.cluster.sent)
         if not self._call(method, *arguments):
             before = self._steps[-1].state if self._steps else self._initial
             vars(self.cluster).update(deepcopy(dict(before)))
             return False
-        state, known = self._copy_state(), {*self._sent}
-        new = sorted((x for x in state["sent"] if x not in known), key=sort_key)
+        state = self._copy_state()
+        new = sorted(recording.added | ({*state["sent"]} - {*self._sent}), key=sort_key)
         self._sent += new
-        self._undelivered += new
+        self._undelivered += [x for x in new if x not in self._undelivered]
         self._steps.append(Step(action, dict(zip(names, arguments, strict=True)), state))
         return True
 
@@ -174,15 +187,15 @@ class Scenario:
         for message in reversed(between):
             has_fields = all(getattr(message, k, ...) == x for k, x in fields.items())
             if isinstance(message, kind) and has_fields:
-                self.step("receive", to, sender, message)
                 self._undelivered = [x for x in self._undelivered if x != (sender, to, message)]
+                self.step("receive", to, sender, message)
                 return message
         sent = ", ".join(map(render_named, between[-5:])) or "nothing"
         raise UsageError(f"{sender} has sent {to} no such message; it has last sent {sent}")
 
     def exchange(self, *group: Sort) -> None:
         """Deliver the undelivered messages among some nodes in the order of their sending, and then
-        the answers, until there are none. A message that equals an earlier one is not new."""
+        the answers, until there are none."""
         for _ in range(MOST_EXCHANGED):
             waiting = (x for x in self._undelivered if x[0] in group and x[1] in group)
             if (envelope := next(waiting, None)) is None:

@@ -29,7 +29,7 @@ from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, Send, SetTimer
 from .node_code import Clients, NodeCluster, list_atoms, make_value
-from .variants import _Role  # pyright: ignore[reportPrivateUsage]
+from .variants import Role
 
 __all__ = ["measure_costs"]
 
@@ -70,7 +70,7 @@ class _MeteredCluster(NodeCluster):
         self.messages = self.syncs = 0
         self.counts = self.is_waiting = self.is_counting = False
         self.committed_at: int | None = None
-        roles: Any = [_Role(model, x) for x in roles_of(model.protocol)]
+        roles: Any = [Role(model, x) for x in roles_of(model.protocol)]
         each = tuple(role for role in roles for _ in role.types.id)
         super().__init__(each, Clients("apply", LEAST_TIMEOUT_MS, None), Random(0))
 

@@ -7,7 +7,7 @@ cluster allows. The nodes say themselves who is a member. And an idle cluster ha
 from __future__ import annotations
 
 import random
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
@@ -28,11 +28,11 @@ from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, SetTimer, TimerExpired
-from .node_code import NEW, Clients, NodeCluster, list_atoms, make_value
+from .node_code import Clients, NodeCluster, list_atoms
 from .timed_cluster import Limits, Stalled
 from .trials import DOWN, end_faults, list_futures
 
-__all__ = ["Stall", "find_stall", "instance_for_recovery"]
+__all__ = ["Role", "Stall", "find_stall", "instance_for_recovery"]
 
 VALUES = 4
 """The elements of a sort such as ``Command``. Only the request after the faults has the last."""
@@ -52,7 +52,7 @@ class Stall(NamedTuple):
     lines: list[str]
 
 
-class _Role:
+class Role:
     """What :class:`NodeCluster` reads of a ``NodeClass``. Use it inside the model's universe."""
 
     def __init__(self, model: Model, cls: Any) -> None:
@@ -77,11 +77,12 @@ class _VariantCluster(NodeCluster):
     def __init__(self, model: Model, goal: RecoveryGoal, client_request: Any, rng: Random) -> None:
         self.model, self.goal, self.client_request = model, goal, client_request
         self.steps: list[PlainStep] = []
+        self.allowed: dict[int, list[Any]] = {}
         self.posted: list[tuple[Any, Any, Any]] = []
         self.delays: dict[tuple[int, Any], SetTimer[Any]] = {}
         description = description_of(model.protocol)
         self.actions, self.lists_requests = description.actions, "requests" in description.overrides
-        roles: Any = [_Role(model, x) for x in description.roles]
+        roles: Any = [Role(model, x) for x in description.roles]
         each = tuple(role for role in roles for _ in role.types.id)
         super().__init__(each, Clients(goal.goal, goal.timeout_ms, None), rng)
 
@@ -125,7 +126,7 @@ class _VariantCluster(NodeCluster):
                 self.restart(n)
             elif action == "timeout" and (n, *rest) in self.timers:
                 self.fire(n, *rest)
-            elif action == "request" and (not self.lists_requests or rest[0] in self._allowed(n)):
+            elif action == "request" and rest[0] in self._allowed(n):
                 self.give(n, *rest)
             elif action == "receive":
                 sent = [x for a, b, x in self.posted if a is rest[0] and b is me]
@@ -138,34 +139,32 @@ class _VariantCluster(NodeCluster):
 
     # ------------------------------------------------------------------------------------ clients
     def _allowed(self, n: int) -> list[Any]:
-        """Return the requests that the cluster's own ``requests`` allows a node now."""
-        whole = object.__new__(self.model.protocol)
-        nodes = {self.code.ids[i]: x for i, x in self.servers.items()}
-        vars(whole).update(split_nodes(self.code.classes, nodes))
-        return sorted(whole.requests(self.code.ids[n]), key=sort_key)  # type: ignore[attr-defined]  # it is overridden
+        """Return the requests that the cluster allows a node now."""
+        if self.lists_requests or n not in self.allowed:
+            whole: Any = object.__new__(self.model.protocol)
+            nodes = {self.code.ids[i]: x for i, x in self.servers.items()}
+            vars(whole).update(split_nodes(self.code.classes, nodes))
+            kinds = alternatives(self.roles[n].types.request)
+            listed = (x for x in whole.requests(self.code.ids[n]) if _has_kind(x, kinds))
+            self.allowed[n] = sorted(listed, key=sort_key)
+        return self.allowed[n]
 
     def _is_new(self, atom: Any) -> bool:
-        if isinstance(atom, Sort):
-            return atom not in self.code.places and atom.index == VALUES - 1
-        return bool(atom == NEW)
+        return isinstance(atom, Sort) and atom not in self.code.places and atom.index == VALUES - 1
 
     def request_at_random(self) -> None:
         n = self.rng.choice(self.askable)
-        if self.lists_requests:
-            kinds = alternatives(self.roles[n].types.request)
-            options = [x for x in self._allowed(n) if _has_kind(x, kinds)]
-        else:
-            options = [make_value(self.roles[n].types.request, self.rng.randrange(3), self.rng)]
-        if old := [x for x in options if not any(map(self._is_new, list_atoms(x)))]:
-            self.give(n, self.rng.choice(old))
+        by_class = defaultdict[type, list[Any]](list)  # so that a class with few values is not rare
+        for request in self._allowed(n):
+            if not any(map(self._is_new, list_atoms(request))):
+                by_class[type(request)].append(request)
+        if by_class:
+            self.give(n, self.rng.choice(self.rng.choice([*by_class.values()])))
 
     def _new_request(self, n: int) -> Any:
         """Return a request of the base's kind with data that no earlier one had, if possible."""
         kind = self.client_request or self.roles[n].types.request
-        if self.lists_requests:
-            options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
-        else:
-            options = [make_value(x, VALUES - 1, self.rng) for x in alternatives(kind)]
+        options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
         new = [x for x in options if any(map(self._is_new, list_atoms(x)))]
         if self.goal.goal == "apply" and options and not new:
             raise UsageError("no request has data that could tell it from the earlier ones")

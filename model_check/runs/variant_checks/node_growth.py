@@ -43,6 +43,17 @@ COMPLETE_SEARCHES, COMPLETE_WORK = 3, 1_500_000
 """How many larger instances get a complete search, and the work of each: a few seconds."""
 MOST_COMPARED = 6
 """So many of the next instances are sampled briefly, to see which of them runs new branches."""
+CRASHES = {
+    x.code
+    for x in (
+        Diagnostic.INDEX_OUT_OF_RANGE,
+        Diagnostic.NEGATIVE_BOUND,
+        Diagnostic.BAG_REMOVE,
+        Diagnostic.PYTHON_ERROR,
+        Diagnostic.DIVISION_BY_ZERO,
+    )
+}
+"""Their usual advice is a guard. Beyond a model that holds, that would only hide a bug."""
 IN_PYTHON = (
     "the handlers ran in Python, which samples about a hundred times fewer steps a second, since"
 )
@@ -239,6 +250,8 @@ class NodeGrowth:
         notes.append(f"to replay: ballotproof check {join_words(words)}")
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))
         if isinstance(failure, RuntimeErrorWithTrace):
+            if failure.code in CRASHES:
+                failure.advice = "a running node would crash here; the run below shows the cause"
             failure.instance = "\n".join(
                 [join_words([origin.identity, *overrides.words()]), *notes]
             )

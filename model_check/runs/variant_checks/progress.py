@@ -50,6 +50,7 @@ MOST_WALL_S = 300.0
 """This ends a handler that loops for ever, during which no progress is reported."""
 
 STAGE = "models of progress"
+NO_GOAL = 'the file states no goal, such as `PROGRESS = "apply"`'
 GOALS = ("apply", "reply", "output")
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 
@@ -140,7 +141,7 @@ def _mix(progress: type[Any], variant: type[Any]) -> type[Any]:
 
 
 class ProgressCheck:
-    """The stage: recoveries on a clock for node code, and then the progress models of the base."""
+    """The two stages that test progress."""
 
     def __init__(self, subject: Subject, found: Findings) -> None:
         self._subject, self._findings = subject, found
@@ -164,35 +165,52 @@ class ProgressCheck:
                     "add a model of that size",
                 )
 
-    def run(self) -> None:
+    def run_on_a_clock(self) -> None:
         """**Errors** UsageError for a wrong value of ``PROGRESS``."""
-        own, found = [x.model for x in self._found], self._findings
-        declared = (vars(x)["PROGRESS"] for x in self._subject.modules if "PROGRESS" in vars(x))
-        setting = next(declared, True)
-        recovery = self._choose_recovery(setting)
-        if setting is False:
-            found.skip("the file has `PROGRESS = False`")
-        elif any(map(liveness_property_names, own)):
-            found.skip("the models have liveness properties of their own")
-        elif not all(isinstance(x.expect, ExpectHolds | None) for x in own):
-            found.skip("a model is expected to fail")
-        elif self._subject.is_node_code and description_of(own[0].protocol).faulty_role:
-            found.skip("nodes may roll back for ever")
-        elif recovery is None and not any(_pair_with_known(own)):
-            example = ', such as `PROGRESS = "apply"`' * self._subject.is_node_code
-            found.skip(f"the file states no goal{example}")
+        if not self._subject.is_node_code:
+            self._findings.skip("only node code has timers")
+        elif reason := self._why_not_run():
+            self._findings.skip(reason)
+        elif (recovery := self._choose_recovery(self._setting)) is None:
+            self._findings.skip(NO_GOAL)
         else:
-            if recovery is not None:
-                from .recovery import check_recovery_on_a_clock  # noqa: PLC0415  # only for node code
+            from .recovery import check_recovery_on_a_clock  # noqa: PLC0415  # only for node code
 
-                check_recovery_on_a_clock(self._subject, found, *recovery, OPT_OUT)
-            found.failure = found.failure or self._check_models(own)
+            check_recovery_on_a_clock(self._subject, self._findings, *recovery, OPT_OUT)
+
+    def run(self) -> None:
+        """Check the progress models of the base."""
+        own = [x.model for x in self._found]
+        if reason := self._why_not_run():
+            self._findings.skip(reason)
+        elif any(_pair_with_known(own)):
+            self._findings.failure = self._check_models(own)
+        elif self._subject.is_node_code and not isinstance(self._setting, str):
+            self._findings.skip(NO_GOAL)
+        else:
+            self._findings.skip("the protocol has no base with models of progress")
+
+    @property
+    def _setting(self) -> object:
+        declared = (vars(x)["PROGRESS"] for x in self._subject.modules if "PROGRESS" in vars(x))
+        return next(declared, True)
+
+    def _why_not_run(self) -> str:
+        subject, own = self._subject, [x.model for x in self._found]
+        if subject.why_not_grown or subject.options.selected_properties:
+            return subject.why_not_grown or "--property is given"
+        if self._setting is False:
+            return "the file has `PROGRESS = False`"
+        if any(map(liveness_property_names, own)):
+            return "the models have liveness properties of their own"
+        if not all(isinstance(x.expect, ExpectHolds | None) for x in own):
+            return "a model is expected to fail"
+        may_roll_back = subject.is_node_code and description_of(own[0].protocol).faulty_role
+        return "nodes may roll back for ever" if may_roll_back else ""
 
     def _choose_recovery(self, setting: object) -> tuple[RecoveryGoal, Any] | None:
         """Return the goal of the test on a clock, and the type of the requests to be served."""
         variant = self._found[0].model.protocol
-        if not is_cluster(variant):
-            return None
         if isinstance(setting, str):
             if setting not in GOALS:
                 goals = ", ".join(f'"{x}"' for x in GOALS)

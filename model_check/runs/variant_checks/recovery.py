@@ -72,7 +72,7 @@ def check_recovery_on_a_clock(
     except Exception as error:  # the simulator runs less code than the checker does
         cause = error if isinstance(error, BallotproofError) else explained(error)
         reason = getattr(cause, "message", cause)
-        found.covered.append(f"progress was not tested on a clock, since {reason}")
+        found.skip(str(reason))
         return
     if stall is None:
         nodes = pluralise(Growth(model).count_nodes(model), "node")

@@ -1,7 +1,7 @@
 """The stages of ``check`` for a user's protocol, and the one record of how each has ended.
 
-Sampling comes first, because the search of a written model may never end. Its counterexample is
-reported only if no written model has one, since theirs are the shortest.
+The two random stages come first, because the search of a written model may never end. A failure of
+theirs is reported only if no written model fails, since those have the shortest counterexamples.
 """
 
 from __future__ import annotations
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 
 __all__ = ["STAGES", "StagedCheck"]
 
-STAGES = SAMPLING, WRITTEN, LARGER, PROGRESS = (
-    "sampling", "written models", "larger searches", "progress",
+STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS = (
+    "sampling", "recovery", "written models", "larger searches", "progress",
 )  # fmt: skip
 
 LEAST_SHARED_S = 10.0
@@ -61,6 +61,13 @@ class StagedCheck:
 
     @property
     def has_sampled_failure(self) -> bool:
+        """Whether a stage before the written models has failed."""
+        return (
+            self._has_unsafe_sample or self._findings.get(RECOVERY, Findings()).failure is not None
+        )
+
+    @property
+    def _has_unsafe_sample(self) -> bool:
         return SAMPLING in self._findings and self._growth.has_failed
 
     @property
@@ -74,18 +81,25 @@ class StagedCheck:
         return StageRecord(name, status, x.reason, tuple(x.covered))
 
     def begin(self) -> None:
-        """Sample node code, unless the options or an error of the protocol rule that out."""
+        """Run the random stages of node code, unless the options or an error rule that out."""
         subject, left_s = self.subject, self.subject.deadline.left_s
         if not subject.is_node_code or subject.why_not_grown or subject.options.resume:
             return
-        if left_s is None or left_s >= LEAST_SHARED_S:
-            with suppress(BallotproofError):  # the written models report it better
-                half = Deadline(left_s and left_s / 2)
-                self._run(SAMPLING, self._sample_without_shrinking, half)
-                if self._findings[SAMPLING].reason:
-                    del self._findings[SAMPLING]
-                else:
-                    self._announce(SAMPLING)
+        if left_s is not None and left_s < LEAST_SHARED_S:
+            return
+        half = Deadline(left_s and left_s / 2)
+        with suppress(BallotproofError):  # the written models report it better
+            for name, stage in (
+                (SAMPLING, self._sample_without_shrinking),
+                (RECOVERY, self._recover),
+            ):
+                self._run(name, stage, half)
+                if self._findings[name].status is StageStatus.CUT_SHORT:  # it goes on later
+                    del self._findings[name]
+                    return
+                self._announce(name)
+                if self._has_unsafe_sample:
+                    return
 
     def finish(self, results: Sequence[ModelResult]) -> ModelResult | None:
         """Run the remaining stages, and add the record to the first of the results. Return the
@@ -95,15 +109,18 @@ class StagedCheck:
         self._findings[WRITTEN] = written = self._judge_written_models()
         stages = {
             SAMPLING: self._sample,
+            RECOVERY: self._recover,
             LARGER: self._search_larger,
             PROGRESS: self._test_progress,
         }
         failure, reason = None, self._why_not_continued(written)
         try:
-            if self.has_sampled_failure and written.status is StageStatus.FAILED:
+            if self._has_unsafe_sample:
                 self._findings[SAMPLING].status = StageStatus.FAILED
-            elif self.has_sampled_failure:
-                failure = self._findings[SAMPLING].failure = self._growth.report_failure()
+            if self.has_sampled_failure and written.status is not StageStatus.FAILED:
+                is_unsafe = self._has_unsafe_sample
+                stall = self._findings.get(RECOVERY, Findings()).failure
+                failure = self._growth.report_failure() if is_unsafe else stall
             for name, stage in stages.items():
                 if name in self._findings:
                     continue
@@ -168,12 +185,11 @@ class StagedCheck:
             found.skip(subject.why_not_grown)
         instances.search_for_change()
 
+    def _recover(self, found: Findings) -> None:
+        ProgressCheck(self.subject, found).run_on_a_clock()
+
     def _test_progress(self, found: Findings) -> None:
-        subject = self.subject
-        if subject.why_not_grown or subject.options.selected_properties:
-            found.skip(subject.why_not_grown or "--property is given")
-        else:
-            ProgressCheck(subject, found).run()
+        ProgressCheck(self.subject, found).run()
 
     def _run(self, name: str, stage: Callable[[Findings], None], deadline: Deadline) -> None:
         found = Findings()

@@ -64,6 +64,17 @@ def test_sampled_runs_begin_with_the_scenario_and_prove_nothing():
     assert int(result.verdict.evidence.remarks.notes[0].split("up to ")[1].split()[0]) > 150
 
 
+def test_a_message_that_is_sent_again_is_delivered_again():
+    with Scenario(raft.MODELS[1]) as run:
+        s1, s2, s3 = run.ids
+        run.timeout(s1)
+        run.exchange(s1, s2)
+        run.lose_messages()
+        run.timeout(s1)  # the same heartbeat as before
+        run.exchange(s1, s3)
+        assert run.nodes[s3].current_term == 1
+
+
 def test_time_passes_in_any_step():
     with Scenario(lease.MODELS[1]) as run:
         run.tick(7)

@@ -143,6 +143,12 @@ def test_an_error_and_a_step_invariant_are_found(run):
     code, out = run("check FILE", SAFE, ("# counted", "assert len(self.votes) < 4"))
     assert (code, "it has Id=4" in out) == (65, True)
     assert run(printed_command(out))[0] == 65
+    code, out = run(
+        "check FILE",
+        SAFE,
+        ("# counted", "self.votes |= {sender} if 1 // (4 - len(self.votes)) else {sender}"),
+    )
+    assert (code, "a running node would crash here" in out, "require" in out) == (65, True, False)
     step = (
         "@step_invariant\n    def slow(self, after: 'Election') -> bool:\n        return all("
         "len(self.nodes[n].votes) <= len(after.nodes[n].votes) + 3 for n in Id)"

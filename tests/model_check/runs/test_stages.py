@@ -9,12 +9,13 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.rounds.campaign import Campaign
+from ballotproof.model_check.runs import models
 from ballotproof.model_check.runs.variant_checks import long_searches, stages
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.model_check.support.stage_status import showing_stages
 from ballotproof.spec.nodes import raft
 
-from .test_node_growth import SAFE, TEXT
+from .test_node_growth import ENDLESS, SAFE, TEXT
 
 DATA = Path(__file__).parents[2] / "data" / "stages"
 SAFE_TEXT = TEXT.replace(*SAFE)
@@ -64,6 +65,7 @@ def test_no_stage_drops_out_in_silence(data, name, code, said):
         ("endless_transfer", 13, "fail to output a new command"),
         ("purged_log", 13, "fail to catch up while no client asks"),
         ("shrinking_group", 0, "no stall on a clock"),
+        ("removed_leader", 13, "stays down"),
         ("cleared_vote", 12, "violated"),
         ("logless_bug", 12, "state_machine_safety violated"),
         ("tendermint_bug", 12, "lie("),
@@ -89,7 +91,7 @@ def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     assert tuple(record) == stages.STAGES
     assert record["larger searches"] == record["progress"] == ("not run", reason)
     if "--max-states" not in options:
-        line = f"not run: sampling, larger searches, progress, since {reason}"
+        line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
         assert line in check(safe, *options.split())[1]
 
 
@@ -101,7 +103,7 @@ def test_a_pass_says_how_deep_it_went_and_what_never_ran(safe):
     assert code == 0
     assert f"never ran: {safe}:{line}\n" in out or f"{safe.name}:{line}\n" in out
     assert " times Ask\n" in out
-    assert "not run: progress, since the file states no goal" in out
+    assert "not run: recovery, progress, since the file states no goal" in out
 
 
 def test_a_branch_beyond_the_models_is_named(safe):
@@ -132,6 +134,13 @@ def test_a_goal_in_the_file_tests_progress_on_a_clock(safe):
     safe.write_text(f'{SAFE_TEXT}\nPROGRESS = "output"\n', "utf-8")
     code, out = check(safe)
     assert (code, "fail to output anything" in out) == (13, True), out
+
+
+def test_a_search_that_never_ends_does_not_hide_a_stall(safe, monkeypatch):
+    monkeypatch.setattr(models, "AFTER_FAILURE_S", 0)
+    text = SAFE_TEXT.replace(*ENDLESS[0]).replace(*ENDLESS[1])
+    safe.write_text(f'{text}\nPROGRESS = "output"\n', "utf-8")
+    assert check(safe)[0] == 13
 
 
 def test_an_unknown_goal_is_refused(safe):
