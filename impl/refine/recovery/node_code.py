@@ -21,7 +21,7 @@ from ...core import Receive, Send, SetTimer, TimerExpired
 from ...host.nodes.node_class import SORT_SIZE, NodeClass
 from .timed_cluster import TimedCluster, has_majority
 
-__all__ = ["Clients", "Goal", "NodeCluster", "list_atoms"]
+__all__ = ["Clients", "Goal", "NodeCluster", "list_atoms", "make_value"]
 
 Goal = Literal["apply", "reply", "output"]
 
@@ -133,7 +133,7 @@ class NodeCluster(TimedCluster):
     def make_request(self, n: int, number: int) -> Any:
         if self.clients.request is not None:
             return self.clients.request(number)
-        return _make_value(self.roles[n].types.request, number, self.rng)
+        return make_value(self.roles[n].types.request, number, self.rng)
 
     def request_at_random(self) -> None:
         n = self.rng.choice(self.askable)
@@ -175,16 +175,14 @@ def _detach(value: Any) -> Any:
     return value if is_frozen else deepcopy(value)
 
 
-def _make_value(kind: Any, number: int, rng: Random) -> Any:
+def make_value(kind: Any, number: int, rng: Random) -> Any:
     """Return a value whose parts are made from a number. **Errors** UsageError."""
     if get_origin(kind) in (Union, UnionType):
-        return _make_value(rng.choice(get_args(kind)), number, rng)
+        return make_value(rng.choice(get_args(kind)), number, rng)
     if is_class(kind, Sort) or is_class(kind, Enum):
         return list(kind)[number % len(kind)]
     if is_dataclass(kind) and isinstance(kind, type):
-        return kind(
-            **{k: _make_value(x, number, rng) for k, x in (field_types(kind) or {}).items()}
-        )
+        return kind(**{k: make_value(x, number, rng) for k, x in (field_types(kind) or {}).items()})
     plain = {
         int: number,
         str: str(number),

@@ -1,7 +1,9 @@
 """`check` is one list of stages, and its report says how each has ended."""
 
 import json
+import re
 import shutil
+from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -93,6 +95,38 @@ def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     if "--max-states" not in options:
         line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
         assert line in check(safe, *options.split())[1]
+
+
+OPTIONS = (
+    "--no-grow", "--strict", "--property one_leader", "--restarts 0", "--time 1h", "--details",
+    "--seed 1", "--all",
+)  # fmt: skip
+LAYOUTS = ("one file", "two files", "a class", "one of two models")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_no_pair_of_options_and_layouts_leaves_a_stage_out_in_silence(safe, layout):
+    code, _, listed = SAFE_TEXT.replace("Id: 3", "Id: 2").partition("MODELS =")
+    safe.write_text(f"{code}MODELS ={listed}", "utf-8")
+    target = {"a class": f"{safe}::Election", "one of two models": f"{safe}/small"}.get(
+        layout, safe
+    )
+    if layout == "two files":
+        safe.with_stem(f"{safe.stem}_code").write_text(code, "utf-8")
+        safe.write_text(f"from {safe.stem}_code import *\nMODELS ={listed}", "utf-8")
+    elif layout == "one of two models":
+        more = "MODELS += [Model(name='one', protocol=Election, sizes={Id: 1})]"
+        safe.write_text(f"{code}MODELS ={listed}{more}", "utf-8")
+    pairs = combinations(OPTIONS, 2) if layout == "one file" else zip(OPTIONS)
+    for words in (" ".join(x).split() for x in pairs):
+        record, (_, out) = stages_in_json(target, *words), check(target, *words)
+        assert tuple(record) == stages.STAGES
+        for name, (status, reason) in record.items():
+            said = re.search(rf"{status}: .*{name}.*, since {re.escape(reason[:20])}", out)
+            assert status == "passed" or said, (words, name, out)
+        may_grow = layout != "one of two models" and not {"--no-grow", "--restarts"} & {*words}
+        assert (record["sampling"][0] == "passed") == may_grow, (words, record)
 
 
 def test_a_pass_says_how_deep_it_went_and_what_never_ran(safe):
