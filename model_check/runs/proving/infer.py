@@ -185,6 +185,7 @@ class _InferenceRun:
         self.last_proofs = LastProofCache(start.proof.of, enabled=cache)
         self.show: Callable[[InferenceResult], None] | None = None
         self.keep: Callable[[InferenceResult], None] = lambda _: None
+        self.has_taken_turn = False
         self.false_lemmas: list[str] = []
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
@@ -379,6 +380,7 @@ class _InferenceRun:
         start, report, history = self.start, self.report_phase_and_time_left, None
         try:
             if self.has_no_lemmas_of_user:
+                report("guessing what the fields mean")
                 history = logs.guess_history(start)
         except MISREADINGS as error:
             self.start = replace(start, note=logs.describe_misreading(error))
@@ -412,6 +414,33 @@ class _InferenceRun:
         if violation := self.refuter.continue_swarm_search(LAST_TURNS):
             return self.build_refuted_result(violation)
         return None
+
+    def try_single_decree(self) -> InferenceResult | None:
+        """Apply the theorem to a log with one slot. General inference proves many such protocols
+        sooner, so it has had its first turn, and its report stands if this fails."""
+        start, whole = self.start, self.last
+        is_new = is_cluster(start.proof.of) and start.inherited is None and self.log_failure is None
+        if not (is_new and start.models and self.has_no_lemmas_of_user):
+            return None
+        from . import log_proofs as logs  # noqa: PLC0415  # slow to load
+
+        stage, self.stage = self.stage, "applying the theorem of logs"
+        try:
+            if (history := logs.guess_history(start, is_single=True)) is None:
+                return None
+            report = self.report_phase_and_time_left
+            source, _, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
+            if source is None:
+                return None
+            result = self.prove(source, self.log_prover_settings)
+        except MISREADINGS:
+            return None
+        finally:
+            self.stage, self.last = stage, whole
+        if result.code is not ExitCode.HOLDS:
+            return None
+        self.last_proofs.write(source, log.meaning, log.lemmas)
+        return InferenceResult(source=source, result=result, invariants=self.given, log=log)
 
     def check_uncovered_networks(self, made: InferenceResult) -> InferenceResult:
         """Model-check the user's models on the networks that a successful proof does not cover."""
@@ -622,6 +651,10 @@ class _InferenceRun:
                     raise
             finally:
                 self.search = first
+            if not self.has_taken_turn:
+                self.has_taken_turn = True
+                if proved := self.try_single_decree():
+                    return proved
             waiting[:0] = islice(others, 1)
         assert failure is not None
         return failure

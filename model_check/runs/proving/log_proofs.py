@@ -55,16 +55,19 @@ class LogAttempt(NamedTuple):
     report: LogReport
 
 
-def guess_history(start: StartingProof) -> History | None:
-    """Return the history of a cluster that seems to replicate a log, and None for anything else."""
+def guess_history(start: StartingProof, *, is_single: bool = False) -> History | None:
+    """Return the history of a cluster that seems to replicate a log, and None for anything else.
+    With ``is_single``, look only for a single decree."""
     proof = start.proof
     if not is_cluster(proof.of) or proof.network is not None:
         return None
     described = description_of(proof.of)
     if described.has_history or described.timing is not None or described.faulty_role:
         return None
-    guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
-    if start.inherited:  # general inference proves a single decree, but is slow to repair a proof
+    guesses: list[Callable[[Subject], Meaning | None]] = []
+    if not is_single:
+        guesses += [guess_slots, guess_whole_log]
+    if is_single or start.inherited:  # general inference is slow to repair a proof
         guesses.append(partial(guess_slots, is_single=True))
     subjects = [Subject(proof.of, start.models, x) for x in described.roles]
     for guess, subject in product(guesses, subjects):

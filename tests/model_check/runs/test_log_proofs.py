@@ -118,6 +118,18 @@ def test_learners_get_lemmas_and_a_history_that_changes_no_step(name, lemma, few
     assert lemma in generate_obligations(draft.to_source([lemma], {}).proof).invariants_by_name
 
 
+@pytest.mark.slow
+def test_a_single_decree_gets_the_theorem_after_a_turn_of_inference(monkeypatch):
+    def pause(*_):
+        raise infer.SearchPausedError
+
+    monkeypatch.setattr(infer._InferenceRun, "search_and_prove", pause)
+    start = start_of(str(ROOT / "tests/data/log_proofs/lab_paxos.py"))
+    made = infer.infer_lemmas_and_prove(start, ProverSettings(), seconds=300, cache=False)
+    assert made.code == 0
+    assert ".promised" in made.log.meaning["has_promised(s, t)"]
+
+
 def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
     monkeypatch.setattr(runs, "PLAN", None)
     assert guess_history(start_of("nodes.paxos")) is None
