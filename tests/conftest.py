@@ -70,6 +70,12 @@ def forget_temporary_targets(tmp_path_factory):
     importing._targets.clear()
 
 
+@pytest.fixture(autouse=True)
+def default_width(monkeypatch):
+    """Reports wrap at COLUMNS, which pytest-xdist sets for its workers."""
+    monkeypatch.delenv("COLUMNS", raising=False)
+
+
 def case_id(item):
     return item.name.partition("[")[2][:-1]
 

@@ -12,6 +12,10 @@ __all__ = ["OutputClass"]
 
 T = TypeVar("T")
 
+_CHOSEN: dict[tuple[type[Any], type[Any]], Any] = {}
+"""The answers, by the given class and the cluster. They are kept outside the attribute, because the
+checker refuses plain Python that changes anything which its cluster reaches."""
+
 
 class OutputClass(Generic[T]):
     """The outputs of which a property speaks, as an attribute of a cluster for ``isinstance``.
@@ -23,12 +27,11 @@ class OutputClass(Generic[T]):
 
     def __init__(self, kind: type[T]) -> None:
         self._kind = kind
-        self._by_cluster: dict[type[Any], Any] = {}
 
     def __get__(self, instance: object, owner: type[Any]) -> type[T]:
-        if owner not in self._by_cluster:
-            self._by_cluster[owner] = self._choose(owner) if is_cluster(owner) else self._kind
-        found: type[T] = self._by_cluster[owner]
+        if (key := (self._kind, owner)) not in _CHOSEN:
+            _CHOSEN[key] = self._choose(owner) if is_cluster(owner) else self._kind
+        found: type[T] = _CHOSEN[key]
         return found
 
     def _choose(self, cluster: type[Any]) -> Any:

@@ -38,7 +38,7 @@ def test_the_reports_of_ci_stand_where_github_ignores_commands(run):
     first, *lines, last, annotation = done.stdout.splitlines()
     assert done.exit_code == 12
     assert last == f"::{first.removeprefix('::stop-commands::')}::"
-    assert r"     | ##[error]x \x1b]0;title\x07 " in lines
+    assert r"       | ##[error]x \x1b]0;title\x07 " in lines
     assert annotation.startswith("::error file=")
     assert not CONTROL.search(done.output)
 

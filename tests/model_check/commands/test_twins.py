@@ -50,7 +50,7 @@ PYTHON_ONLY = {
 }  # fmt: skip
 PYTHON_ONLY["check"] = [
     *PYTHON_ONLY["simulate"], "--cluster local --engine native", "--workers 2", "--forget-outside",
-    "--run 1",
+    "--run 1", "--figure run.svg",
 ]  # fmt: skip
 TLA_ONLY = {"check": ["--config Tank.cfg", "--replay-module R.tla"], "simulate": ["--config T.cfg"]}
 

@@ -82,4 +82,5 @@ def test_the_reduced_search_evaluates_every_history(head_start, monkeypatch):
 def test_two_offices_give_one_ticket_twice(calls, holds, monkeypatch):
     monkeypatch.setattr(node_code, "SMALL_STATES", 0)
     result = check(replace(MODEL, constants={"max_calls": calls}))
-    assert (bool(result), "reduced search" in str(result)) == (holds, True)
+    assert bool(result) == holds
+    assert any("reduced search" in x for x in result.verdict.evidence.remarks.notes)
