@@ -10,12 +10,14 @@ from __future__ import annotations
 import argparse
 import shutil
 import statistics
+import sys
 import tempfile
 from pathlib import Path
 
 from ..process import Took, ours, run
 
 BUGS = "tests/model_check/rounds/deep_bugs.py"
+MOST_S = 60
 INSTANCES = {
     "Figure8": (3, 4, 1), "Longer": (3, 3, 2), "Truncating": (3, 2, 2), "Counting": (4, 1, 0),
     "Eager": (5, 2, 1),
@@ -36,7 +38,14 @@ def run_afresh(*words: str) -> Took:
 
 
 def time_check(target: str, seeds: int) -> None:
-    runs = [run_afresh("check", target, "--seed", str(x)) for x in range(seeds)]
+    """A check that takes over ``MOST_S`` seconds is killed, and counts as a miss."""
+    runs = list[Took]()
+    for seed in range(seeds):
+        with tempfile.TemporaryDirectory() as cache:
+            words = "-m", "ballotproof", "check", target, "--seed", str(seed), "--threads", "1"
+            variables = {"BALLOTPROOF_CACHE": cache}
+            command, accepted = [sys.executable, *words], (0, 12, 13)
+            runs.append(run(command, variables=variables, accepted=accepted, most_s=MOST_S))
     found, median_s = (
         sum("violated in" in x.output for x in runs),
         statistics.median(x.cpu_s for x in runs),

@@ -1,0 +1,171 @@
+"""One decision of Zyzzyva on four nodes, which also play the clients. A faulty node goes back to
+earlier states; it forges no certificate.
+
+Source: Abraham, Gueta, Malkhi, Alvisi, Kotla and Martin, "Revisiting Fast Practical Byzantine
+Fault Tolerance" (2017), the first scenario.
+
+The bug: a new leader prefers any commit certificate to f + 1 votes, even to votes of a later
+view.
+"""
+
+from ballotproof import (
+    Cluster,
+    Const,
+    Durable,
+    Model,
+    Node,
+    Sort,
+    TotalOrder,
+    assumption,
+    constraint,
+    invariant,
+    record,
+)
+
+
+class Id(TotalOrder, prefix="n"): ...
+
+
+class Value(Sort): ...
+
+
+@record
+class Proposal:
+    view: int
+    value: Value
+
+
+@record
+class Prepare:
+    view: int
+    value: Value
+
+
+@record
+class Commit:
+    view: int
+    value: Value
+
+
+@record
+class ViewChange:
+    view: int
+    vote: Prepare | None
+    lock: Prepare | None  # stands for a quorum of signed prepares
+
+
+Message = Proposal | Prepare | Commit | ViewChange
+
+
+def leader_of(view: int) -> Id:
+    return sorted(Id)[view % len(Id)]
+
+
+class Validator(Node[Id, Message, Value]):
+    max_faulty_nodes = 1
+
+    view: Durable[int] = 0
+    proposed: Durable[bool] = False  # in this view
+    vote: Durable[Prepare | None] = None  # its latest
+    lock: Durable[Prepare | None] = None
+    wanted: Value | None = None
+    prepares: frozenset[tuple[Id, Value]] = frozenset()
+    commits: frozenset[tuple[Id, Value]] = frozenset()
+    reports: frozenset[Id] = frozenset()
+    seen: frozenset[Prepare] = frozenset()  # the votes in those reports
+    twice: Prepare | None = None  # a value in two of them, with the lower of the two views
+    best: Prepare | None = None
+
+    def is_quorum(self, count: int) -> bool:
+        return 3 * count >= 2 * len(Id)
+
+    def on_start(self) -> None:
+        self.set_timer("view")
+
+    def on_timeout(self, timer: str) -> None:
+        self.enter(self.view + 1)
+
+    def enter(self, view: int) -> None:
+        self.view = view
+        self.proposed = False
+        self.prepares = frozenset()
+        self.commits = frozenset()
+        self.reports = frozenset()
+        self.seen = frozenset()
+        self.twice = None
+        self.best = None
+        self.set_timer("view")
+        self.broadcast(ViewChange(view, self.vote, self.lock))
+
+    def on_request(self, value: Value) -> None:
+        self.wanted = value
+        self.propose()
+
+    def propose(self) -> None:
+        value = self.wanted if self.best is None else self.best.value
+        if self.twice is not None and self.best is None:  # the bug
+            value = self.twice.value
+        ready = self.view == 0 or self.is_quorum(len(self.reports))
+        if ready and not self.proposed and value is not None:
+            if leader_of(self.view) == self.me:
+                self.proposed = True
+                self.broadcast(Proposal(self.view, value))
+
+    def on_message(self, sender: Id, m: Message) -> None:
+        if m.view > self.view:
+            self.enter(m.view)
+        if m.view < self.view:
+            return
+        if isinstance(m, ViewChange):
+            if (
+                leader_of(m.view) == self.me
+                and sender not in self.reports
+                and len(self.reports) < 3
+            ):
+                self.reports |= {sender}
+                if m.vote is not None:
+                    views = frozenset(p.view for p in self.seen if p.value == m.vote.value)
+                    if views:
+                        self.twice = Prepare(min(max(views), m.vote.view), m.vote.value)
+                    self.seen |= {m.vote}
+                if m.lock is not None and (self.best is None or m.lock.view > self.best.view):
+                    self.best = m.lock
+                self.propose()
+        elif isinstance(m, Proposal):
+            if self.vote is None or self.vote.view < m.view:
+                self.vote = Prepare(m.view, m.value)
+                self.broadcast(Prepare(m.view, m.value))
+        elif isinstance(m, Prepare):
+            self.prepares |= {(sender, m.value)}
+            if self.is_quorum(sum(1 for _, v in self.prepares if v == m.value)):
+                self.lock = m
+                self.broadcast(Commit(m.view, m.value))
+            if all((n, m.value) in self.prepares for n in Id):
+                self.output(m.value)  # the fast path
+        else:
+            self.commits |= {(sender, m.value)}
+            if self.is_quorum(sum(1 for _, v in self.commits if v == m.value)):
+                self.output(m.value)
+
+
+class Group(Cluster[Validator]):
+    max_view = Const[int]()
+
+    @assumption
+    def enough_nodes(self) -> bool:
+        return len(Id) == 4
+
+    @invariant
+    def agreement(self) -> bool:
+        return all(
+            v == w or a in self.faulty_nodes or b in self.faulty_nodes
+            for a, v in self.outputs
+            for b, w in self.outputs
+        )
+
+    @constraint
+    def few_views(self) -> bool:
+        return all(self.nodes[n].view <= self.max_view for n in Id)
+
+
+MODELS = [Model(name="4 nodes", protocol=Group, sizes={Id: 4, Value: 2}, constants={"max_view": 1})]
