@@ -65,7 +65,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("peer")
     parser.add_argument("rows", nargs="*", default=["steps", "python", "correct", "bugs", "cores"])
-    parser.add_argument("--first", type=int, help="take only so many inputs of each row")
+    parser.add_argument("--first", type=int, help="the number of inputs to take from each row")
     given = parser.parse_args()
 
     def steps_per_s(is_translated: bool) -> Callable[[str, str], float]:

@@ -28,7 +28,7 @@ row, and the space between panels."""
 TINTS = ("E3C8F2", "B5E3C4", "FFD699", "B8D7FF", "FFC2C2", "E8E8A8")
 INK, QUIET, MARK = "000000", "555555", "A8322A"
 MOST_FIELDS = 3
-"""Beside a log, one field is shown; without one, so many."""
+"""The number of fields that are shown if there is no log. Beside a log, one is shown."""
 
 TEX_ESCAPES = {x: rf"\symbol{{{ord(x)}}}" for x in "\\{}$&#^_%~"}
 

@@ -20,7 +20,7 @@ __all__ = ["RoundPanels", "join_names", "wrap"]
 GAP = 2
 """The spaces between two columns."""
 LEAST_FOLDED = 4
-"""So many repeated steps in a row are printed as one line."""
+"""The number of repeated steps in a row from which they are printed as one line."""
 COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""

@@ -25,7 +25,7 @@ from .simulator import LocalStep, Simulator, Tick
 __all__ = ["Comparison"]
 
 MOST_UNTAKEN = 12
-"""So many of the latest messages, and of each node's requests, are tried after a run."""
+"""The number of the latest messages, and of each node's requests, that are tried after a run."""
 
 
 class Comparison:

@@ -112,7 +112,7 @@ def _confirm_on_whole_states(model: Model, reading: Reading, script: Sequence[Cu
 
 
 def _list_broken(model: Model, system: Any, path: Path, name: str | None) -> list[str]:
-    """Judge the end of a path: by the named property, or else by all. **Errors** SpecError."""
+    """Check the end of a path: by the named property, or else by all. **Errors** SpecError."""
     names = model.properties if name in (None, ERROR) else [name]
     broken = [*system.broken_invariants(path.last, names)]
     if path.steps:

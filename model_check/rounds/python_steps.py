@@ -214,7 +214,7 @@ class PythonSteps(Sampler):
         return 0
 
     def _admit(self, number: int, _: int) -> int:
-        """Step invariants need whole states, so each change of a node is judged only once."""
+        """Step invariants need whole states, so each change of a node is checked only once."""
         simulator, step = self.simulator, self._steps[number]
         before, sent = self._locals(at.OTHER), _Sent(self, self.words[at.SENT_COUNT + at.OTHER])
         if not simulator.admitted([step], before, sent):

@@ -248,7 +248,7 @@ class _Experiments:
             yield ms
 
     def count_tolerated(self, *, spares_leader: bool) -> int:
-        """Return the largest number such that it commits with any so many nodes down."""
+        """Return the largest N such that it commits with any N nodes down."""
         nodes = [n for n in self._cluster.nodes if not (spares_leader and n == self._leader)]
         for size in range(1, len(nodes) + 1):
             if any(self.time_commit(x) == inf for x in combinations(nodes, size)):

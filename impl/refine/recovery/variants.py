@@ -39,7 +39,7 @@ VALUES = 4
 IDLE_TIMEOUTS = 4
 """An idle cluster first gets this long, in which it has usually elected a leader."""
 OBSERVED_TIMEOUTS = 5
-"""The report of a stall says what happens in so many further timeouts."""
+"""The number of further timeouts that the report of a stall describes."""
 FURTHER_RECOVERIES, MOST_ATTEMPTS = 60, 300
 """After a stall, so many more recoveries look for one with a shorter past, and so many attempts
 shorten that."""

@@ -1,4 +1,4 @@
-"""One step of a cluster of node code, compiled to machine code.
+"""One step of a cluster of node code, compiled to native code.
 
 :mod:`..lower` packs a whole state into bounded lanes, which suits a complete search of a small
 instance. Here every value is one word, and compound values are interned in a heap (hash-consing).

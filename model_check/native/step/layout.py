@@ -35,7 +35,7 @@ LARGEST = (1 << 61) - 1
 MARK = NONE + 1
 """No value has an item from here to ``-LARGEST``, so such an item marks a key of a memo table."""
 HASH_MASK = (1 << 63) - 1
-"""A hash is cut to 63 bits, so that machine code and Python compute the same one."""
+"""A hash is cut to 63 bits, so that native code and Python compute the same one."""
 MOST_MEMBERS = 62
 """The size of the largest sort whose sets are masks, and so the largest number of nodes."""
 MOST_ITERATIONS = 1 << 22

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from ...native.step.generated import judge_state, query
 
 MOST_ASKED = 6
-"""So many different requests are tried at each node."""
+"""The number of different requests that are tried at each node."""
 
 
 def summarise_calls() -> int:

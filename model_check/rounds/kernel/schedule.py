@@ -175,7 +175,7 @@ def travel() -> int:
 
 
 def play_round() -> int:
-    """Play one round, and judge the state after it."""
+    """Play one round, and check the state after it."""
     steps = M[mem.STEPS]
     sent = M[at.SENT_COUNT]
     replies = count_replies()

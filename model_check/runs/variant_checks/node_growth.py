@@ -42,7 +42,7 @@ __all__ = ["NodeGrowth", "replay_run"]
 COMPLETE_SEARCHES, COMPLETE_WORK = 3, 1_500_000
 """How many larger instances get a complete search, and the work of each: a few seconds."""
 MOST_COMPARED = 6
-"""So many of the next instances are sampled briefly, to see which of them runs new branches."""
+"""The number of larger instances that are sampled briefly, to see which runs new branches."""
 CRASHES = {
     x.code
     for x in (

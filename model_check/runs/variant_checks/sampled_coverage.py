@@ -13,7 +13,7 @@ __all__ = ["BranchCoverage", "describe_extent"]
 
 PACKAGE = Path(__file__).parents[3]
 MOST_MEASURES, MOST_LINES = 8, 6
-"""A line of the report names at most so many."""
+"""The most items that a line of the report names."""
 
 
 def describe_extent(extent: Mapping[str, int]) -> Iterator[str]:
