@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from typing import assert_never
 
+from ....spec.lang.errors import Span
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from . import layout as at
@@ -21,18 +23,40 @@ A random ``draw`` would almost never pass, so its unused digits are dropped inst
 
 
 def lower_block(body: Sequence[n.Stmt], f: FunctionWriter) -> None:
-    for s in body:
+    for i, s in enumerate(body):
+        if i and s.span.file != body[i - 1].span.file:  # a method of another file was inlined
+            _record_as_taken(s.span, f)
         _lower_statement(s, f)
 
 
-def lower_branch(body: Sequence[n.Stmt], f: FunctionWriter) -> None:
-    """Lower a block, and let the program record that it has run."""
+def lower_branch(body: Sequence[n.Stmt], f: FunctionWriter, place: Span | None = None) -> None:
+    """Lower a block, and let the program record that it has run: for the guides of the search, and
+    for the report of coverage under ``place``."""
     if body:
-        number = f.program.branches.setdefault(body[0].span, len(f.program.branches))
+        number = f.program.blocks.setdefault(body[0].span, len(f.program.blocks))
         f.write(f"M[{at.PATH}] |= {1 << number % at.MOST_MEMBERS}")
-        if number < at.MOST_BRANCHES:
-            f.write(f"M[{at.TAKEN + number}] = 1")
+        for span in dict.fromkeys((body[0].span, place or body[0].span)):
+            _record_as_taken(span, f)
     lower_block(body, f)
+
+
+def _record_as_taken(span: Span, f: FunctionWriter) -> None:
+    number = f.program.branches.setdefault(span, len(f.program.branches))
+    if number < at.MOST_BRANCHES:
+        f.write(f"M[{at.TAKEN + number}] = 1")
+
+
+def _find_places(s: n.Branch) -> tuple[Span, Span]:
+    """Return where each block is written, or else a place on the line of the test. A block may
+    begin with an inlined call, whose statements are shared with other calls."""
+    test = s.span
+
+    def place(body: Sequence[n.Stmt], last_line: float, mark: int) -> Span:
+        spans = (x.span for x in body if x.span.file == test.file)
+        at_test = Span(test.file, test.line, test.column, test.line, mark)
+        return next((x for x in spans if test.line <= x.line <= last_line), at_test)
+
+    return place(s.then, test.end_line + 1, 0), place(s.orelse, math.inf, 1)
 
 
 def return_on_failure(f: FunctionWriter) -> None:
@@ -55,11 +79,12 @@ def _lower_statement(s: n.Stmt, f: FunctionWriter) -> None:
         case n.Assign():
             _lower_assignment(s, f)
         case n.Branch():
+            then_place, else_place = _find_places(s)
             with f.block(f"if {lower(s.test, f)}:"):
-                lower_branch(s.then, f)
+                lower_branch(s.then, f, then_place)
             if s.orelse:
                 with f.block("else:"):
-                    lower_branch(s.orelse, f)
+                    lower_branch(s.orelse, f, else_place)
         case n.Loop():
             with each_element(s.domain, "1", f) as element:
                 f.write(f"{f.local(s.name)} = {element}")

@@ -93,6 +93,7 @@ class ProgramWriter:
         self.parameters: dict[Parameter, int] = {}
         self.helpers: dict[str, str] = {}
         """The name in the program of each helper that is called, in the order of first use."""
+        self.blocks: dict[Span, int] = {}
         self.branches: dict[Span, int] = {}
         """A number for each block of an ``if``, by the place of its first statement."""
         self.functions: list[str] = []

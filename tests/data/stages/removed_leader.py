@@ -33,7 +33,8 @@ class Server(Raft):
             self.role = Role.FOLLOWER
 
     def on_timeout(self, timer: str) -> None:
-        if self.me not in self.gone:
+        unapplied = {e.server for e in self.log if isinstance(e, Removal)} - self.gone
+        if self.me not in self.gone and len(unapplied) < 2:  # see two_removals.py
             super().on_timeout(timer)
 
     def on_message(self, sender: Id, message: Message) -> None:

@@ -10,10 +10,12 @@ import pytest
 from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
+from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
 from ballotproof.model_check.runs import models
 from ballotproof.model_check.runs.variant_checks import long_searches, stages
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
+from ballotproof.model_check.runs.variant_checks.sampled_coverage import BranchCoverage
 from ballotproof.model_check.support.stage_status import showing_stages
 from ballotproof.spec.nodes import raft
 
@@ -21,6 +23,20 @@ from .test_node_growth import ENDLESS, SAFE, TEXT
 
 DATA = Path(__file__).parents[2] / "data" / "stages"
 SAFE_TEXT = TEXT.replace(*SAFE)
+LATE_NO_OP = """from dataclasses import replace
+from ballotproof import Cluster
+from ballotproof.spec.nodes import raft
+
+class Late(raft.Raft):
+    def become_leader(self) -> None:
+        super().become_leader()
+        if len(self.log) > 900:
+            self.append(None)
+
+class Group(raft.RaftCluster, Cluster[Late]): ...
+
+MODELS = [replace(raft.MODELS[1], protocol=Group)]
+"""
 
 
 def check(*words):
@@ -67,6 +83,7 @@ def test_no_stage_drops_out_in_silence(data, name, code, said):
         ("endless_transfer", 13, "fail to output a new command"),
         ("purged_log", 13, "fail to catch up while no client asks"),
         ("shrinking_group", 0, "no stall on a clock"),
+        ("two_removals", 12, "state_machine_safety violated"),
         ("removed_leader", 13, "stays down"),
         ("cleared_vote", 12, "violated"),
         ("logless_bug", 12, "state_machine_safety violated"),
@@ -138,6 +155,14 @@ def test_a_pass_says_how_deep_it_went_and_what_never_ran(safe):
     assert f"never ran: {safe}:{line}\n" in out or f"{safe.name}:{line}\n" in out
     assert " times Ask\n" in out
     assert "not run: recovery, progress, since the file states no goal" in out
+
+
+def test_a_branch_that_only_calls_the_base_is_the_users(tmp_path):
+    (file := tmp_path / "late_no_op.py").write_text(LATE_NO_OP, "utf-8")
+    campaign = Campaign([find_models(str(file))[0].model], is_translated=True)
+    campaign.run(0.02)
+    never = next(BranchCoverage(campaign).describe())
+    assert re.fullmatch(r"branches of your code that never ran: \S*late_no_op.py:9", never)
 
 
 def test_a_branch_beyond_the_models_is_named(safe):
