@@ -251,6 +251,9 @@ class Unknown(VerdictBase):
 
 Verdict = Holds | Violated | Deadlocked | AssumptionFalse | Unknown
 
+NOT_AWAITED = "not waited for"
+"""The qualifier of a search that was stopped because an earlier stage had found a failing run."""
+
 
 def holds_vacuously(verdict: Verdict | None) -> bool:
     """Whether a model holds only because it has no property, or because no step is allowed."""
@@ -283,6 +286,8 @@ def _plain_headline(verdict: Verdict) -> str:
             return f"deadlock in {pluralise(violation.counterexample.steps, 'step')}"
         case AssumptionFalse(_, assumption):
             return f"assumption {assumption} is false"
+        case Unknown(evidence) if evidence.remarks.qualifier == NOT_AWAITED:
+            return "unknown: stopped since another stage has failed"
         case Unknown(evidence, why):
             return f"unknown: {describe_stop_reason(why, evidence)}"
         case _:

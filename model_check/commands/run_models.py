@@ -39,6 +39,7 @@ from ..answers.text_report import (
     outline_of_counterexamples,
 )
 from ..answers.verdict import (
+    NOT_AWAITED,
     ExitCode,
     Holds,
     Unknown,
@@ -449,7 +450,8 @@ class ModelCommandRunner:
         if result.outcome is None or result.same_as is not None:
             return
         verdict = result.outcome.verdict
-        if not options.coverage and (options.quiet if alone else not result.needs_attention):
+        is_told = not result.needs_attention or verdict.evidence.remarks.qualifier == NOT_AWAITED
+        if not options.coverage and (options.quiet if alone else is_told):
             self.print_warnings_once(result, verdict)
             return
         outline = "" if options.details or options.coverage else outline_of_counterexamples(result)

@@ -224,7 +224,7 @@ def _list_inner_sets(value: Any, seen: set[int]) -> Iterator[Any]:
         parts = [getattr(value, x, None) for x in names]
     inner = [x for part in parts for x in _list_inner_sets(part, seen)]
     yield from inner
-    if type(value) in SETS and (inner or len(value) > 1):
+    if isinstance(value, set | frozenset) and type(value) in SETS and (inner or len(value) > 1):
         yield value
 
 

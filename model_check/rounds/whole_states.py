@@ -227,7 +227,8 @@ class WholeStatePlayer:
                 return Repeated(path, error, Transition(option.action, choices[0], state))
             if step is None or status:
                 raise Disagreement(f"compiled code and Python differ in a step `{option.action}`")
-            path, state = path.extended_by(step), step.target  # type: ignore[assignment]  # a snapshot
+            target: Any = step.target  # a snapshot
+            path, state = path.extended_by(step), target
         return Repeated(path)
 
     def _list_arguments(self, cue: Cue, event: Event, option: _Option) -> list[tuple[Any, ...]]:

@@ -23,7 +23,7 @@ from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
 from ..answers.instance_bounds import InstanceBounds
 from ..answers.text_report import ModelResult
-from ..answers.verdict import Holds, ImportTimeoutError, Unknown, Verdict, Violated
+from ..answers.verdict import NOT_AWAITED, Holds, ImportTimeoutError, Unknown, Verdict, Violated
 from ..checking.check import SearchOrder, check, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
@@ -260,7 +260,7 @@ class ModelRun:
         verdict = self._search(model, deadline, limit := CpuLimit(AFTER_FAILURE_S, report))
         if not (limit.is_reached and isinstance(verdict, Unknown)):
             return verdict
-        remarks = replace(verdict.evidence.remarks, qualifier="not waited for")
+        remarks = replace(verdict.evidence.remarks, qualifier=NOT_AWAITED)
         return verdict.with_evidence(replace(verdict.evidence, remarks=remarks))
 
     def _using_cluster(self, target: str, model: AnyModel) -> AbstractContextManager[None]:

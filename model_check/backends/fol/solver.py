@@ -73,7 +73,7 @@ def solve_with_z3(
     if reply is not None and (resources == most or _is_reusable_result(reply, most, resources)):
         return reply
     store, name = _store.get(), repr((key[0].hex(), seed, models, tuning))
-    most, reply = (store and store.get(name)) or (0, None)
+    most, reply = (None if store is None else store.get(name)) or (0, None)
     if reply is None or not (resources == most or _is_reusable_result(reply, most, resources)):
         most, reply = resources, _run_z3(text, problem, resources, seed, models, tuning)
         if reply.reason not in ("", NO_INSTANCE) and reply.work < resources:  # it was interrupted

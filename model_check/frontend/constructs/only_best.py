@@ -188,7 +188,9 @@ def translate_most_common(
     )
     top = fresh_variable(scope, "top", ir.INT, at)
     best = fresh_variable(scope, "best", ir.SetSort(given.sort.key), at)
-    key, its_count = tuple_items(pair) or ()
+    items = tuple_items(pair)
+    assert items is not None, "an entry of a dict is a pair"
+    key, its_count = items
     each = make_generator(pair, counts, n.Eq(its_count, top, span=at))
     statements: list[n.Stmt] = [
         n.Let(counts.name, given, span=at),

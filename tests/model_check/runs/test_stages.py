@@ -198,8 +198,11 @@ def test_a_goal_in_the_file_tests_progress_on_a_clock(safe):
 def test_a_search_that_never_ends_does_not_hide_a_stall(safe, monkeypatch):
     monkeypatch.setattr(models, "AFTER_FAILURE_S", 0)
     text = SAFE_TEXT.replace(*ENDLESS[0]).replace(*ENDLESS[1])
+    text += "\nfrom dataclasses import replace\nMODELS += [replace(MODELS[0], name='again')]"
     safe.write_text(f'{text}\nPROGRESS = "output"\n', "utf-8")
-    assert check(safe)[0] == 13
+    code, out = check(safe)
+    assert (code, "stopped since another stage has failed" in out) == (13, True), out
+    assert "time limit" not in out
 
 
 def test_an_unknown_goal_is_refused(safe):
