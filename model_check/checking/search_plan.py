@@ -7,7 +7,7 @@ from dataclasses import replace
 from enum import Enum
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import UsageError
+from ...spec.lang.errors import SpecError, UsageError
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, TlaModel
 from ..explore.search import NO_LIMITS, Limits, Report, SimulationSettings
@@ -51,6 +51,8 @@ class Plan:
     """Whether large node code gets the reduced search whatever the engine and the state limit."""
     most_work: float | None = None
     """Node code is reduced at once, and gets this much work, in units of about a microsecond."""
+    error_of_order: SpecError | None = None
+    """An error of translated node code, because of which its handlers now run as plain Python."""
     is_engine_implied: bool = False
     """Whether ``engine`` follows from the resources, and was not asked for."""
 

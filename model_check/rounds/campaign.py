@@ -26,12 +26,12 @@ from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
 from ..support.stage_status import report_stage
 from .compiled_steps import compile_steps
-from .confirmation import ConfirmedRun, confirm
+from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_order
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
 from .scripts import Cue, PlainStep
 from .search import RoundSearch, WholeStateSearch, raise_to_maximum
 from .shrinking import shrink
-from .simulator import Reading, simulating
+from .simulator import ERROR, Reading, describe_limit, simulating
 
 __all__ = [
     "Campaign",
@@ -81,6 +81,7 @@ class ShardResult(NamedTuple):
     branches: Sequence[int] = ()  # the indices of those of the step program that have run
     extent: Mapping[str, int] = {}  # see `Sampler.measure_runs`
     limit: str = ""  # a limit of the checker for which a step was left out
+    is_error: bool = False  # whether `script` ends in a run-time error
 
 
 Spread = Callable[["Campaign", Sequence[Shard]], Generator[ShardResult, None, None]]
@@ -137,7 +138,9 @@ def _one_by_one(campaign: Campaign, shards: Sequence[Shard]) -> Generator[ShardR
 class Campaign:
     """The search beyond some models, which share the work. ``sampling`` survives an interrupt.
 
-    With ``first_steps``, every run begins with these steps, and no sort grows.
+    With ``first_steps``, every run begins with these steps, and no sort grows. With
+    ``follows_dict_order``, code whose result depends on the order of a dict is no error: the search
+    starts again with its handlers as plain Python.
     """
 
     def __init__(
@@ -148,11 +151,13 @@ class Campaign:
         seed: int = 0,
         may_grow: bool = True,
         first_steps: Sequence[PlainStep] | None = None,
+        follows_dict_order: bool = False,
     ) -> None:
+        self._follows_dict_order = follows_dict_order
         keeps_sizes, self._first_steps = first_steps is not None, first_steps or ()
         self.growths = [Growth(x, may_grow=may_grow, keeps_sizes=keeps_sizes) for x in models]
         self._planned_work = 0
-        self._failing: tuple[Shard, list[Cue]] | None = None
+        self._failing: tuple[Shard, ShardResult] | None = None
         self.reading, self.sampling = Reading(is_translated, not may_grow), Sampling(seed)
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
@@ -234,6 +239,7 @@ class Campaign:
                     branches=sorted(search.branches),
                     extent=search.extent,
                     limit=search.limit,
+                    is_error=found is not None and found.name == ERROR,
                 )
         except NotLocal as error:
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error}")
@@ -264,6 +270,24 @@ class Campaign:
     @caching_reflection()
     def search(self, effort: float, spread: Spread, most_shards: int | None = None) -> bool:
         """The same, but only return whether a run has failed, without shrinking it."""
+        if not self._search_shards(effort, spread, most_shards):
+            return False
+        assert self._failing is not None
+        shard, result = self._failing
+        if result.is_error and self._follows_dict_order:
+            model, script = self.instance_of(shard), result.script or []
+            if error := find_harmless_error_of_order(model, self.reading, script):
+                self._restart_in_plain_python(describe_limit(error))
+                return self._search_shards(effort, spread, most_shards)
+        return True
+
+    def _restart_in_plain_python(self, reason: str) -> None:
+        self.reading = self.reading._replace(is_translated=False)
+        self.sampling = Sampling(self.sampling.seed)
+        self.sampling.fallback = reason
+        self._failing, self._waiting, self._turns, self._programs = None, [], {}, {}
+
+    def _search_shards(self, effort: float, spread: Spread, most_shards: int | None) -> bool:
         if not self._waiting:
             self._waiting = self.plan(effort)
             self._planned_work = sum(x.work for x in self._waiting)
@@ -274,7 +298,7 @@ class Campaign:
                 self._waiting.pop(0)
                 self.sampling.add(shard, result)
                 if result.script is not None:
-                    self._failing = shard, result.script
+                    self._failing = shard, result
                     return True
                 report_stage(STAGE, self.share_done)
         return False
@@ -286,7 +310,7 @@ class Campaign:
     def shrink_failure(self) -> Sampling:
         """Set ``sampling.failure`` to the run that the latest search has found, if any."""
         if self._failing is not None:
-            shard, script = self._failing
+            shard, script = self._failing[0], self._failing[1].script or []
             report_stage("shortening the failing run", 0)
             growth, self.sampling.origin = self.growths[shard.origin], shard.origin
             model, script = shrink(growth, self.instance_of(shard), self.reading, script)

@@ -7,12 +7,14 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import action_parameters
 from ...spec.lang.model import Model
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.protocol import methods_of
+from ...spec.lang.ties import is_error_of_order
 from ...spec.lang.values import Sort, current_universe
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
 from ..answers.node_steps import format_node_step
@@ -22,6 +24,7 @@ from ..backends.plain_python import PlainPythonSystem
 from ..explore.property_checks import PropertyKind
 from ..explore.search import Path
 from ..explore.system import Transition
+from ..nodes.local_graph import NotLocal
 from ..nodes.replay import replay_on_live_nodes, take_snapshot
 from ..nodes.system import Move, TabulatedSystem
 from .compiled_steps import Disagreement
@@ -31,7 +34,7 @@ from .shrinking import split_into_rounds
 from .simulator import ERROR, Reading, Simulator, Tick, simulating
 from .whole_states import WholeStatePlayer
 
-__all__ = ["ConfirmedRun", "confirm"]
+__all__ = ["ConfirmedRun", "confirm", "find_harmless_error_of_order"]
 
 
 class ConfirmedRun(NamedTuple):
@@ -82,6 +85,22 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
         wholes = [*map(tables.whole, played.states[:-1])]
         exceeded = list_exceeded_constraints(model.protocol, wholes)
         return ConfirmedRun(model, behaviour, violation, error, exceeded, format_script(script))
+
+
+def find_harmless_error_of_order(
+    model: Model, reading: Reading, script: Sequence[Cue]
+) -> SpecError | None:
+    """Return the error at the end of a run of translated code, if the order that Python gives its
+    dicts resolves it."""
+    if not reading.is_translated or needs_whole_states(model):
+        return None
+    if not is_error_of_order(error := confirm(model, reading, script).error):
+        return None
+    try:
+        plain = confirm(model, reading._replace(is_translated=False), script).error
+    except (SpecError, NotLocal):
+        return None
+    return None if plain is not None and plain.code == Diagnostic.NODE_CLASS.code else error
 
 
 def _confirm_on_whole_states(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedRun:

@@ -48,7 +48,11 @@ class SearchByRounds(PortfolioSearch):
     def _campaign(self) -> Campaign:
         models = [x for *_, x in self._starts]
         return Campaign(
-            models, is_translated=is_translated(models[0]), seed=self._seed, may_grow=self._may_grow
+            models,
+            is_translated=is_translated(models[0]),
+            seed=self._seed,
+            may_grow=self._may_grow,
+            follows_dict_order=True,
         )
 
     def next_time_slice_s(self) -> float | None:

@@ -6,7 +6,8 @@ user's own call with the chosen element moved to the front.
 
 A handler of node code has no such parameter. There, a tie between different values is a run-time
 error, so the result never depends on the order. The same rule covers the other ways to take any
-one of several values: ``next(iter(values))``, ``values[0]`` and ``Counter.most_common``.
+one of several values: ``next(iter(values))``, ``values[0]`` and ``Counter.most_common``. After such
+an error, ``check`` starts again with the handlers as plain Python, whose dicts do have an order.
 """
 
 from __future__ import annotations
@@ -14,7 +15,8 @@ from __future__ import annotations
 import ast
 import dataclasses
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
@@ -32,8 +34,10 @@ from .values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 __all__ = [
     "CHOSEN",
     "TieChoice",
+    "allowing_ties",
     "best_elements",
     "chosen_first",
+    "is_error_of_order",
     "is_keyed_call",
     "mark_tied_counts",
     "match_first_of_set",
@@ -53,6 +57,23 @@ CHOSEN: ContextVar[Mapping[Position, Callable[[Any], bool]] | None] = ContextVar
     "chosen", default=None
 )
 """For the position of each call in the running action, a test for its chosen element."""
+_refuses_ties = ContextVar("refuses_ties", default=True)
+
+
+@contextmanager
+def allowing_ties() -> Iterator[None]:
+    """Inside the block, a node takes the first of several values, as it does in a real host."""
+    token = _refuses_ties.set(False)
+    try:
+        yield
+    finally:
+        _refuses_ties.reset(token)
+
+
+def is_error_of_order(error: SpecError | None) -> bool:
+    """Whether translated node code may have an error only because its dicts have no order."""
+    codes = Diagnostic.TIE.code, Diagnostic.ERROR_IN_SOME_ORDER.code
+    return error is not None and error.code in codes
 
 
 class TieChoice(NamedTuple):
@@ -161,7 +182,11 @@ def _is_unordered_in_node(owner: object, source: object) -> bool:
     is_unordered = isinstance(source, set | frozenset | dict) or (
         is_sort and not issubclass(cast("Any", source), TotalOrder)
     )
-    return is_unordered and is_node_class(type(owner))
+    return is_unordered and _refuses_ties_in(owner)
+
+
+def _refuses_ties_in(owner: object) -> bool:
+    return is_node_class(type(owner)) and _refuses_ties.get()
 
 
 def _refuse_different(choice: str, values: Iterable[Any], advice: str) -> None:
@@ -280,7 +305,7 @@ class _Tied(NamedTuple):
 
 def mark_tied_counts(owner: object, counts: Any) -> Any:
     """Return a counter whose most common value is a marker if ``counts`` has a tie."""
-    if not (type(counts) is Counter and counts and is_node_class(type(owner))):
+    if not (type(counts) is Counter and counts and _refuses_ties_in(owner)):
         return counts
     top = max(counts.values())
     best = tuple(x for x, count in counts.items() if count == top)

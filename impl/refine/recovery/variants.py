@@ -26,6 +26,7 @@ from ....spec.lang.nodes.description import description_of
 from ....spec.lang.nodes.roles import split_nodes
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.stored_types import alternatives
+from ....spec.lang.ties import allowing_ties
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, SetTimer, TimerExpired
 from .node_code import Clients, NodeCluster, list_atoms
@@ -283,7 +284,7 @@ def find_stall(
     """
     make = partial(_VariantCluster, model, goal, client_request)
     stalls: list[tuple[list[PlainStep], _Recovery, list[str]]] = []
-    with model.universe(), _keeping_random_state():
+    with model.universe(), _keeping_random_state(), allowing_ties():
         for done, (cluster, recovery) in enumerate(_list_recoveries(make, seed)):
             if done >= recoveries:
                 break

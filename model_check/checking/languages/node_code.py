@@ -6,7 +6,7 @@ The front end's refusal of a handler does not end a check, since the tables need
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, nullcontext, suppress
+from contextlib import ExitStack, nullcontext
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar, cast
@@ -94,39 +94,48 @@ class LoadedCluster(LoadedProtocol):
         is_open = plan.engine is Engine.AUTO or plan.is_engine_implied or plan.reduces
         return is_open and is_plain == NO_RESOURCES
 
+    @property
+    def _may_run_plain_python(self) -> bool:
+        return self._has_choice_of_engine() and not why_not_tabulated(self.model)
+
     def compile(self) -> None:
+        if (error := self.plan.error_of_order) is not None:
+            if not (self._may_run_plain_python and self._load_plain_python(error)):
+                raise error
+            return
         try:
             super().compile()
         except SpecError as refusal:
-            if not self._has_choice_of_engine() or why_not_tabulated(self.model):
+            if not self._may_run_plain_python:
                 raise
             from .untranslated import raise_mistakes  # noqa: PLC0415  # only for such code
 
             raise_mistakes(self.model, refusal)
             check_requests(self.model.protocol)
-            try:
-                self.system = self._tabulate(is_translated=False)
-            except NotLocal:
-                raise refusal from None
-            self._refusal, self.engine = refusal, "tables"
-            self.claims = PropertyChecker(
-                self.system, self.model.properties, deadlock=self.model.deadlock
-            )
+            if not self._load_plain_python(refusal):
+                raise
         else:
             self._run_long_histories_in_python()
+
+    def _load_plain_python(self, reason: SpecError) -> bool:
+        """Return whether tables of the untranslated handlers can express the model."""
+        try:
+            self.system = self._tabulate(is_translated=False)
+        except NotLocal:
+            return False
+        self._refusal, self.engine = reason, "tables"
+        self.claims = PropertyChecker(
+            self.system, self.model.properties, deadlock=self.model.deadlock
+        )
+        return True
 
     def _run_long_histories_in_python(self) -> None:
         """The translation of `linearizable` tries every order, where plain Python searches."""
         if not description_of(self.model.protocol).has_history:
             return
         is_long = self.universe.constants["max_calls"] > MOST_TRANSLATED_CALLS
-        if is_long and self._has_choice_of_engine() and not why_not_tabulated(self.model):
-            with suppress(NotLocal):
-                self.system = self._tabulate(is_translated=False)
-                self._refusal, self.engine = LONG_HISTORY, "tables"
-                self.claims = PropertyChecker(
-                    self.system, self.model.properties, deadlock=self.model.deadlock
-                )
+        if is_long and self._may_run_plain_python:
+            self._load_plain_python(LONG_HISTORY)
 
     def _tabulate(self, *, is_translated: bool) -> TabulatedSystem:
         permutations = None

@@ -23,7 +23,7 @@ from ...explore.search import Limits
 from ...explore.system import UnusedCodeWarning
 from ...frontend.read import read
 from ...rounds.campaign import Campaign, Spread, is_translated
-from ...rounds.confirmation import confirm
+from ...rounds.confirmation import confirm, find_harmless_error_of_order
 from ...rounds.instances import Growth, overrides_between, safety_names, why_not_sampled
 from ...rounds.scripts import parse_script
 from ...rounds.simulator import LIMITS, Reading, describe_limit
@@ -74,7 +74,10 @@ class NodeGrowth:
         self._origins = choose_origins([*self._models, *others])
         written = [x.model for x in self._origins]
         is_read = all(map(is_translated, written))
-        self._campaign = Campaign(written, is_translated=is_read, seed=self._options.seed or 0)
+        seed = self._options.seed or 0
+        self._campaign = Campaign(
+            written, is_translated=is_read, seed=seed, follows_dict_order=True
+        )
         self._complete = [x.model for x in self._models]
         self._seconds, self.has_failed = 0.0, False
 
@@ -100,7 +103,7 @@ class NodeGrowth:
     def sample(self, found: Findings) -> None:
         """Sample until a run fails or the work is done. A further call continues after an
         interrupt. If ``has_failed`` is then true, :meth:`report_failure` has the run."""
-        start_s, sampling = time.monotonic(), self._campaign.sampling
+        start_s = time.monotonic()
         if not self._origins:
             found.skip("no model has a safety property that is expected to hold")
             return
@@ -108,6 +111,7 @@ class NodeGrowth:
             self.has_failed = self._campaign.search(self._effort, self._choose_spread())
         finally:
             self._seconds += time.monotonic() - start_s
+            sampling = self._campaign.sampling
             if sampling.runs and not self.has_failed:
                 self._describe_sampling(found)
         if not (sampling.runs or self.has_failed):
@@ -301,6 +305,7 @@ def replay_run(model: AnyModel, text: str) -> Verdict:
         raise UsageError(
             f"--run has a tick of {unknown[0]} ms, which is not in ticks_ms; copy the whole command"
         )
+    is_read &= not find_harmless_error_of_order(model, Reading(is_read), script)
     run = confirm(model, Reading(is_read), script)
     verdict = verdict_of_run(run, time.monotonic() - start_s, is_translated=is_read)
     if run.violation is None:

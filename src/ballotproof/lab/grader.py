@@ -41,6 +41,7 @@ from ..spec.lang.node import node_types
 from ..spec.lang.nodes.description import description_of, roles_of
 from ..spec.lang.source import class_span, show_type
 from ..spec.lang.stored_types import alternatives
+from ..spec.lang.ties import allowing_ties
 from ..spec.nodes import paxos, raft
 from .adversary import Adversary
 from .clients import Broken, Clients, Decree, Elections, Registers, Replication
@@ -123,7 +124,12 @@ class _Grader:
         )
         loaded = check(self._model, engine=Engine.INTERPRET, limits=Limits(states=1), reduces=True)
         self._is_translated = raise_if_interrupted(loaded).evidence.remarks.is_translated
-        self._campaign = Campaign([self._restrict()], is_translated=self._is_translated, seed=seed)
+        self._campaign = Campaign(
+            [self._restrict()],
+            is_translated=self._is_translated,
+            seed=seed,
+            follows_dict_order=True,
+        )
         self._trials = self._steps = 0
 
     def _require_interface(self, outputs: tuple[type, ...]) -> None:
@@ -203,7 +209,8 @@ class _Grader:
         task, model = self._task, self._model
         draws = bool(description_of(model.protocol).draws) or not self._is_translated
         for size, share in zip(SIZES, SHARES, strict=True):
-            with replace(model, sizes={self._id: size, task.clients.data: VALUES}).universe():
+            instance = replace(model, sizes={self._id: size, task.clients.data: VALUES})
+            with instance.universe(), allowing_ties():
                 solution = Solution(self._cls, tuple(self._id), draws)
                 for number in range(int(share * numbers.start), int(share * numbers.stop)):
                     report_stage("faults and recoveries", number / max(1, share * numbers.stop))

@@ -255,7 +255,7 @@ HINTS = [
     Hint("BP519", Idiom(claim="any(self.log[i] == 3 for i in {0, 5})"), "guard the condition", "self.log[i] == 3", "len(self.log) > i and self.log[i] == 3"),
     Hint("BP520", framed("require(self.n < 2)", "assert self.n < 2"), "`require(...)` instead of `assert`", "assert self.n < 2", "require(self.n < 2)"),
     Hint("BP521", Idiom(step="k = 0\nwhile k < 33: k += 1\nrequire(k == 33)"), "`for i in range(...)` with `break`", "while k < 33: k += 1", "for i in range(40):\n            if not k < 33: break\n            k += 1"),
-    Hint("BP522", PEER.format("d = {0: 7, 1: 7}; self.k = min(self.k + max(d, key=lambda x: d[x]), 2)"), "add what tells them apart to the key", "x: d[x])", "x: (d[x], x))"),
+    Hint("BP522", PEER.format("d = {0, 1}; self.k = min(self.k + max(d, key=lambda x: x // 2), 2)"), "add what tells them apart to the key", "x: x // 2)", "x: (x // 2, x))"),
     quoted("BP523", PEER.format("for _ in range(2): self.k = min(self.k + random.choice([0, 1]), 2)"), "max_outcomes = 2", "max_outcomes = 4"),
     Hint("BP601", framed("{Node: 3}", "{}"), "`Node: 2`", "sizes={}", "sizes={Node: 2}"),
     Hint("BP602", framed("Node: 3", "Node: 0"), "at least one element", "Node: 0", "Node: 1"),

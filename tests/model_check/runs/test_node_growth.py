@@ -75,11 +75,41 @@ def printed_command(out):
     return re.search(r"ballotproof (check .* --run \S+)", out)[1]
 
 
+FIRST_VOTER = [
+    ("# node", "first: Id | None = None\n    weights: dict[Id, int] = {}"),
+    (
+        "# counted",
+        "self.weights[sender] = 1\n"
+        "            self.first = max(self.weights, key=lambda n: self.weights[n])",
+    ),
+]
+"""Only the order of insertion breaks this tie."""
+IN_A_SET = ("max(self.weights,", "max(self.votes,")
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("option", ["", "--no-grow"])
+def test_a_tie_in_a_dict_is_checked_as_plain_python(run, option):
+    code, out = run(f"check FILE {option}", SAFE, ("Id: 3", "Id: 2"), *FIRST_VOTER)
+    assert code == 0, out
+    assert re.search(r"run as plain Python; .* stop at growing\d+.py:\d+:\d+ \(BP522\)", out)
+    assert ("the handlers ran in Python" in out) == (not option)
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("option", ["", "--no-grow"])
+def test_a_tie_in_a_set_is_an_error(run, option):
+    code, out = run(f"check FILE {option}", SAFE, ("Id: 3", "Id: 2"), *FIRST_VOTER, IN_A_SET)
+    assert code == 65
+    assert "error[BP522]" in out
+
+
 @pytest.mark.sampled(1, "plain")
 @pytest.mark.parametrize(
     "edits",
     [
         pytest.param([], id="plain"),
+        pytest.param(FIRST_VOTER, id="tie"),
         pytest.param([("# node", "weight: float = 0.5")], id="untranslated"),
         pytest.param(
             [("not self.voted:", "random.choice([False, True]) and not self.voted:")], id="draws"
