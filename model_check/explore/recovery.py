@@ -20,8 +20,8 @@ import random
 from collections import deque
 from collections.abc import Callable, Container, Iterator
 from functools import cache, partial
-from itertools import pairwise
-from typing import Any
+from itertools import islice, pairwise
+from typing import Any, Protocol
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
@@ -39,7 +39,7 @@ from .search import (
 )
 from .system import LivenessInstance, State, SystemWithPredicateLiveness, TemporalOperator
 
-__all__ = ["DeadEndSearch"]
+__all__ = ["DeadEndSearch", "RecoverySteps", "SelectedSteps"]
 
 MOST_STATES, MOST_UNBOUNDED_STATES = 300_000, 30_000
 """One recovery is given up after this many states, with a bound and without one."""
@@ -52,19 +52,72 @@ POLL_EVERY_STATES = 256
 BOUNDS_OF_MODEL = (Diagnostic.SEQUENCE_BOUND.code, Diagnostic.INTEGER_BOUND.code)
 
 
+class RecoverySteps(Protocol):
+    """The steps after faults have ended, while some nodes are down."""
+
+    def take(self, state: State, *, timers_wait: bool) -> tuple[dict[State, str], bool]:
+        """Return each target with an action, and whether timers have waited for messages."""
+        ...
+
+
+class SelectedSteps:
+    """The steps of a recovery in any system, selected from all its events."""
+
+    def __init__(self, events: Events, down: Nodes) -> None:
+        self._events, self._down = events, down
+
+    def take(self, state: State, *, timers_wait: bool) -> tuple[dict[State, str], bool]:
+        steps, is_busy = self.list_events(state, timers_wait=timers_wait)
+        return {target: event.action for event, target in steps}, is_busy
+
+    def list_events(
+        self, state: State, *, timers_wait: bool
+    ) -> tuple[list[tuple[Event, State]], bool]:
+        listed = self._events.listed
+        try:
+            steps = [(listed[number], target) for number, target in self._events.of(state)]
+        except SpecError as error:
+            if error.code in BOUNDS_OF_MODEL:
+                raise LimitReached(StopReason.RECOVERY, "`lengths` and `integers`") from error
+            raise
+        steps = [x for x in steps if not x[0].is_fault and x[0].node not in self._down]
+        receipts = [x for x in steps if x[0].received and not x[0].is_loss]
+        if is_busy := bool(receipts) and self._events.environment.is_timely and timers_wait:
+            steps = receipts
+        elif receipts:
+            steps = [x for x in steps if not x[0].is_loss]
+        return [(event, self._clear(event, target)) for event, target in steps], is_busy
+
+    def _clear(self, event: Event, target: State) -> State:
+        """Remove the message that a step has received, and those to nodes that are down."""
+        environment = self._events.environment
+        is_consumed = environment.is_timely and environment.keeps_messages
+        gone = event.received - event.sent if is_consumed else ()
+        may_address_down = event.sent or not environment.keeps_messages
+        if gone or (self._down and environment.may_lose and may_address_down):
+            return self._events.traffic.drop(target, partial(self._is_gone, gone))
+        return target
+
+    def _is_gone(self, received: Container[Any], message: Any) -> bool:
+        return message in received or ends_of(message)[1] in self._down
+
+
 class DeadEndSearch:
-    """Searches for dead ends of one property. **Errors** RuntimeErrorFound, LimitReached."""
+    """Searches for dead ends of one property. ``make_steps`` may give a faster equivalent of
+    :class:`SelectedSteps`. **Errors** RuntimeErrorFound, LimitReached."""
 
     def __init__(
         self,
         system: SystemWithPredicateLiveness,
         events: Events,
         claim: LivenessInstance,
+        make_steps: Callable[[Nodes], RecoverySteps] | None = None,
     ) -> None:
+        make_steps = make_steps or partial(SelectedSteps, events)
         self._system, self._claim = system, claim
         self._drops_nothing = not (events.environment.networks or events.environment.is_cluster)
         self._recoveries = [
-            _Recovery(events, x, self._is_goal) for x in events.all_choices_of_down()
+            _Recovery(events, x, make_steps(x), self._is_goal) for x in events.all_choices_of_down()
         ]
         # Without messages that delay or vanish, further nodes that are up only add ways to a goal.
         hardest = len(events.choices_of_down()) if self._drops_nothing else None
@@ -158,8 +211,10 @@ class DeadEndSearch:
 class _Recovery:
     """The steps after faults have ended, while the nodes ``down`` do nothing."""
 
-    def __init__(self, events: Events, down: Nodes, is_goal: Callable[[State], bool]) -> None:
-        self._events, self._down, self._is_goal = events, down, is_goal
+    def __init__(
+        self, events: Events, down: Nodes, steps: RecoverySteps, is_goal: Callable[[State], bool]
+    ) -> None:
+        self._events, self._down, self._steps, self._is_goal = events, down, steps, is_goal
         self._environment = events.environment
         self._within = self._environment.given(Kind.RANDOM_TIMING).methods
         self._random = random.Random(0)
@@ -240,9 +295,10 @@ class _Recovery:
 
     def extend(self, path: Path, way: list[State]) -> Path | None:
         """Add the steps of a recovery to a path; None if they need the loss of its messages."""
-        events = self._events
+        events, selected = self._events, SelectedSteps(self._events, self._down)
         for source, target in pairwise(way):
-            event = next(x for x, y in self._take_steps(source) if y == target)
+            taken, _ = selected.list_events(source, timers_wait=source not in self._restless)
+            event = next(x for x, y in taken if y == target)
             steps = (x for x in events.system.successors(path.last) if x[:2] == event[:2])
             quiet = events.traffic.drop(target, _always)
             step = next((x for x in steps if events.traffic.drop(x.target, _always) == quiet), None)
@@ -263,10 +319,9 @@ class _Recovery:
             steps = [x for x in self._expand(state).items() if x[0] not in seen]
             if start in self._recovers:
                 return True
-            steps = [x for x in steps if self._is_within(x[0])]
-            if not steps:
+            within = (x for x in steps if self._is_within(x[0]))
+            if not (steps := [*islice(within, 1 if is_orderly and state in self._busy else None)]):
                 break
-            steps = steps[:1] if is_orderly and state in self._busy else steps
             for _, action in steps:
                 if action not in weights:
                     weights[action] = 1000 ** self._random.random()
@@ -300,39 +355,15 @@ class _Recovery:
 
     def _expand(self, state: State) -> dict[State, str]:
         if (targets := self._successors.get(state)) is None:
-            targets = self._successors[state] = {y: x.action for x, y in self._take_steps(state)}
+            targets, is_busy = self._steps.take(state, timers_wait=state not in self._restless)
+            self._successors[state] = targets
+            if is_busy:
+                self._busy.add(state)
             for target in targets:
                 self._predecessors.setdefault(target, []).append(state)
             if any(x in self._recovers or self._is_goal(x) for x in targets):
                 _mark_backwards([state], self._predecessors, self._recovers)
         return targets
-
-    def _take_steps(self, state: State) -> Iterator[tuple[Event, State]]:
-        environment, listed, down = self._environment, self._events.listed, self._down
-        try:
-            steps = [(listed[number], target) for number, target in self._events.of(state)]
-        except SpecError as error:
-            if error.code in BOUNDS_OF_MODEL:
-                raise LimitReached(StopReason.RECOVERY, "`lengths` and `integers`") from error
-            raise
-        steps = [x for x in steps if not x[0].is_fault and x[0].node not in down]
-        receipts = [x for x in steps if x[0].received and not x[0].is_loss]
-        is_timely = environment.is_timely
-        if receipts and is_timely and state not in self._restless:
-            self._busy.add(state)
-            steps = receipts
-        elif receipts:
-            steps = [x for x in steps if not x[0].is_loss]
-        for event, target in steps:
-            gone = event.received - event.sent if is_timely and environment.keeps_messages else ()
-            may_address_down = event.sent or not environment.keeps_messages
-            if gone or (down and environment.may_lose and may_address_down):
-                yield event, self._events.traffic.drop(target, partial(self._is_gone, gone))
-            else:
-                yield event, target
-
-    def _is_gone(self, received: Container[Any], message: Any) -> bool:
-        return message in received or ends_of(message)[1] in self._down
 
     def _let_timers_interrupt(self, region: list[State]) -> bool:
         """Let timers expire where messages answer each other for ever. Return whether any do."""

@@ -27,6 +27,10 @@ PARAMETERS = {
     "request": ("node", "request"),
     "tick": ("ms", "fast"),
 }
+SPONTANEOUS = -1
+"""Stands in place of a message for the steps that need none."""
+
+_PreparedStep = tuple[str, tuple[Any, ...], Edge]
 
 
 class ClusterState(NamedTuple):
@@ -66,8 +70,11 @@ class TabulatedSystem:
             x: Predicate(graph, x, [getattr(cluster, x)]) for x in (*names, *self.liveness)
         }
         self._constraint = Constraint(graph)
+        constraints = methods_of(cluster, "constraint").items()
+        self._constraints = {name: Predicate(graph, name, [x]) for name, x in constraints}
         self._reading_sent: set[Predicate] = set()
         self._edges: dict[int, dict[Label, list[Edge]]] = {}
+        self._prepared: dict[int, dict[int, list[_PreparedStep]]] = {}
 
     # ------------------------------------------------------------------------------- steps
     def initial(self) -> Sequence[ClusterState]:
@@ -112,26 +119,46 @@ class TabulatedSystem:
         return next(filter(None, targets), None)
 
     def transition(self, move: Move, target: ClusterState) -> Transition:
+        return Transition(move.label.action, self._arguments(move.node, move.label), target)
+
+    def _arguments(self, node: int, label: Label) -> tuple[Any, ...]:
         """A message, timer or request is given by its number, and a node as itself."""
-        graph, (action, argument) = self.graph, move.label
+        graph, (action, argument) = self.graph, label
         given: tuple[Any, ...] = () if argument < 0 else (argument,)
         if action == "receive":
             source, _, value = graph.messages[argument]
             given = graph.ids[source], value
-        return Transition(action, (graph.ids[move.node], *given), target)
+        return graph.ids[node], *given
 
     def successors(self, state: State) -> Sequence[Transition]:
-        now, graph, found = cast("ClusterState", state), self.graph, list[Transition]()
-        sent = sorted(now.sent)
-        for node, local in enumerate(now.locals):
-            inbox = [x for x in sent if graph.messages[x].to == node]
-            for label, edges in self.steps_of(local, inbox):
-                for edge in edges if label.action != "tick" else ():
-                    if (target := self.after(now, node, edge)) is not None:
+        return [*map(Transition._make, self.successor_tuples(state))]
+
+    def successor_tuples(self, state: State) -> list[tuple[str, Any, State]]:
+        now, graph = cast("ClusterState", state), self.graph
+        (locals_, sent), found = now, list[tuple[str, Any, State]]()
+        inboxes = [[SPONTANEOUS] for _ in locals_]
+        for message in sorted(sent):
+            inboxes[graph.messages[message].to].append(message)
+        for node, local in enumerate(locals_):
+            known = self._prepared.setdefault(local, {})
+            for message in inboxes[node]:
+                if (steps := known.get(message)) is None:
+                    steps = known[message] = self._prepare_steps(local, message)
+                for action, arguments, edge in steps:
+                    is_idle = edge[0] == local and sent.issuperset(graph.batches[edge[1]])
+                    if (target := now if is_idle else self.after(now, node, edge)) is not None:
                         if graph.errors and (error := graph.error_of(edge[0])) is not None:
                             raise error
-                        found.append(self.transition(Move(node, label), target))
-        return [*found, *self.list_ticks(now)]
+                        found.append((action, arguments, target))
+        return [*found, *self.list_ticks(now)] if graph.ticks_ms else found
+
+    def _prepare_steps(self, local: int, message: int) -> list[_PreparedStep]:
+        if message == SPONTANEOUS:
+            labelled = [x for x in self.steps_of(local, ()) if x[0].action != "tick"]
+        else:
+            labelled = [(label := Label("receive", message), self.edges(local, label))]
+        node = self.graph.node_of[local]
+        return [(x.action, self._arguments(node, x), y) for x, edges in labelled for y in edges]
 
     def list_ticks(self, state: ClusterState) -> Iterator[Transition]:
         for ms in self.graph.ticks_ms:
@@ -208,6 +235,14 @@ class TabulatedSystem:
                 self._reading_sent.add(predicate)
         return all(self._call(predicate, method, now) for method in predicate.methods)
 
+    def _apply(self, predicate: Predicate, state: State, arguments: tuple[Any, ...]) -> Any:
+        if predicate not in self._reading_sent:
+            try:
+                return predicate.apply(cast("ClusterState", state).locals, arguments)
+            except NotLocal:
+                self._reading_sent.add(predicate)
+        return self._call(predicate, predicate.methods[0], state, *arguments)
+
     def _call(self, reader: Predicate, method: Any, state: State, *arguments: Any) -> Any:
         def call() -> Any:
             return reader.call_on(method, self.whole(state), *arguments)
@@ -222,7 +257,7 @@ class TabulatedSystem:
         return self._holds(self._constraint, state)
 
     def satisfies(self, state: State, constraint: str) -> bool:
-        return bool(self._call(self._constraint, getattr(self.graph.cluster, constraint), state))
+        return self._holds(self._constraints[constraint], state)
 
     def is_terminal(self, state: State) -> bool:
         return any(self._holds(self.predicates[x], state) for x in self._terminals)
@@ -250,8 +285,7 @@ class TabulatedSystem:
     def evaluate_premise_and_conclusion(
         self, claim: LivenessInstance, state: State
     ) -> tuple[bool, bool]:
-        reader = self.predicates[claim.name]
-        found = self._call(reader, reader.methods[0], state, *claim.arguments)
+        found = self._apply(self.predicates[claim.name], state, claim.arguments)
         is_pair = claim.form is TemporalOperator.LEADS_TO
         return (bool(found[0]), bool(found[1])) if is_pair else (True, bool(found))
 

@@ -33,7 +33,7 @@ from ...explore.search import (
     RuntimeErrorFound,
     StopReason,
 )
-from ...explore.system import OUT_OF_TIME, Transition, UnusedCodeWarning
+from ...explore.system import OUT_OF_TIME, System, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...nodes.effects import WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
@@ -217,10 +217,7 @@ class LoadedCluster(LoadedProtocol):
     def _search_briefly(self) -> Exploration:
         if self._why_not_reduced() is None:
             return self._search_reduced()
-        found = search_within_budget(
-            self.system, self.claims, self.context, most_states=SMALL_STATES, most_steps=SMALL_STEPS
-        )
-        if found is None:
+        if (found := self._search_within_budget(self.system, self.claims)) is None:
             raise LimitReached(StopReason.STATES)
         return found
 
@@ -229,19 +226,8 @@ class LoadedCluster(LoadedProtocol):
             return self._search_briefly()
         if self._wants_exact_search():
             return self._search_all_states()
-        small = search_within_budget(
-            self.system,
-            claims := self.claims.fresh_copy(),
-            self.context,
-            most_states=SMALL_STATES,
-            most_steps=SMALL_STEPS,
-        )
-        if small is not None:
-            is_as_planned = self.plan.engine is Engine.AUTO and not self.model.symmetry
-            if (is_as_planned or self._refusal or small.stopped) and not self.claims.liveness:
-                self.claims = claims
-                return small
-            return self._search_all_states()
+        if (small := self._search_if_small()) is not None:
+            return small
         reason = self._why_not_reduced()
         if reason is None:
             try:
@@ -255,6 +241,44 @@ class LoadedCluster(LoadedProtocol):
             )
         self.remarks = replace(self.remarks, notes=tuple(notes))
         return self._search_all_states()
+
+    def _search_within_budget(self, system: System, claims: PropertyChecker) -> Exploration | None:
+        return search_within_budget(
+            system, claims, self.context, most_states=SMALL_STATES, most_steps=SMALL_STEPS
+        )
+
+    def _search_if_small(self) -> Exploration | None:
+        """Search all states of a small model; None for a large one. The tables tell the two apart
+        several times sooner than the interpreter."""
+        is_as_planned = self.plan.engine is Engine.AUTO and not self.model.symmetry
+        if self._refusal is None and self._why_not_reduced() is None:
+            try:
+                probe = self._probe_on_tables()
+            except (SpecError, NotLocal, RuntimeErrorFound):
+                pass  # the interpreter reports it
+            else:
+                if probe is None:
+                    return None
+                if probe.stopped is not None and not probe.findings:
+                    return replace(probe, expanded=(), actions={}, samples=Exploration().samples)
+                if probe.stopped is None and not is_as_planned:
+                    return self._search_all_states()
+        claims = self.claims.fresh_copy()
+        if (small := self._search_within_budget(self.system, claims)) is None:
+            return None
+        if (is_as_planned or self._refusal or small.stopped) and not self.claims.liveness:
+            self.claims = claims
+            return small
+        return self._search_all_states()
+
+    def _probe_on_tables(self) -> Exploration | None:
+        """These tables are its own, since the course of a reduced search depends on its entries."""
+        places = order_dependent_spans(self._interpreter.inlined_spec)
+        with self.universe:
+            tables = tabulate(self.model, self.universe, is_translated=True, order_dependent=places)
+            with tables.graph.checks.applying():
+                claims = PropertyChecker(tables, self.model.properties)
+                return self._search_within_budget(tables, claims)
 
     def _search_all_states(self) -> Exploration:
         if self._refusal is None:

@@ -50,6 +50,7 @@ from ...explore.system import (
     TemporalOperator,
     UnusedCodeWarning,
 )
+from ...nodes.recovery_steps import TabulatedRecoverySteps
 from ...nodes.system import TabulatedSystem
 from ...nodes.traffic import TabulatedTraffic
 
@@ -212,7 +213,11 @@ class PythonLiveness:
     ) -> Finding | None:
         if claim not in self._dead_ends:
             system: Any = self.events.system
-            self._dead_ends[claim] = DeadEndSearch(system, self.events, claim)
+            make_steps = None
+            if isinstance(system, TabulatedSystem):
+                if TabulatedRecoverySteps.fits(system, self.environment):
+                    make_steps = partial(TabulatedRecoverySteps, system)
+            self._dead_ends[claim] = DeadEndSearch(system, self.events, claim, make_steps)
         return self._dead_ends[claim].run(set(states), poll, self._is_used_up if is_final else None)
 
     def _is_used_up(self, state: State) -> bool:

@@ -33,7 +33,7 @@ from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC
 from ...discovery.system_loading import Engine
 from ...explore.cpu_limit import CpuLimit
-from ...explore.search import Limits, StopReason
+from ...explore.search import Limits, SearchContext, StopReason
 from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
 from ...support.resources import count_processors
@@ -46,6 +46,8 @@ __all__ = ["ProgressCheck", "progress_models_of"]
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
 for this much CPU time."""
+MOST_ON_TABLES_S = 20.0
+"""In this CPU time the tables get further than the interpreter does in ``MOST_S``."""
 MOST_WALL_S = 300.0
 """This ends a handler that loops for ever, during which no progress is reported."""
 
@@ -132,6 +134,13 @@ def _adds_history(variant: type[Any], base: type[Any]) -> bool:
     if not is_cluster(base):
         return False
     return description_of(variant).has_history and not description_of(base).has_history
+
+
+def _find_clash(model: Model) -> str | None:
+    """Return a name that both the class of a progress model and the variant add to their base."""
+    progress, variant = model.protocol.__bases__
+    added = {x for x in dir(progress) if x[0] != "_"}.difference(dir(_base_of(progress)))
+    return min(added & {*dir(variant), *field_names(variant)}, default=None)
 
 
 @cache
@@ -229,16 +238,13 @@ class ProgressCheck:
         variant, models = own[0].protocol, [*progress_models_of(own)]
         held = list[str]()
         self._warn_of_other_sizes(own)
-        known_to_hold = self._try_in_parallel(models)
+        known_to_hold = self._list_holding(models)
         for done, model in enumerate(models):
             report_stage(STAGE, done / len(models))
             name = model.name.removeprefix("progress: ")
             progress = model.protocol.__bases__[0]
-            added = {x for x in dir(progress) if x[0] != "_"}.difference(dir(_base_of(progress)))
-            if clashes := sorted(added & {*dir(variant), *field_names(variant)}):
-                self._skip(
-                    f"progress was not checked: it needs the name {clashes[0]}", "rename yours"
-                )
+            if clash := _find_clash(model):
+                self._skip(f"progress was not checked: it needs the name {clash}", "rename yours")
                 return None
             if done in known_to_hold:
                 held.append(name)
@@ -280,28 +286,47 @@ class ProgressCheck:
             self._findings.covered.append(f"progress holds once faults end: {', '.join(held)}")
         return None
 
-    def _try_in_parallel(self, models: Sequence[Model]) -> set[int]:
-        """Return the indices of models that hold, if there are several processors. A verdict cannot
-        leave its process, so any other model is checked again here."""
-        options = self._subject.options
+    def _list_holding(self, models: Sequence[Model]) -> set[int]:
+        """Return the indices of the first models that hold, as far as a faster way can tell: the
+        tables of node code, or several processes. Any other model gets an ordinary check."""
+        options, holds = self._subject.options, self._holds
         jobs = min(options.threads or count_processors(), len(models))
-        if jobs < 2 or options.memory_bytes or is_one_of_several_jobs() or not can_fork():
+        if options.memory_bytes or is_one_of_several_jobs() or not can_fork():
+            jobs = 1
+        if self._is_translated_node_code():
+            holds = self._holds_on_tables
+        elif jobs < 2:
             return set()
         holding = set[int]()
-        with closing(run_in_parallel([partial(self._holds, x) for x in models], jobs)) as results:
+        with closing(run_in_parallel([partial(holds, x) for x in models], jobs)) as results:
             for i, _ in enumerate(takewhile(bool, results)):
                 holding.add(i)
                 report_stage(STAGE, len(holding) / len(models))
         return holding
+
+    def _is_translated_node_code(self) -> bool:
+        verdicts = self._subject.verdicts
+        is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
+        return self._subject.is_node_code and bool(verdicts) and is_translated
 
     def _holds(self, model: Model) -> bool:
         with suppress(BallotproofError):
             return isinstance(self._check(model), Holds)
         return False
 
+    def _holds_on_tables(self, model: Model) -> bool:
+        from ...checking.recovery_on_tables import holds_on_tables  # noqa: PLC0415  # only for node code
+
+        if _find_clash(model):
+            return False
+        context = SearchContext(self._limits(), report=CpuLimit(MOST_ON_TABLES_S))
+        return holds_on_tables(model, context)
+
+    def _limits(self) -> Limits:
+        return Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))
+
     def _check(self, model: Model) -> Verdict:
-        limits = Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))
-        search = partial(check, model, limits=limits, report=CpuLimit(MOST_S))
+        search = partial(check, model, limits=self._limits(), report=CpuLimit(MOST_S))
         try:
             return raise_if_interrupted(search(engine=Engine.INTERPRET))
         except SpecError as error:  # node code that only the tables can run
