@@ -72,7 +72,7 @@ class Quotient:
             self.size, old, new = size, new, old
             poll()
         self.classes, width = old, max(completion.widths)
-        self._groups = Words(table.code, self.size * (width + 1) // 2 + 1)
+        self._groups = Words(table.code, self.size * width // 2 + 2)
         self._run("group_messages", old.memory, self._groups.memory, width)
         sweep = 1
         while table.call["spread_groups"](*table.memories, old.memory, self._groups.memory, sweep):

@@ -54,6 +54,9 @@ SHARED = 0.1
 GROWTH, MOST_WEIGHT = 12e-6, 8
 """The longer a search on the real tables runs, and the more of its states still wait, the less
 likely it is to beat the quotient."""
+LEAST_PATIENCE, MOST_PATIENCE = 0.25, 3
+"""A search gathers messages for twice as long as it took to meet the latest, within these multiples
+of the cost of a quotient. New messages mostly come early, and each that is missed costs another."""
 SMALL_PATIENCE, MOST_SMALL_WEIGHT = 2_500_000, 24
 """Likewise, the small network finds most bugs early."""
 SMALL_SHARE = 3
@@ -97,6 +100,23 @@ class _SmallTask(_Task):
         return min(MOST_SMALL_WEIGHT, 1 + spent * spent)
 
 
+class _MergedTask(_Task):
+    """The search on a quotient, which took ``cost`` to make. Once it has met a new message it
+    cannot be complete, and goes on only to gather further ones for the next quotient."""
+
+    def __init__(self, start: Callable[[], DecoupledSearch], work: float, cost: float) -> None:
+        super().__init__(start, work)
+        self._began, self._cost, self._fruitful = work, cost, 0.0
+
+    def note_new_message(self) -> None:
+        self._fruitful = self.work - self._began
+
+    @property
+    def has_gathered_enough(self) -> bool:
+        patience = 2 * self._fruitful + LEAST_PATIENCE * self._cost
+        return self.work - self._began > min(patience, MOST_PATIENCE * self._cost)
+
+
 class ReducedSearch(Search):
     """Checks the invariants and the ``@reachable`` properties. **Errors** NotLocal.
 
@@ -131,10 +151,10 @@ class ReducedSearch(Search):
         self._counted = 0.0
         self._contexts = ExitStack()
         self._pool: Executor | None = None
-        self._merged: _Task | None = None
+        self._merged: _MergedTask | None = None
         self._small: _Task | None = None
         self._completion: Completion | None = None
-        self._completing = self._patience = 0.0
+        self._completing = 0.0
         self._alphabet_is_closed: Callable[[], bool] = lambda: False
         self._error_path: Path | None = None
         self._passed: set[tuple[int, ...]] = set()
@@ -215,11 +235,14 @@ class ReducedSearch(Search):
         merged = self._merged
         if merged is None:
             return self._advance(self._plain)
+        known = len(self.tables.columns)
         is_finished = self._advance(merged)
         self._completing = merged.work
         if self._alphabet_is_closed():
             return is_finished
-        if is_finished or merged.work > self._patience:  # it has gathered enough new messages
+        if len(self.tables.columns) > known:
+            merged.note_new_message()
+        if is_finished or merged.has_gathered_enough:
             self._merged, self._plain.work = None, max(self._plain.work, merged.work)
         return False
 
@@ -241,9 +264,8 @@ class ReducedSearch(Search):
             quotient = Quotient(completion, self.report_progress)
             cost = self._work() - before
             self._completing += cost
-            self._patience = self._completing + 3 * cost
             start = partial(DecoupledSearch, self._table, quotient)
-            self._merged = _Task(start, self._completing)
+            self._merged = _MergedTask(start, self._completing, cost)
             self._alphabet_is_closed = lambda: completion.is_current
 
     def _prepare_workers(self) -> Callable[[], None] | None:

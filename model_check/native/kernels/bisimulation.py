@@ -97,7 +97,7 @@ def group_messages(
     width: int,
 ) -> int:
     """Group the messages of each class within the bounds by their immediate effect. A class has a
-    place in ``groups``: the sweep in which it last changed, and a half word for each column."""
+    place in ``groups``, with a half word for each column."""
     place = 1
     for i in range(ld(r, at.REACHED)):
         local = ld(s, i * ld(r, at.RECORD) + at.IN_ORDER)
@@ -106,12 +106,14 @@ def group_messages(
         is_outside = ld(r, ld(s, record + at.DESCRIPTION) + at.IS_OUTSIDE)
         if ld32(classes, local) == local and is_outside == 0:
             sto(s, record + at.PLACE, place)
+            sto(s, record + at.SPLIT_AT, 1)
+            sto(s, record + at.READ_AT, 0)
             if i >= ld(r, at.LISTED):
                 sto(r, at.LISTED, i)
                 end = list_merged_edges(r, g, s, t, classes, local)
                 if group_columns(r, t, q, end, groups, place) == 0:
                     return 0
-            place += width + 1
+            place += width
     return 1
 
 
@@ -134,21 +136,32 @@ def split_groups(t: Memory, links: int, groups: Memory, own: int, other: int, wi
 def spread_groups(
     r: Memory, g: Memory, s: Memory, t: Memory, classes: Memory, groups: Memory, sweep: int
 ) -> int:
-    """Split the groups of each class by those of its successors, and tell whether any was split."""
+    """Split the groups of each class by those of its successors, and tell whether any was split.
+
+    The time of a visit is its number over all sweeps. A successor counts only if it has changed
+    since the previous visit, and only once, although many messages may lead to it."""
     size = ld(r, at.RECORD)
+    reached = ld(r, at.REACHED)
     changed = 0
-    for i in range(ld(r, at.REACHED)):
-        local = ld(s, (ld(r, at.REACHED) - 1 - i) * size + at.IN_ORDER)
-        own = ld(s, local * size + at.PLACE)
-        width = ld(s, local * size + at.COLUMNS)
-        end = list_merged_edges(r, g, s, t, classes, local) if own else 0
-        for k in range(ld(r, at.ROW), end):
-            other = ld(s, (ld(t, k) & at.TARGET_MASK) * size + at.PLACE)
-            if other and other != own and ld32(groups, other - 1) >= sweep - 1:
-                sto(r, at.COST, ld(r, at.COST) + (width >> 3))
-                if split_groups(t, end, groups, own, other, width):
-                    sto32(groups, own - 1, sweep)
-                    changed = 1
+    for i in range(reached):
+        record = ld(s, (reached - 1 - i) * size + at.IN_ORDER) * size
+        own = ld(s, record + at.PLACE)
+        width = ld(s, record + at.COLUMNS)
+        now = (sweep - 1) * reached + i + 1
+        segment = ld(s, record + at.SEGMENTS) if own else 0
+        while segment:
+            for k in range(ld(g, segment + 1)):
+                target = ld32(classes, ld(g, segment + 2 + k) & at.TARGET_MASK) * size
+                other = ld(s, target + at.PLACE)
+                if other and other != own and ld(s, target + at.SPLIT_AT) > now - reached:
+                    if ld(s, target + at.READ_AT) != now:
+                        sto(s, target + at.READ_AT, now)
+                        sto(r, at.COST, ld(r, at.COST) + (width >> 3))
+                        if split_groups(t, ld(r, at.ROW), groups, own, other, width):
+                            sto(s, record + at.SPLIT_AT, now)
+                            changed = 1
+            sto(r, at.COST, ld(r, at.COST) + ld(g, segment + 1))
+            segment = ld(g, segment)
     return changed
 
 

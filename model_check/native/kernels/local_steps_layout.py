@@ -56,7 +56,9 @@ COLUMNS = 4  # how many of them these cover
 SEEN = 5  # the latest completion that has reached it
 IN_ORDER = 6  # the n-th record has the n-th local state that the completion has reached
 PLACE = 7  # of the classes of its messages
-IMAGES = 8  # one more than each
+SPLIT_AT = 8  # when they last changed
+READ_AT = 9  # when a predecessor last read them
+IMAGES = 10  # one more than each
 
 SLOT_BITS = 24
 SLOT_MASK = (1 << SLOT_BITS) - 1
