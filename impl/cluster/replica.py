@@ -53,8 +53,9 @@ __all__ = ["Replica", "ReplicaHostInterface"]
 BATCH_BYTES = 256 << 10
 LATE_BATCHES = decisions.WINDOW // 2
 """A batch that this many others have overtaken is about to stall its session."""
-SNAPSHOT_BYTES, ENTRY_BYTES = 16 << 20, 1024
-"""The log size that triggers a snapshot, and the overhead counted for each entry."""
+SNAPSHOT_BYTES, ENTRY_BYTES = 4 << 20, 1024
+"""The log size that triggers a snapshot, and the overhead counted for each entry. The log is in
+memory, and this much of it adds a fifth to a process with a small state."""
 
 SLOW_SNAPSHOT_BYTES = 256 << 10
 """A larger snapshot from the leader is loaded as slow work."""

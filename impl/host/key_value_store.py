@@ -27,6 +27,8 @@ _SUPERSEDED = ""
 _encode = msgspec.msgpack.Encoder().encode
 _decode = msgspec.msgpack.Decoder(Command).decode
 _known: dict[bytes, Command] = {}
+_MOST_KNOWN = 256
+"""Simulated servers decode the same few commands again and again; real ones each only once."""
 
 
 def encode_command(client: int, number: int, name: str, key: str, argument: Any) -> bytes:
@@ -36,7 +38,7 @@ def encode_command(client: int, number: int, name: str, key: str, argument: Any)
 def decode_command(data: bytes) -> Command:
     found = _known.get(data)
     if found is None:
-        if len(_known) > 100_000:
+        if len(_known) > _MOST_KNOWN:
             _known.clear()
         found = _known[data] = _decode(data)
     return found

@@ -13,10 +13,11 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
-from ..core import Deliver, NodeId
+from ..core import Deliver, NodeId, Send
 from .check_quorum import quorum_timer
 from .configuration import Configuration
 from .log import Entry
+from .messages import PreVoteReply
 from .placed import Placed, followed_by, latest
 from .progress import Progress
 from .replication import replicate
@@ -31,7 +32,7 @@ from .requests import (
 )
 from .server import Effects, Role, Server, append_own, members, progress_at, rejected
 
-__all__ = ["change_membership", "changed", "follow_up"]
+__all__ = ["change_membership", "changed", "follow_up", "may_stop"]
 
 
 def change_membership(s: Server, asked: ChangeMembership) -> tuple[Server, Effects]:
@@ -114,3 +115,26 @@ def follow_up(s: Server) -> tuple[Server, Effects]:
     if here.votes(s.me):
         return s, ()
     return replace(s, role=Role.FOLLOWER, leader=None), ()
+
+
+def has_left(s: Server, node: NodeId) -> bool:
+    """Whether the latest configuration is committed, and lacks this server."""
+    return 0 < latest(s.configurations).index <= s.commit and node not in members(s)
+
+
+def tell_if_removed(
+    s: Server, candidate: NodeId, result: tuple[Server, Effects]
+) -> tuple[Server, Effects]:
+    """Add to the answer to a candidate that it was removed. It stands because no leader sends it
+    anything, not even the entry that removes it."""
+    if not has_left(s, candidate):
+        return result
+    return result[0], (*result[1], Send(candidate, PreVoteReply(0, False, s.commit)))
+
+
+def may_stop(s: Server, node: NodeId) -> bool:
+    """Whether a removed server may be switched off: a configuration without it is committed, so no
+    election or commit needs it again (4.2.2). A report from before its last addition is void."""
+    is_told = node == s.me and s.removed_by > 0
+    added = (x.index for x in s.configurations if node in x.configuration.members)
+    return has_left(s, node) or (is_told and s.removed_by >= max(added, default=0))

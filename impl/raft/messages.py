@@ -49,11 +49,16 @@ class PreVote(Struct, frozen=True, tag=True):
     last_term: Term
 
 
-class PreVoteReply(Struct, frozen=True, tag=True):
-    """A grant carries the term that was asked about, and a refusal the replier's own term."""
+class PreVoteReply(Struct, frozen=True, tag=True, omit_defaults=True):
+    """A grant carries the term that was asked about, and a refusal the replier's own term.
+
+    A refusal in term 0 with ``removed_by`` only says that the receiver is no member at that
+    committed index. A server that does not know this field ignores such a reply.
+    """
 
     term: Term
     granted: bool
+    removed_by: Index = 0
 
 
 class TimeoutNow(Struct, frozen=True, tag=True):

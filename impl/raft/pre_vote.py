@@ -58,6 +58,7 @@ def on_pre_vote_reply(s: Server, sender: NodeId, m: PreVoteReply) -> tuple[Serve
     """Count a reply. A grant counts if it is for the next term, whatever the voter's own term. A
     refusal may reveal a higher term."""
     if not m.granted:
+        s = replace(s, removed_by=max(s.removed_by, m.removed_by))
         return adopt(s, m.term), ()
     if s.role is not Role.PRE_CANDIDATE or m.term != s.term + 1:
         return s, ()

@@ -60,6 +60,8 @@ class Progress(Struct, frozen=True):
     allowance: int = 0
     """Compaction keeps the entries that it needs while it is fewer than this many behind the last
     snapshot. It is 0 until the follower acknowledges a part of a snapshot."""
+    furthest: tuple[Index, int] = (0, 0)
+    """The index of a snapshot and an offset in it. Only a reply beyond them is progress."""
 
 
 def probing(p: Progress, following: Index) -> Progress:

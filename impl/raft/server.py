@@ -165,6 +165,8 @@ class Server(Struct, frozen=True):
     """The snapshot that this follower is receiving."""
     vetoes: int = 0
     """How many polls it has refused without being a voter, since it last heard a leader."""
+    removed_by: Index = 0
+    """The highest committed index at which, as another server has told it, it is no member."""
 
     @property
     def configuration(self) -> Configuration:

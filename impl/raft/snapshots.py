@@ -48,7 +48,7 @@ def _is_awaited(s: Server, p: Progress) -> bool:
 
 
 def _renew_allowance(s: Server, p: Progress, index: Index) -> Progress:
-    """Let the backlog double after a reply about the snapshot at this index. So a slow follower is
+    """Let the backlog double after progress with the snapshot at this index. So a slow follower is
     awaited, but the log stays bounded if it fails, or cannot keep up."""
     return replace(p, allowance=2 * (s.log.last_index - index) + 1)
 
@@ -126,12 +126,15 @@ def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Serv
     p = None if here is None else progress_at(here, sender)
     if here is None or p is None:
         return s, ()
-    p = _renew_allowance(s, p, m.last_index)
+    if (m.last_index, m.received) > p.furthest:
+        p = replace(_renew_allowance(s, p, m.last_index), furthest=(m.last_index, m.received))
     s, sending = with_progress(here, sender, p), p.sending
     if sending is None or sending.snapshot.index != m.last_index:
         return s, ()
     if m.received == sending.arrived:
         return s, ()
+    if m.received == 0:  # it has crashed, and may do so for ever, so this transfer is not extended
+        p = replace(p, furthest=(m.last_index, size_of(sending.snapshot.data)))
     sent = sending.sent if m.received > sending.arrived else m.received
     sending = replace(sending, arrived=m.received, sent=max(sent, m.received))
     p, messages = chunks(s, replace(p, sending=sending), anyway=False)

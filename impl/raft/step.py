@@ -27,7 +27,7 @@ from ..core import Deliver, NodeId, Persist, Receive, TimerExpired
 from .check_quorum import quorum_timeout
 from .elections import on_request_vote, on_vote_reply
 from .log import Entry, Index, changed_after
-from .membership import change_membership, follow_up
+from .membership import change_membership, follow_up, tell_if_removed
 from .messages import (
     AppendEntries,
     AppendReply,
@@ -130,11 +130,11 @@ def handle_message(s: Server, sender: NodeId, m: Message) -> tuple[Server, Effec
         case AppendReply():
             return on_append_reply(s, sender, m)
         case RequestVote():
-            return on_request_vote(s, sender, m)
+            return tell_if_removed(s, sender, on_request_vote(s, sender, m))
         case VoteReply():
             return on_vote_reply(s, sender, m)
         case PreVote():
-            return on_pre_vote(s, sender, m)
+            return tell_if_removed(s, sender, on_pre_vote(s, sender, m))
         case PreVoteReply():
             return on_pre_vote_reply(s, sender, m)
         case TimeoutNow():

@@ -134,9 +134,13 @@ class Node:
 
     @property
     def voters(self) -> tuple[NodeId, ...]:
-        """The group that decides this node's next slot. Once a majority of a new group shows that
-        group here, the servers that have left may be stopped."""
+        """The group that decides this node's next slot."""
         return self.state.acceptors_for_slot(self.state.last_executed_slot + 1)
+
+    def may_stop(self, server: NodeId) -> bool:
+        """Whether a server that you have removed may be switched off, because a majority of the new
+        group has taken over. Ask the leader, or the removed node itself."""
+        return self.state.may_stop(server)
 
     def start(self) -> Sequence[Effect]:
         """What is to be done before anything happens: restore what was saved, and wait for a

@@ -65,6 +65,7 @@ from .impl.embedded.replicated_class import command, query
 from .impl.raft.config import FIGURE_2, Config
 from .impl.raft.configuration import Configuration
 from .impl.raft.log import Entry, Payload
+from .impl.raft.membership import may_stop
 from .impl.raft.messages import Message
 from .impl.raft.records import Durable, Record, Snapshot, written
 from .impl.raft.requests import (
@@ -218,6 +219,11 @@ class Node:
     def leader(self) -> NodeId | None:
         """Whom the node takes for the leader."""
         return self.state.leader
+
+    def may_stop(self, server: NodeId) -> bool:
+        """Whether a server that you have removed may be switched off, because its removal is
+        committed. Ask the node that has accepted the change, or the removed one itself."""
+        return may_stop(self.state, server)
 
     def start(self) -> Sequence[Effect]:
         """What is to be done before anything happens: wait for a leader, and restore what was

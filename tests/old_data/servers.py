@@ -14,7 +14,7 @@ SHAPES = [
     "keys-500",  # a leaf of the index has 512 keys
     "keys-4300",  # over 4,096 keys are slow work
     "kibibytes-200",  # a batch, a piece of a backup and a quick snapshot have up to 256 KiB
-    "kibibytes-18000",  # a snapshot after 16 MiB of log, written aside if it has over 8 MiB
+    "kibibytes-18000",  # a snapshot after 4 or 16 MiB of log, written aside if it has over 8 MiB
     "entries-300",  # more than the 256 that are kept behind a snapshot
     "ranges-3",
 ]

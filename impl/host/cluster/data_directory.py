@@ -55,7 +55,7 @@ FORM = Format(DurableState(), AtomicDiskUpdate, apply_disk_update)
 IDENTITY = b"cluster 1"
 OBJECT_IDENTITY = b"replicated object 1"
 """A store of ``ballotproof.raft`` has the same format, but a server would drop its commands."""
-SNAPSHOT_BYTES, LARGE_BYTES = 64 << 20, 8 << 20
+SNAPSHOT_BYTES, LARGE_BYTES = 8 << 20, 8 << 20
 PROMISE = "election_ms"
 """The file with the timeout that this server has promised its leaders."""
 

@@ -1,4 +1,4 @@
-"""Replicated registers on the Raft core of Figure 2.
+"""Replicated registers on the Raft core, with fixed members.
 
 This host holds every effect until the sync, and asserts that the rules of :mod:`...raft.turn` allow
 it then.
@@ -13,14 +13,30 @@ from typing import Any
 from msgspec.structs import replace
 
 from ...address import format_server_name
-from ...core import NodeId, Persist, Receive, Send
+from ...core import NodeId, Persist, ProtocolError, Receive, Send
 from ...raft import turn
 from ...raft.config import FIGURE_2
 from ...raft.configuration import Configuration
 from ...raft.log import Term
-from ...raft.messages import AppendEntries, AppendReply, Message, PreVote, PreVoteReply
+from ...raft.messages import (
+    AppendEntries,
+    AppendReply,
+    InstallSnapshot,
+    Message,
+    PreVote,
+    PreVoteReply,
+)
 from ...raft.records import Durable
-from ...raft.requests import Accepted, Applied, Propose, Read, ReadReady, Rejected, Restored
+from ...raft.requests import (
+    Accepted,
+    Applied,
+    Compact,
+    Propose,
+    Read,
+    ReadReady,
+    Rejected,
+    Restored,
+)
 from ...raft.restart import recovered
 from ...raft.server import Effects, Input, Role, Server
 from ...raft.step import step
@@ -28,6 +44,7 @@ from ..key_value_store import KeyValueStore, decode_command
 from ..transport.cluster_identity import ClusterIdentity
 from ..transport.frames import MalformedFrame
 from .cluster_naming import get_replicated_cluster_name, make_cluster_name_command
+from .compaction import KEEP_ENTRIES, CompactionPolicy
 from .core_host import CoreHost, Environment, Reply
 from .decisions import name_next_read
 from .register_calls import SessionGate, make_answer, redirect
@@ -42,7 +59,7 @@ log = logging.getLogger(__name__)
 CONFIG = replace(FIGURE_2, most_uncommitted=1_000)
 """Figure 2, with a bound on the commands that a leader collects while it cannot commit."""
 
-PIPELINED = replace(CONFIG, window=64, pre_vote=True, check_quorum=True)
+PIPELINED = replace(CONFIG, window=64, pre_vote=True, check_quorum=True, keep_entries=KEEP_ENTRIES)
 """A leader sends an entry without waiting for the reply to the last one, so the entries of many
 clients share one sync. A trace uses CONFIG: its specification, Figure 2, has no step in which a
 leader resigns within its term, and without CheckQuorum a poll protects no leader."""
@@ -52,6 +69,15 @@ def _is_superseded(m: Message, later: Any) -> bool:
     if isinstance(m, AppendEntries):
         return not m.entries
     return isinstance(m, AppendReply) and m.success and later.success and later.match >= m.match
+
+
+def require_registers(sender: NodeId, image: bytes) -> None:
+    """Refuse a snapshot that would be stored, and then fail at every start."""
+    try:
+        KeyValueStore().restore(image)
+    except ValueError as error:
+        name = format_server_name(sender)
+        raise ProtocolError(f"the snapshot from {name} holds no registers: {error}") from None
 
 
 class Host(CoreHost[Server]):
@@ -74,6 +100,7 @@ class Host(CoreHost[Server]):
         self.naming: Term = 0
         self.app = KeyValueStore()
         self._gate = SessionGate(me, servers, self.app)
+        self._compaction = CompactionPolicy(me, servers)
         self.writes: dict[tuple[int, int], Reply] = {}
         self.reads: dict[int, tuple[Call, Reply]] = {}
         self.read_names = 0
@@ -107,6 +134,7 @@ class Host(CoreHost[Server]):
         if isinstance(packet, Packet):
             self.answers_polls[sender] = packet.polls
             self._gate.hear(sender, packet.sessions)
+            self._compaction.hear(sender, packet.snapshots)
         super().receive(sender, packet)
 
     def drop_superseded(self, held: list[Any]) -> list[Any]:
@@ -128,16 +156,29 @@ class Host(CoreHost[Server]):
     def step(self, core: Server, given: Input, /) -> tuple[Server, Effects]:
         after, effects = step(core, given)
         if effects and isinstance(first := effects[0], Persist):
+            if first.record.snapshot is not None and isinstance(given, Receive):
+                require_registers(given.sender, first.record.snapshot.data)
             self.turn = turn.with_record(self.turn, core, first.record)
         return after, effects
 
     def pack(self, message: Message) -> Packet:
-        return Packet(self.journal.clock, message, self.core.config.pre_vote, sessions=True)
+        polls = self.core.config.pre_vote
+        return Packet(self.journal.clock, message, polls, sessions=True, snapshots=self.compacts)
+
+    @property
+    def compacts(self) -> bool:
+        """The specification of a trace, Figure 2, has no snapshots."""
+        return self.journal.lines is None
 
     def unpack(self, frame: Packet | Envelope) -> Message:
         if isinstance(frame, Envelope):
             raise MalformedFrame(f"it runs {frame.protocol!r}, not Raft")
-        return frame.message
+        m = frame.message
+        if isinstance(m, InstallSnapshot) and not self.compacts:
+            raise MalformedFrame("it sends a snapshot, which a trace cannot show")
+        if isinstance(m, InstallSnapshot) and m.configuration != self.core.configuration:
+            raise MalformedFrame("the snapshot is of other members")
+        return m
 
     def handle_client_call(self, call: Call, reply: Reply) -> None:
         """Handle a client's call. It is answered at most once; without an answer the client
@@ -161,6 +202,16 @@ class Host(CoreHost[Server]):
 
     def follow_up(self) -> None:
         self.propose_cluster_name()
+        if self.compacts:
+            self.compact_if_due()
+
+    def compact_if_due(self) -> None:
+        core, policy = self.core, self._compaction
+        if core.role is Role.LEADER and (command := policy.ask_permission(self.app, core.term)):
+            self.step_core(Propose(command))
+        elif policy.is_due(self.app, core.snapshot):
+            policy.log_bytes = 0
+            self.step_core(Compact(self.app.applied, self.app.snapshot()))
 
     def propose_cluster_name(self) -> None:
         """Propose a name for the cluster if this server leads, has applied all entries of earlier
@@ -174,8 +225,10 @@ class Host(CoreHost[Server]):
             self.naming = core.term
             self.step_core(Propose(make_cluster_name_command(self.belonging)))
 
-    def adopt_cluster_name(self, cluster: str) -> None:
+    def adopt_cluster_name(self, cluster: str | None) -> None:
         """Record the cluster's name. **Errors** StorageFailure if the store has another one."""
+        if cluster is None or cluster == self.belonging.name:
+            return
         if self.disk.store.owner is not None:
             self.disk.store.belongs_to(cluster)
         self.belonging.name = cluster
@@ -186,18 +239,20 @@ class Host(CoreHost[Server]):
             case Applied(index, entry):
                 assert turn.may_apply(self.turn, self.core, index), "an unsynced entry is applied"
                 assert index == self.app.applied + 1, "an entry is applied out of order"
-                payload = entry.payload
-                done = self.app.apply(index, payload if isinstance(payload, bytes) else None)
+                command = entry.payload if isinstance(entry.payload, bytes) else None
+                self._compaction.log_bytes += len(command or b"")
+                done = self.app.apply(index, command)
                 if done is not None:
                     client, number, result = done
-                    if (cluster := get_replicated_cluster_name(self.app)) not in (
-                        None,
-                        self.belonging.name,
-                    ):
-                        self.adopt_cluster_name(cluster)
+                    self.adopt_cluster_name(get_replicated_cluster_name(self.app))
                     reply = self.writes.pop((client, number), None)
                     if reply is not None:
                         reply(make_answer(number, result))
+            case Restored(snapshot):
+                assert turn.may_apply(self.turn, self.core, snapshot.index), "it is not synced"
+                self.app.restore(snapshot.data)
+                self._compaction.log_bytes = 0
+                self.adopt_cluster_name(get_replicated_cluster_name(self.app))
             case ReadReady(name, index):
                 assert turn.may_answer(index, self.app.applied), "a read would be stale"
                 asked = self.reads.pop(name, None)
@@ -216,7 +271,7 @@ class Host(CoreHost[Server]):
                     reply(Answer(call.number, refused=reason.value, leader=leader))
             case Accepted():
                 pass
-            case Restored() | Rejected():
+            case Rejected():
                 raise TypeError(f"{value!r} was not asked for")
             case _:
                 raise TypeError(f"{value!r} is not a value that Raft delivers")

@@ -48,6 +48,10 @@ FORM = Format(StoredState(), RecordWithTraceLines, apply_record)
 
 Disk = Kept[StoredState, RecordWithTraceLines]
 
+REPLAYED_BYTES = 512 << 10
+"""A restart replays at most this much of records, unless the state is larger. That takes a tenth of
+the time that Python needs to start."""
+
 
 def format_with_trace_lines(
     blank: object, record: type, written: Callable[[Any, Any], Any]
@@ -85,7 +89,7 @@ def open_or_create_server_store(
         if stored != identity.encode() and explain_refusal is not None:
             if (why := explain_refusal(stored.decode(errors="replace"))) is not None:
                 raise StorageFailure(f"{files.place} {why}")
-        disk = start(form, files, stored, owner=owner)
+        disk = start(form, files, stored, snapshot_bytes=REPLAYED_BYTES, owner=owner)
         if stored != identity.encode():
             disk.store.identity = identity.encode()
             write_identity(files, disk.store.identity, disk.store.owner)

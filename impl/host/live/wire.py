@@ -16,10 +16,12 @@ from ...raft.log import Entry
 from ...raft.messages import (
     AppendEntries,
     AppendReply,
+    InstallSnapshot,
     Message,
     PreVote,
     PreVoteReply,
     RequestVote,
+    SnapshotReply,
     VoteReply,
 )
 from ..transport.frames import (
@@ -63,13 +65,14 @@ Value = Annotated[str, Meta(max_length=VALUE_LENGTH)]
 class Packet(Struct, frozen=True, tag=True, omit_defaults=True):
     """A Raft message. ``at`` is the sender's Lamport clock: the receiver logs its reaction with a
     later timestamp (L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System",
-    CACM 1978). ``polls`` says that the sender takes part in PreVote, and ``sessions`` that it can
-    apply the commands of sessions."""
+    CACM 1978). ``polls`` says that the sender takes part in PreVote, ``sessions`` that it can
+    apply the commands of sessions, and ``snapshots`` that it can install a snapshot."""
 
     at: Natural
     message: Message
     polls: bool = False
     sessions: bool = False
+    snapshots: bool = False
 
 
 class Envelope(Struct, frozen=True, tag=True, omit_defaults=True):
@@ -135,6 +138,15 @@ def decode_frame(data: bytes) -> Frame:
             require_basic_raft_message(RequestVote(term, last_index, last_term))
         case Packet(_, PreVoteReply(term, granted), True):
             require_basic_raft_message(VoteReply(term, granted))
+        case Packet(message=InstallSnapshot() as m, snapshots=True):
+            require_basic_raft_message(RequestVote(m.term, m.last_index, m.last_term))
+            if not 0 <= m.offset <= m.size - len(m.data) or m.round < 0:
+                raise MalformedFrame("a chunk lies outside its snapshot")
+        case Packet(message=SnapshotReply() as r, snapshots=True):
+            reply = AppendReply(
+                r.term, True, min(r.last_index, r.received), None, r.round, r.counts
+            )
+            require_basic_raft_message(reply)
         case Packet(_, message):
             require_basic_raft_message(message)
         case Call(name="write", value=None):

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from ...core import NodeId, Send
 from .learners import execute, learn_and_execute_chosen_entries
 from .messages import Accepted, Missing, Promise, by_slot
-from .server import Effects, Server
+from .server import Effects, Server, note_report
 
 __all__ = ["on_accepted", "on_promise"]
 
@@ -41,7 +41,7 @@ def on_promise(s: Server, sender: NodeId, m: Promise) -> tuple[Server, Effects]:
         reported=by_slot(reported | higher),
         silent=leading.silent - {sender},
     )
-    return replace(s, leading=leading), ()
+    return note_report(replace(s, leading=leading), sender, m.through), ()
 
 
 def on_accepted(s: Server, sender: NodeId, m: Accepted) -> tuple[Server, Effects]:

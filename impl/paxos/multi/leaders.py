@@ -118,12 +118,18 @@ def queue_entry_for_proposal(s: Server, entry: Entry) -> tuple[Server, Effects]:
 
 def propose_in_free_slots(s: Server) -> tuple[Server, Effects]:
     """Phase 2a: propose in each free slot whose group is known, while there is anything to
-    propose. No-ops fill the slots before a new group, so that it takes over without clients."""
+    propose. No-ops fill the slots before a new group, so that it takes over without clients.
+
+    A leader that has left the group proposes nothing, but stays until the group has taken over.
+    """
     leading = s.leading
     if leading is None:
         return s, ()
-    if leading.overtaken or s.me not in s.acceptors_for_slot(s.last_executed_slot + 1):
+    has_left = s.me not in s.acceptors_for_slot(s.last_executed_slot + 1)
+    if leading.overtaken or (has_left and s.is_handed_over):
         return step_down(s)
+    if has_left:
+        return s, ()
     free, handover = s.last_executed_slot + len(leading.proposals) + 1, max(dict(s.groups))
     if not leading.waiting and not dict(leading.reported) and handover <= free:
         return s, ()
@@ -167,12 +173,15 @@ def request_votes(s: Server, leading: LeaderState, start: Slot) -> Effects:
 
 
 def on_heartbeat_timeout(s: Server) -> tuple[Server, Effects]:
-    """Resend the messages that may have been lost, and ask the silent for their promise again."""
+    """Resend the messages that may have been lost, and ask the silent for their promise again. A
+    promise also says how far its sender has executed, which a handover waits for."""
     leading = s.leading
     if leading is None:
         return s, ()
     prepare = Prepare(leading.ballot, s.last_executed_slot + 1)
     heard = leading.promised_by - leading.silent
+    if not s.is_handed_over:
+        heard &= s.informed
     prepares = tuple(Send(to, prepare) for to in s.all_members if to not in heard)
     heartbeats = build_heartbeats(s, leading.ballot) if s.is_leader else ()
     accepts = request_votes(s, leading, s.last_executed_slot + 1)

@@ -13,7 +13,14 @@ from ..ballot import Ballot
 from .leaders import step_down
 from .lower_ballot_rules import abandon_own_lower_ballot, refuse_lower_ballot
 from .messages import Chosen, Entry, Heartbeat, Install, Missing, Slot
-from .server import Effects, Server, append_chosen_entries, make_election_timer_effect, votes_above
+from .server import (
+    Effects,
+    Server,
+    append_chosen_entries,
+    make_election_timer_effect,
+    note_report,
+    votes_above,
+)
 
 __all__ = [
     "execute",
@@ -84,7 +91,8 @@ def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[S
     """Send a batch of chosen entries, or the snapshot if they have been compacted.
 
     If the sender knows more, ask it in turn: it may be the only server of an earlier group that is
-    left, and this one may never have heard of it.
+    left, and this one may never have heard of it. A server outside the groups is answered even if
+    it lacks nothing, because it waits to hear that it may stop.
     """
     if m.start > s.last_executed_slot + 1:
         return s, (Send(sender, Missing(s.last_executed_slot + 1)),)
@@ -92,7 +100,7 @@ def on_missing_entries_request(s: Server, sender: NodeId, m: Missing) -> tuple[S
     if behind < 0:
         return s, (Send(sender, Install(s.durable.snapshot)),)
     entries = s.durable.chosen[behind : behind + s.options.most_entries]
-    if not entries:
+    if not entries and sender in s.all_members:
         return s, ()
     return s, (Send(sender, Chosen(m.start, entries, s.last_executed_slot)),)
 
@@ -114,7 +122,7 @@ def _on_poll(s: Server, sender: NodeId, m: Missing) -> tuple[Server, Effects]:
 
 def on_chosen(s: Server, sender: NodeId, m: Chosen) -> tuple[Server, Effects]:
     """Learn the chosen entries, and ask for more if there are more."""
-    after = learn_and_execute_chosen_entries(s, m.start, m.entries)
+    after = note_report(learn_and_execute_chosen_entries(s, m.start, m.entries), sender, m.through)
     if s.last_executed_slot < after.last_executed_slot < m.through:
         return after, (Send(sender, Missing(after.last_executed_slot + 1)),)
     return after, ()

@@ -197,6 +197,9 @@ class Server(Struct, frozen=True):
     """The highest round that has blocked its own ballots."""
     backers: frozenset[NodeId] = frozenset()
     """The servers that have granted its poll. It is among them exactly while it polls."""
+    informed: frozenset[NodeId] = frozenset()
+    """The servers that have reported executing all slots before those of the current group. It is
+    emptied whenever ``groups`` changes."""
 
     @property
     def last_executed_slot(self) -> Slot:
@@ -232,6 +235,16 @@ class Server(Struct, frozen=True):
         return self.leading is not None and self.is_quorum(
             self.last_executed_slot + 1, self.leading.promised_by
         )
+
+    @property
+    def is_handed_over(self) -> bool:
+        """Whether a quorum of the current group is known to need no earlier group."""
+        return self.is_quorum(self.last_executed_slot + 1, self.informed)
+
+    def may_stop(self, server: NodeId) -> bool:
+        """Whether a removed server may be switched off: no known group has it, and each majority of
+        the current group has a server that knows all that the earlier ones have decided."""
+        return server not in self.all_members and self.is_handed_over
 
 
 # --------------------------------------------------------------------------------- in and out
@@ -318,6 +331,13 @@ def append_chosen_entries(s: Server, entries: tuple[Entry, ...]) -> Server:
 def append_chosen_entry(s: Server, entry: Entry) -> Server:
     """Record the next slot as executed."""
     return append_chosen_entries(s, (entry,))
+
+
+def note_report(s: Server, sender: NodeId, through: Slot) -> Server:
+    """Note that another server has executed the slots up to ``through``."""
+    if any(through < start - 1 <= s.last_executed_slot for start in dict(s.groups)):
+        return s
+    return replace(s, informed=s.informed | {sender})
 
 
 def groups_after_entries(

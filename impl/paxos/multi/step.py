@@ -77,6 +77,8 @@ def step(s: Server, given: Input) -> tuple[Server, Effects]:
 def finish_step(before: Server, s: Server) -> tuple[Server, Effects, Effects, Effects]:
     """Do what follows every handler. Return the final state, the effects that precede the
     handler's (the record, and perhaps a timer), further messages, and the entries to execute."""
+    if s.groups != before.groups:
+        s = replace(s, informed=frozenset[NodeId]())
     after, proposed = propose_in_free_slots(s)
     has_proposed = _count_proposals(after) > _count_proposals(s)
     news = () if has_proposed else announce_chosen_slots(before, after)
@@ -159,7 +161,7 @@ def announce_chosen_slots(before: Server, s: Server) -> Effects:
 
 def _announce_handover(before: Server, s: Server) -> Effects:
     """Tell the old and the new group when the old one's last slot is decided. No later heartbeat
-    goes to a server that has left, or comes from one."""
+    goes to a server that has left. A leader that has left also asks who has taken over."""
     leading = s.leading
     if leading is None or leading.overtaken or s.groups == before.groups:
         return ()
@@ -167,7 +169,8 @@ def _announce_handover(before: Server, s: Server) -> Effects:
     left = tuple(Send(to, news) for to in before.other_members if to not in s.all_members)
     if s.me in s.acceptors_for_slot(s.last_executed_slot + 1):
         return left
-    return (*left, *build_heartbeats(s, leading.ballot))
+    asked = tuple(Send(to, Prepare(leading.ballot, news.through + 1)) for to in s.other_members)
+    return (*left, *build_heartbeats(s, leading.ballot), *asked)
 
 
 def build_persist_effects(before: Server, after: Server) -> Effects:

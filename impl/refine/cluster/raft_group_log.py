@@ -10,6 +10,8 @@ from __future__ import annotations
 from collections import Counter, deque
 from collections.abc import Iterator, Mapping, Sequence
 
+from msgspec.structs import replace
+
 from ...address import format_server_name
 from ...cluster.trace import Asked, Event, Fed, Loaded, RaftStateSummary, Ran, Step, Told
 from ...core import NodeId
@@ -114,6 +116,13 @@ def find_send_that_event_awaits(node: NodeId, x: Event) -> object:
     return x.took[1:] if isinstance(x, Step) and x.took is not None else None
 
 
+def is_removal_notice(m: said.Message) -> bool:
+    """Whether a message only informs a host, so that the specification has no step for it."""
+    return (
+        isinstance(m, said.PreVoteReply) and m.removed_by > 0 and (m.term, m.granted) == (0, False)
+    )
+
+
 class GroupTraceConverter:
     """Converts trace events into log lines.
 
@@ -190,6 +199,9 @@ class GroupTraceConverter:
     def log_lines_for_step(self, node: NodeId, x: Step) -> list[Line]:
         s, old, new = format_server_name(node), self.known.get(node, RaftStateSummary()), x.after
         self.known[node] = new
+        received = None if x.received is None or is_removal_notice(x.received[1]) else x.received
+        sent = tuple((to, m) for to, m in x.sent if not is_removal_notice(m))
+        x = replace(x, received=received, sent=sent)
         state: Line = {
             "term": f"t{new.term}",
             "voted_for": None if new.voted_for is None else format_server_name(new.voted_for),

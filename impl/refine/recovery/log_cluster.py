@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Collection
+from functools import partial
 from random import Random
 from typing import Any
 
@@ -13,6 +14,9 @@ __all__ = ["LogCluster"]
 
 QUIET_TIMEOUTS = 5
 """Longer than two quorum checks, and so than any leader without a quorum lasts."""
+
+CRASH_ROUNDS, ROUND_COMMANDS = 20, 3
+"""During a crash loop the leader compacts so often, each time after so many commands."""
 
 
 class LogCluster(TimedCluster):
@@ -38,6 +42,10 @@ class LogCluster(TimedCluster):
         """Return those that must receive the log, as a server knows them."""
 
     @abstractmethod
+    def voters(self, n: int) -> Collection[int]:
+        """Return those that decide the next entry, as a server knows them."""
+
+    @abstractmethod
     def is_idle(self, n: int) -> bool:
         """Whether a leader has completed all that it has begun."""
 
@@ -45,7 +53,16 @@ class LogCluster(TimedCluster):
     def propose(self, n: int, command: bytes) -> None: ...
 
     @abstractmethod
-    def compact(self, n: int) -> None: ...
+    def compact(self, n: int, chunks: int = 0) -> None:
+        """Take a snapshot that needs at least so many messages, if the protocol splits it."""
+
+    @abstractmethod
+    def count_entries(self, n: int) -> int:
+        """Return the length of a server's log, without what it has compacted."""
+
+    @abstractmethod
+    def may_stop(self, n: int, removed: int) -> bool:
+        """Whether a server says that a removed one may be switched off."""
 
     @abstractmethod
     def change_voters(self, n: int, voters: tuple[int, ...]) -> None: ...
@@ -115,7 +132,8 @@ class LogCluster(TimedCluster):
         self.use_leader(leader)
         self.heal()
         self.reach("bring the returning servers up to date", self.is_settled)
-        self.rng.choice((self.replace_voters, self.isolate_follower))()
+        ordeals = self.replace_voters, self.isolate_follower, self.crash_follower, self.restart_idle
+        self.rng.choice((self.replace_voters, *ordeals))()
 
     def await_stable_leader(self) -> int:
         since: dict[tuple[int, Any], int] = {}
@@ -136,10 +154,14 @@ class LogCluster(TimedCluster):
             self.restart(n)
 
     def replace_voters(self) -> None:
-        """Change the voters, and switch the others off."""
-        voters = self.draw_voters()
+        """Change the voters, while a server that has left is not heard for some time. Switch the
+        others off as soon as one says that they may stop, or else when each knows it."""
+        voters, leader = self.draw_voters(), self.await_stable_leader()
         if not all(map(self.counts, voters)):
             return
+        self.reach("become idle", self.is_settled)
+        old, until = self.voters(leader), self.now + self.rng.choice((0, 4 * self.timeout))
+        self.passes = lambda a, _b, _m: self.now >= until or a in self.members(a) or a not in old
 
         def retry() -> None:
             for n in self.leaders():
@@ -149,9 +171,59 @@ class LogCluster(TimedCluster):
         def is_done() -> bool:
             return self.is_settled() and all(self.has_voters(n, voters) for n in voters)
 
-        self.reach(f"make {voters} the voters", is_done, retry)
-        self.up = self.healthy = frozenset(voters)
+        def is_released() -> bool:
+            informed = [n for n in (*old, *voters) if self.has_voters(n, voters)]
+            return any(self.may_stop(n, x) for n in informed for x in old) or is_done()
+
+        if self.rng.random() < 0.6:
+            self.reach(f"make {voters} the voters", is_released, retry)
+            stay = voters if is_done() else self.rng.sample(voters, len(voters) // 2 + 1)
+            self.up = self.healthy = frozenset(stay)
+            self.reach("take over from the retired servers, without clients", self.is_settled)
+        else:
+            self.reach(f"make {voters} the voters", is_done, retry)
+            members = self.members(voters[0])
+            for n in (n for n in old if n not in members and self.counts(n)):
+                self.reach(f"tell server {n} that it may stop", partial(self.may_stop, n, n))
+            self.up = self.healthy = frozenset(voters)
         self.commit("commit without the retired servers")
+
+    def crash_follower(self) -> None:
+        """Let a follower that needs a snapshot crash after every few messages. The leader must go
+        on compacting, and the follower must catch up afterwards."""
+        leader, away, rng = self.await_stable_leader(), self.rng.choice(self.nodes), self.rng
+        if away == leader or not self.suffices(self.healthy - {away}):
+            return
+        lives = 0
+
+        def passes(_sender: int, to: int, _message: object) -> bool:
+            nonlocal lives
+            lives -= to == away
+            return to != away or lives >= 0
+
+        self.passes = passes
+        for turn in range(CRASH_ROUNDS):
+            for _ in range(ROUND_COMMANDS):
+                self.propose(leader, b"meanwhile")
+            self.run(self.timeout // 2)
+            self.compact(leader, chunks=40)
+            if lives <= 0 and turn > 2:
+                lives = rng.randint(1, 6)
+                self.restart(away)
+        if 3 * self.count_entries(leader) > 2 * CRASH_ROUNDS * ROUND_COMMANDS:
+            raise Stalled(f"stop compacting while server {away} keeps crashing")
+        self.heal()
+        self.reach(f"bring server {away} up to date after its crashes", self.is_settled)
+
+    def restart_idle(self) -> None:
+        """Restart the leader or all servers of an idle cluster. No client helps them."""
+        for n in self.rng.choice((self.leaders(), self.nodes)):
+            self.restart(n)
+        last = max(self.indices.values())
+        self.reach(
+            "return to their state after a restart, without clients",
+            lambda: self.is_settled() and max(self.executed.values()) >= last,
+        )
 
     def counts(self, n: int) -> bool:
         """Whether a server still has its first disk."""

@@ -110,8 +110,18 @@ class MultiPaxosCluster(LogCluster):
     def propose(self, n: int, command: bytes) -> None:
         self.give(n, server.Propose(command))
 
-    def compact(self, n: int) -> None:
+    def compact(self, n: int, chunks: int = 0) -> None:
         self.give(n, server.Compact(self.executed[n], b"state"))
+
+    def count_entries(self, n: int) -> int:
+        return len(self.servers[n].durable.chosen)
+
+    def may_stop(self, n: int, removed: int) -> bool:
+        return bool(self.servers[n].may_stop(removed))
+
+    def voters(self, n: int) -> tuple[int, ...]:
+        s: server.Server = self.servers[n]
+        return s.acceptors_for_slot(s.last_executed_slot + 1)
 
     def change_voters(self, n: int, voters: tuple[int, ...]) -> None:
         self.give(n, server.ChangeMembership(voters))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from random import Random
 
-from ...raft import records, requests, restart, step
+from ...raft import membership, records, requests, restart, step
 from ...raft.config import Config
 from ...raft.configuration import Configuration
 from ...raft.placed import Placed
@@ -94,8 +94,20 @@ class RaftCluster(LogCluster):
     def propose(self, n: int, command: bytes) -> None:
         self.give(n, requests.Propose(command))
 
-    def compact(self, n: int) -> None:
-        self.give(n, requests.Compact(self.executed[n], bytes(self.executed[n] % 4 * 3)))
+    def compact(self, n: int, chunks: int = 0) -> None:
+        size = chunks * self.config.chunk_bytes + self.executed[n] % 4 * 3
+        self.give(n, requests.Compact(self.executed[n], bytes(size)))
+
+    def count_entries(self, n: int) -> int:
+        s: Server = self.servers[n]
+        return s.log.last_index - s.log.base
+
+    def may_stop(self, n: int, removed: int) -> bool:
+        return membership.may_stop(self.servers[n], removed)
+
+    def voters(self, n: int) -> tuple[int, ...]:
+        s: Server = self.servers[n]
+        return s.configuration.voters
 
     def change_voters(self, n: int, voters: tuple[int, ...]) -> None:
         changes: list[requests.Change] = [requests.AddVoter(m) for m in voters]

@@ -136,7 +136,7 @@ def make_abstraction() -> Abstraction:
         {
             **dict.fromkeys(("me", "leader", "sender", "to"), Id.element),
             **dict.fromkeys(
-                ("votes", "reported", "promised_by", "silent", "backers"), convert_votes
+                ("votes", "reported", "promised_by", "silent", "backers", "informed"), convert_votes
             ),
             "members": convert_group,
             "groups": lambda x: convert_table(x, convert_group),

@@ -325,13 +325,44 @@ def test_new_members_are_asked_for_their_promise_at_once() -> None:
     assert Send(2, Prepare(MINE, 2)) in effects
 
 
-def test_a_leader_outside_the_group_leads_no_more_and_only_asks() -> None:
+def test_a_leader_outside_the_group_stays_until_a_quorum_has_taken_over() -> None:
     s, _ = leader(options=Options(window=1))
     s, _ = given(s, ChangeMembership((1, 2)))
     s, _ = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
-    assert s.leading is None
+    s, _ = given(s, *heard((1, Promise(MINE, 1, (), ())), (2, Promise(MINE, 0, (), ()))))
+    s, effects = given(s, Propose(b"late"), TimerExpired(Timer.HEARTBEAT))
+    assert [sent(effects, to) for to in MEMBERS] == [
+        [],
+        [Heartbeat(MINE, 1)],
+        [Prepare(MINE, 2), Heartbeat(MINE, 1)],
+    ]
+    assert not s.may_stop(0)
+    s, effects = given(s, *heard((2, Promise(MINE, 1, (), ()))))
+    assert (s.leading, told(effects)) == (None, [Rejected(Execute(b"late"), None)])
+    assert [s.may_stop(n) for n in MEMBERS] == [True, False, False]
     s, effects = given(s, TIME_OUT)
     assert sent(effects) == [Missing(2)] * 2
+
+
+def test_an_idle_group_tells_a_removed_server_that_it_may_stop() -> None:
+    disk = Durable(Snapshot(4, ((5, (1, 2, 3)),)))
+    removed, effects = given(server(disk), TIME_OUT)
+    assert sent(effects, to=1) == [Missing(5)]
+    _, effects = given(server(disk, me=1), *heard((0, Missing(5))))
+    answer = Chosen(5, (), 4)
+    assert sent(effects) == [answer]
+    removed, _ = given(removed, *heard((1, answer), (0, answer), (3, Chosen(4, (), 3))))
+    assert not removed.may_stop(0)
+    assert given(removed, *heard((2, answer)))[0].may_stop(0)
+
+
+def test_reports_from_before_a_change_do_not_release_the_old_group() -> None:
+    s, _ = leader(options=Options(window=1))
+    s, _ = given(s, ChangeMembership((0, 1)))
+    s, _ = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
+    assert not s.may_stop(2)
+    s, _ = given(s, *heard((0, Promise(MINE, 1, (), ())), (1, Promise(MINE, 1, (), ()))))
+    assert s.may_stop(2)
 
 
 @pytest.mark.parametrize("members", [(), (1, 1)])
@@ -500,4 +531,5 @@ def test_noops_complete_a_change_and_the_retiring_leader_announces_it() -> None:
     s, effects = given(s, *heard((0, Accepted(MINE, 1)), (1, Accepted(MINE, 1))))
     assert sent(effects, to=1) == [Accept(MINE, 2, Noop(), 1)]
     s, effects = given(s, *heard((0, Accepted(MINE, 2)), (1, Accepted(MINE, 2))))
-    assert [sent(effects, to) for to in (1, 2, 3)] == [[Heartbeat(MINE, 2)]] * 3
+    news = Heartbeat(MINE, 2)
+    assert [sent(effects, to) for to in (1, 2, 3)] == [[news], [news], [news, Prepare(MINE, 3)]]

@@ -12,8 +12,8 @@ from ballotproof.impl.core import Receive
 from ballotproof.impl.raft.config import Config
 from ballotproof.impl.raft.configuration import Configuration, majority
 from ballotproof.impl.raft.log import Entry, Log
-from ballotproof.impl.raft.membership import changed
-from ballotproof.impl.raft.messages import AppendEntries, RequestVote, VoteReply
+from ballotproof.impl.raft.membership import changed, may_stop
+from ballotproof.impl.raft.messages import AppendEntries, PreVoteReply, RequestVote, VoteReply
 from ballotproof.impl.raft.records import Durable
 from ballotproof.impl.raft.requests import (
     Accepted,
@@ -26,7 +26,7 @@ from ballotproof.impl.raft.requests import (
     Remove,
     Transition,
 )
-from ballotproof.impl.raft.server import Role
+from ballotproof.impl.raft.server import Role, Timer
 from tests.impl.raft.cluster import Cluster
 
 
@@ -420,3 +420,30 @@ def test_6_a_configuration_is_in_force_as_soon_as_it_stands_in_a_log() -> None:
     assert c.members(1) == joint
     assert c.members(2) == Configuration((0, 1, 2))  # it has not arrived there
     assert [c.servers[n].commit for n in (0, 1)] == [1, 1]
+
+
+@pytest.mark.parametrize("pre_vote", [True, False])
+def test_a_removed_server_may_stop_once_its_removal_is_committed(pre_vote: bool) -> None:
+    c = Cluster(config=Config(pre_vote=pre_vote))
+    c.elect(0)
+    c.change(0, ChangeMembership((Remove(2),)))
+    c.drop()
+    c.time_out(2)
+    c.settle()
+    assert not any(may_stop(s, 2) for s in c.servers.values())
+    c.beat(0)
+    assert [may_stop(c.servers[0], n) for n in range(3)] == [False, False, True]
+    assert not may_stop(c.servers[2], 2)
+    c.expire(2, Timer.ELECTION)
+    c.settle()
+    assert [may_stop(c.servers[2], n) for n in range(3)] == [False, False, True]
+    assert c.leader() == 0
+
+
+def test_a_late_notice_of_its_removal_does_not_stop_a_server_that_was_added_since() -> None:
+    c = Cluster(spares=1)
+    before = c.elect(0).commit
+    c.change(0, ADD_3)
+    c.settle()
+    c.give(3, Receive(1, PreVoteReply(0, False, before)))
+    assert not may_stop(c.servers[3], 3)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from collections.abc import Callable
 
 from hypothesis import given
 from hypothesis import strategies as st
@@ -226,6 +227,36 @@ def test_7_a_newer_snapshot_does_not_disturb_one_that_is_under_way() -> None:
     c.beat(0)
     assert c.machine(2) == c.machine(0)
     assert c.servers[0].role is Role.LEADER
+
+
+def longest_log_during_transfers(chunks_in_turn: Callable[[int], int], crashes: bool) -> int:
+    """Server 2 gets only some messages between two compactions, of a snapshot with 100 chunks."""
+    c, longest = Cluster(config=replace(SMALL, window=1)), 0
+    c.cut = {2}
+    c.elect(0)
+    for turn in range(40):
+        c.cut = {2}
+        c.propose(0, b"x", b"y")
+        c.settle()
+        c.give(0, Compact(c.servers[0].commit, bytes(400)))
+        longest = max(longest, c.servers[0].log.last_index - c.servers[0].log.base)
+        if crashes:
+            c.start(2)
+        c.cut = set()
+        c.expire(0, Timer.HEARTBEAT)
+        for _ in range(2 * chunks_in_turn(turn)):
+            c.deliver()
+    assert (c.servers[2].snapshot is None) == crashes
+    return longest
+
+
+def test_a_follower_that_keeps_crashing_does_not_stop_compaction() -> None:
+    assert longest_log_during_transfers(lambda _: 5, crashes=True) == 2
+    assert longest_log_during_transfers(lambda turn: 2 + turn, crashes=True) == 2
+
+
+def test_a_slow_follower_is_awaited() -> None:
+    assert longest_log_during_transfers(lambda _: 5, crashes=False) > 30
 
 
 def test_7_each_server_compacts_by_itself() -> None:

@@ -118,6 +118,26 @@ SHIPPED = {
         "p.active",
     ),
     "0.3.0: a new voter fails the quorum check": ("raft.membership", "*quorum_timer(s), ", ""),
+    "0.4.0: a follower in a crash loop stops compaction": (
+        "raft.snapshots",
+        "if (m.last_index, m.received) > p.furthest:",
+        "if True:",
+    ),
+    "0.4.0: a removed server of Raft is never told": (
+        "raft.membership",
+        "if not has_left(s, candidate):",
+        "if True:",
+    ),
+    "0.4.0: the old group does not wait for the new one": (
+        "paxos.multi.server",
+        "self.is_quorum(self.last_executed_slot + 1, self.informed)",
+        "True",
+    ),
+    "0.4.0: an idle group does not answer a removed server": (
+        "paxos.multi.learners",
+        "if not entries and sender in s.all_members:",
+        "if not entries:",
+    ),
 }
 
 MISSED = (

@@ -14,19 +14,21 @@ from click.testing import CliRunner
 from msgspec import msgpack
 from msgspec.structs import replace
 
-from ballotproof.impl.core import Persist
+from ballotproof.impl.core import Persist, ProtocolError
+from ballotproof.impl.host.live import compaction
 from ballotproof.impl.host.live.core_host import Environment
 from ballotproof.impl.host.live.program import HandlerError
 from ballotproof.impl.host.live.stored_state import open_or_create_server_store
 from ballotproof.impl.host.live.targets import load_program
 from ballotproof.impl.host.live.trace_file_writer import TraceFileWriter
-from ballotproof.impl.host.live.wire import Call, Packet
+from ballotproof.impl.host.live.wire import Call, Packet, decode_frame
 from ballotproof.impl.host.nodes import host as node_host
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
 from ballotproof.impl.host.transport.frames import MalformedFrame
 from ballotproof.impl.paxos.ballot import Ballot
 from ballotproof.impl.paxos.multi.messages import Accept, Execute
-from ballotproof.impl.raft.messages import VoteReply
+from ballotproof.impl.raft.configuration import Configuration
+from ballotproof.impl.raft.messages import InstallSnapshot, VoteReply
 from ballotproof.impl.raft.server import Timer
 from ballotproof.model_check.commands.group import main
 
@@ -206,3 +208,65 @@ def test_raft_does_not_wait_for_a_server_that_answers_no_poll(polls, asked, tmp_
 
     bench.run(act)
     assert [type(x.message).__name__ for _, to, x in bench.sent if to == 1] == [asked]
+
+
+async def exchange(bench, up, change=lambda _sender, frame: frame):
+    """Deliver the frames among these hosts, through their encoding, until there are no more."""
+    while True:
+        for _ in range(9):
+            await asyncio.sleep(0)
+        sent, bench.sent = bench.sent, []
+        if not sent:
+            return
+        for sender, to, frame in sent:
+            if to in up:
+                bench.hosts[to].receive(sender, decode_frame(msgpack.encode(change(sender, frame))))
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("is_mixed", [False, True])
+def test_raft_compacts_once_all_servers_install_snapshots(is_mixed, tmp_path, monkeypatch):
+    """A server of 0.4.0 leaves ``snapshots`` out of its packets. Server 2 misses all writes."""
+    monkeypatch.setattr(compaction, "SNAPSHOT_ENTRIES", 150)
+    bench = Bench("impl.raft", tmp_path)
+
+    def as_sent(sender, frame):
+        return replace(frame, snapshots=False) if is_mixed and sender == 2 else frame
+
+    async def act():
+        for n in (1, 2, 0, 0):
+            bench.hosts[n].on_timer(Timer.ELECTION)
+        await exchange(bench, {0, 1, 2}, as_sent)
+        for number in range(1, 401):
+            bench.call(0, number)
+            if number % 50 == 0:
+                await exchange(bench, {0, 1}, as_sent)
+        assert [x.core.log.base > 0 for x in bench.hosts.values()] == [not is_mixed] * 2 + [False]
+        bench.hosts[0].on_timer(Timer.HEARTBEAT)
+        await exchange(bench, {0, 1, 2}, as_sent)
+        for n in (1, 2):
+            bench.hosts[n].stop()
+            bench.start(n)
+        bench.hosts[0].on_timer(Timer.HEARTBEAT)
+        await exchange(bench, {0, 1, 2}, as_sent)
+        assert len({x.app.snapshot() for x in bench.hosts.values()}) == 1
+
+    bench.run(act)
+    assert (bench.errors, bench.hosts[2].app.values["typed"]) == ([], "400")
+    assert (bench.hosts[2].core.snapshot is None) == is_mixed
+
+
+def test_raft_stores_no_snapshot_that_it_could_not_restore(tmp_path):
+    bench = Bench("impl.raft", tmp_path)
+    chunk = InstallSnapshot(1, 9, 1, Configuration((0, 1, 2)), 3, 0, b"bad")
+
+    async def act():
+        with pytest.raises(MalformedFrame, match="outside its snapshot"):
+            decode_frame(msgpack.encode(Packet(0, replace(chunk, offset=1), snapshots=True)))
+        with pytest.raises(MalformedFrame, match="other members"):
+            bench.hosts[0].receive(1, Packet(0, replace(chunk, configuration=Configuration((0,)))))
+        bench.hosts[0].receive(1, Packet(0, chunk))
+        bench.start(0)
+
+    bench.run(act)
+    assert ([*map(type, bench.errors)], bench.hosts[0].core.snapshot) == ([ProtocolError], None)

@@ -1,0 +1,210 @@
+"""Memory, disk and restart time of each host, after some commands and after ten times as many.
+
+    python -m benchmarks.growth [HOST...] [--commands N]
+
+Three servers run on loopback, and the commands overwrite a fixed set of values, so the state does
+not grow. Memory is the most resident memory of any server, and disk the largest folder, over the
+last third of the commands; that evens out the cycle of compactions. Restart time is the CPU time of
+a server from its start after ``kill -9`` to a read, the median of the three. Needs Linux.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import subprocess
+import sys
+import tempfile
+from abc import ABC, abstractmethod
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from functools import partial
+from pathlib import Path
+from statistics import median
+
+import click
+
+from ballotproof.impl.host.live.client import Client
+from ballotproof.running import LocalCluster
+
+from .servers import Ours, eventually, free_addresses
+
+SERVERS, CLIENTS, SAMPLES = 3, 50, 6
+VALUE = "v" * 100
+
+
+class Hosts(ABC):
+    """Three servers of one kind."""
+
+    @abstractmethod
+    def write(self, commands: int) -> None: ...
+
+    @abstractmethod
+    def restart_and_read(self, n: int) -> None: ...
+
+    @abstractmethod
+    def pid(self, n: int) -> int: ...
+
+    @abstractmethod
+    def folder(self, n: int) -> Path: ...
+
+
+class Run(Hosts):
+    def __init__(self, core: str, folder: Path, stack: ExitStack) -> None:
+        self.cluster = stack.enter_context(LocalCluster(core, SERVERS, folder, timeout=120))
+        self.runner = stack.enter_context(asyncio.Runner())
+        addresses, security = self.cluster.addresses, self.cluster.security
+        self.clients = [Client(addresses, security, 120) for _ in range(CLIENTS)]
+
+    def write(self, commands: int) -> None:
+        async def work(client: Client) -> None:
+            for i in range(commands // CLIENTS):
+                await client.write(str(i % 10), VALUE)
+
+        async def work_all() -> None:
+            await asyncio.gather(*map(work, self.clients))
+
+        self.runner.run(work_all())
+
+    def restart_and_read(self, n: int) -> None:
+        """A read goes to the leader, so another server is down, and this one is needed."""
+        own, other = self.cluster.names[n], self.cluster.names[n - 1]
+        self.cluster.kill(own, other)
+        self.cluster.start(own)
+        self.cluster.put("restarted", own)
+        self.cluster.start(other)
+
+    def pid(self, n: int) -> int:
+        return self.cluster.processes[self.cluster.names[n]].pid
+
+    def folder(self, n: int) -> Path:
+        return self.cluster.folder / self.cluster.names[n]
+
+
+class Serve(Hosts):
+    """It keeps the last ``keep_revisions`` values, here fewer than the commands."""
+
+    def __init__(self, folder: Path, stack: ExitStack) -> None:
+        self.cluster = stack.enter_context(Ours(folder, tables="[limits]\nkeep_revisions = 1000\n"))
+
+    def write(self, commands: int) -> None:
+        def work(leader: int) -> None:
+            client = self.cluster.client(leader)
+            for i in range(commands // CLIENTS):
+                client.ask("kv/put", key=b"%d" % (i % 10), value=VALUE.encode())
+
+        with ThreadPoolExecutor(CLIENTS) as pool:
+            list(pool.map(work, [self.cluster.leader()] * CLIENTS))
+
+    def restart_and_read(self, n: int) -> None:
+        self.cluster.kill(n)
+        self.cluster.start(n)
+        self.cluster.ready(n)
+
+    def pid(self, n: int) -> int:
+        return self.cluster.processes[n].pid
+
+    def folder(self, n: int) -> Path:
+        return self.cluster.folder / f"s{n + 1}"
+
+
+class Replicas(Hosts):
+    """Processes of ``register_replica.py``."""
+
+    def __init__(self, folder: Path, stack: ExitStack) -> None:
+        self.root, self.stack = folder, stack
+        self.addresses = [str(at) for at, _ in free_addresses(SERVERS)]
+        self.processes = [self.start(n) for n in range(SERVERS)]
+
+    def start(self, n: int) -> subprocess.Popen[bytes]:
+        script, pipe = str(Path(__file__).with_name("register_replica.py")), subprocess.PIPE
+        command = [sys.executable, "-P", script, f"s{n + 1}", str(self.root), *self.addresses]
+        process = self.stack.enter_context(subprocess.Popen(command, stdin=pipe, stdout=pipe))
+        self.stack.callback(process.kill)
+        return process
+
+    def ask(self, n: int, commands: int) -> bytes:
+        process = self.processes[n]
+        assert process.stdin is not None
+        assert process.stdout is not None
+        process.stdin.write(b"%d\n" % commands)
+        process.stdin.flush()
+        return process.stdout.readline()
+
+    def write(self, commands: int) -> None:
+        if not self.ask(0, commands):
+            raise click.ClickException("a replica has ended")
+
+    def restart_and_read(self, n: int) -> None:
+        self.processes[n].kill()
+        self.processes[n].wait()
+        self.processes[n] = self.start(n)
+        eventually(partial(self.ask, n, 0))
+
+    def pid(self, n: int) -> int:
+        return self.processes[n].pid
+
+    def folder(self, n: int) -> Path:
+        return self.root / f"s{n + 1}"
+
+
+HOSTS: dict[str, tuple[Callable[[Path, ExitStack], Hosts], int]] = {
+    "run-raft": (partial(Run, "impl.raft"), 3_000),
+    "run-paxos": (partial(Run, "impl.paxos.multi"), 3_000),
+    "serve": (Serve, 6_000),
+    "replica": (Replicas, 40_000),
+}
+"""Each with the smaller number of commands."""
+
+
+def read_resident_mib(pid: int) -> float:
+    pages = int(Path(f"/proc/{pid}/statm").read_text().split()[1])
+    return pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+
+
+def read_cpu_s(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def measure_folder_mib(folder: Path) -> float:
+    while True:
+        try:
+            return sum(x.stat().st_size for x in folder.rglob("*")) / 2**20
+        except FileNotFoundError:
+            pass  # a compaction has removed a file
+
+
+def measure(hosts: Hosts, commands: int) -> tuple[float, float, float]:
+    """Return the memory, the disk and the restart time of new servers after so many commands."""
+    servers, memory, disk, times = range(SERVERS), 0.0, 0.0, []
+    hosts.write(commands * 2 // 3)
+    for _ in range(SAMPLES):
+        hosts.write(commands // 3 // SAMPLES)
+        memory = max(memory, *(read_resident_mib(hosts.pid(n)) for n in servers))
+        disk = max(disk, *(measure_folder_mib(hosts.folder(n)) for n in servers))
+    for n in servers:
+        hosts.restart_and_read(n)
+        times.append(read_cpu_s(hosts.pid(n)))
+    return memory, disk, median(times)
+
+
+@click.command(help=__doc__)
+@click.argument("names", nargs=-1, type=click.Choice(list(HOSTS)))
+@click.option("--commands", type=click.IntRange(1000), help="The smaller number of commands.")
+def main(names: tuple[str, ...], commands: int | None) -> None:
+    click.echo("| host | commands | memory, MiB | disk, MiB | restart, CPU s |")
+    click.echo("| --- | --- | --- | --- | --- |")
+    for name in names or HOSTS:
+        make, few = HOSTS[name][0], commands or HOSTS[name][1]
+        rows = []
+        for count in (few, 10 * few):
+            with tempfile.TemporaryDirectory() as folder, ExitStack() as stack:
+                rows.append(measure(make(Path(folder), stack), count))
+        cells = (f"{a:.2f}, {b:.2f} ({b / a:.2f}x)" for a, b in zip(*rows, strict=True))
+        click.echo(f"| {name} | {few:,}, {10 * few:,} | {' | '.join(cells)} |")
+
+
+if __name__ == "__main__":
+    main()
