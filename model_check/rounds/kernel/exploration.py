@@ -15,6 +15,7 @@ from . import memory as mem
 from .archives import (
     VISIT,
     add_outline,
+    cells_of,
     choose_by_feature,
     choose_by_outline,
     count_feature,
@@ -25,7 +26,7 @@ from .containers import dequeue, enqueue, extend_vector
 from .copies import least_copies
 from .extent import measure_nodes
 from .features import OF_COPIES, OF_LEASES, add_features_of_step
-from .instant_replies import summarise_calls
+from .instant_replies import count_replies, summarise_calls
 from .late_messages import MOST_RECALLED, list_inbox
 from .outlines import outline_leases, outline_state
 from .schedule import play_round, resume
@@ -40,7 +41,7 @@ from .steps import (
     is_unchanged,
     undo_described,
 )
-from .stimuli import hold
+from .stimuli import act, hold
 
 if TYPE_CHECKING:
     from ...native.step.generated import admit_step, judge_state, query
@@ -48,6 +49,12 @@ if TYPE_CHECKING:
 BY_FEATURE, BY_COPIES = mem.DETAILS, mem.DETAILS + 1
 GUIDES, GUIDE_TURNS = 0x443321000, 9
 """A digit for each turn: an outline's detail, ``BY_FEATURE`` or ``BY_COPIES``."""
+LEASES, BY_LEASES = mem.DETAILS, 35
+"""The archive of the outlines of leases, and in percent how often it takes the turn of another
+guide. The archives of copies follow it, since those count from 1."""
+LONGEST_WITH_LEASES = 2
+"""It takes states with up to this many calls and entries, or its cells would be too many to visit.
+"""
 RUN_ROUNDS, RUN_ROUND_TURNS = 0x53221, 5
 """A run continues for one of these numbers of rounds, not counting those that only win an
 election."""
@@ -72,6 +79,19 @@ def digit(digits: int, turns: int) -> int:
     return digits >> 4 * mod(M[mem.RUNS], turns) & 15
 
 
+def record_leases(length: int, calls: int) -> int:
+    """Show the guides who holds a lease. Soon after the first output, each new constellation is
+    also probed at once, since a few ticks end it."""
+    outputs = M[at.ANNOUNCED]
+    leases = mix(outline_leases(False) ^ OF_LEASES, outputs != 0)
+    count_feature(mix(leases, M[mem.OUTLINES] if length < 2 else 0))
+    if outputs and max(length - M[mem.FIRST_LENGTH], calls) <= LONGEST_WITH_LEASES:
+        public = mix(mix(least_copies(outputs), M[outputs]), count_replies())
+        if add_outline(LEASES, 0, mix(outline_leases(True), public), 1):
+            enqueue(mem.UNPROBED, 0, save())
+    return 0
+
+
 def record(announced: int) -> int:
     """Show the guides the state after a round, before which these outputs had been given."""
     if M[at.ANNOUNCED] != announced:
@@ -94,8 +114,7 @@ def record(announced: int) -> int:
         news |= add_outline(detail, length, mix(M[mem.OUTLINES + detail], public), weight) << detail
     length = M[mem.OUTLINE_LENGTHS]
     if M[mem.DURATIONS]:
-        leases = mix(outline_leases() ^ OF_LEASES, M[at.ANNOUNCED] != 0)
-        count_feature(mix(leases, M[mem.OUTLINES] if length < 2 else 0))
+        record_leases(length, calls)
     if news & 3:  # short runs with little data are probed first, and the coarsest outlines
         cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
         enqueue(mem.UNPROBED, div(cost, weight), save())
@@ -135,7 +154,9 @@ def begin_search() -> int:
 def choose_start() -> int:
     """Return the snapshot from which the next run continues."""
     guide = digit(GUIDES, GUIDE_TURNS)
-    if guide == BY_FEATURE:
+    if M[cells_of(LEASES, 0)] and chance(BY_LEASES):
+        snapshot = choose_by_outline(LEASES)
+    elif guide == BY_FEATURE:
         snapshot = choose_by_feature()
     elif guide == BY_COPIES:
         copies = M[mem.COPIES_SEEN]
@@ -192,22 +213,31 @@ def is_worth_keeping(message: int) -> int:
     return is_worth
 
 
+def finish_probe(snapshot: int, announced: int) -> int:
+    """Judge and record the state after one step from a snapshot, and go back to that."""
+    count_round()
+    hold(mem.DELAYED)
+    judge_state()
+    if not M[at.STATUS]:
+        record(announced)
+    if not M[at.STATUS]:
+        resume(snapshot)
+    return 0
+
+
 def probe(snapshot: int) -> int:
-    """Try each old message in a state, since a random run seldom picks the one that matters."""
+    """Try each old message in a state, since a random run seldom picks the one that matters. With
+    time, also try each restart, which may make a node forget a promise while that still counts."""
     resume(snapshot)
     announced = M[at.ANNOUNCED]
     for node in range(M[at.NODE_COUNT]):
+        if M[mem.DURATIONS] and announced and act(node, at.RESTART, mem.DELAYED):
+            finish_probe(snapshot, announced)
         list_inbox(node, MOST_RECALLED, mem.PROBED)
         for i in range(M[mem.PROBED]):
             message = M[mem.PROBED + 1 + i]
             if is_worth_keeping(message) and deliver(message, mem.DELAYED):
-                count_round()
-                hold(mem.DELAYED)
-                judge_state()
-                if not M[at.STATUS]:
-                    record(announced)
-                if not M[at.STATUS]:
-                    resume(snapshot)
+                finish_probe(snapshot, announced)
     return 0
 
 

@@ -7,6 +7,8 @@ modes and the stored ballots, and the third has every column.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ...native.step import layout as at
 from ...native.step.heap import insert, mix
 from ...native.step.layout import M
@@ -14,6 +16,9 @@ from . import memory as mem
 from .containers import append
 from .parts import LARGEST_NUMBER
 from .state import clock_of, columns_of, parts_of
+
+if TYPE_CHECKING:
+    from ...native.step.generated import query
 
 
 def list_outlined(node: int, detail: int) -> int:
@@ -46,17 +51,22 @@ def list_outlined(node: int, detail: int) -> int:
     return shape
 
 
-def outline_leases() -> int:
-    """Hash which columns of each node have a time in the future, as a lease or a promise does."""
+def outline_leases(is_detailed: int) -> int:
+    """Hash which columns of each node have a time in the future, as a lease or a promise does. The
+    details are its modes and whether a timer is due, which show a rival beside a running lease."""
     least_time = M[M[mem.DURATIONS] + 1] >> 1
     outline = 0
     for node in range(M[at.NODE_COUNT]):
         now = clock_of(node)
         code = M[mem.ROLE_OF + node]
         for i in range(0 if now == at.NONE else M[columns_of(node)]):
-            largest = M[M[parts_of(node) + i] + mem.PART_LARGEST] >> mem.NUMBER_SHIFT
+            part = M[parts_of(node) + i]
+            largest = M[part + mem.PART_LARGEST] >> mem.NUMBER_SHIFT
             code = mix(code, largest >= least_time and largest > now)
-        outline = outline + mix(code, 0) & at.HASH_MASK
+            if is_detailed and M[part + mem.PART_KIND] == mem.IS_MODE:
+                code = mix(code, M[part + mem.PART_SHAPE])
+        is_due = is_detailed and query(at.TIMEOUT, node) != 0
+        outline = outline + mix(code, is_due) & at.HASH_MASK
     return outline
 
 
