@@ -42,6 +42,9 @@ class Comparison:
         self._locals: list[int] = []
         self._sent: dict[int, int] = {}  # the simulator's number of each message of the kernel
         self.steps = 0
+        self.compares_states = True
+        """If false, a step that Python can take in only one way is not compared. The run is then
+        still one of Python, but validates nothing."""
 
     # ----------------------------------------------------------------------- the values of Python
     def record_of(self, local: int) -> tuple[ir.RecordSort, Value]:
@@ -134,7 +137,8 @@ class Comparison:
         sends = self._read_sends()
         for step in sound:
             if sends.keys() == self._sends_of(step).keys():
-                if self._is_state(self._locals_after(step), [event.node]):
+                is_only = not (self.compares_states or may_draw or steps[1:])
+                if is_only or self._is_state(self._locals_after(step), [event.node]):
                     return step
         if (may_draw or not steps) and not sends and self._is_state(self._locals, [event.node]):
             return None

@@ -259,6 +259,8 @@ class RoundSearch(_Search):
         sampler = self._sampler
         assert sampler is not None
         sampler.use_reserve()
+        if self._comparison is not None:
+            self._comparison.compares_states = False
         for _ in range(count):
             sampler.words[at.STATUS] = sampler.words[mem.ORIGIN] = 0
             if (status := sampler.machine.call("play_from_rare_state", rounds)) == at.FULL:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import ast
 import inspect
-import re
 from collections.abc import Iterator
 from typing import Any, get_origin
 
@@ -18,7 +17,7 @@ from ....spec.lang.protocol import persistence
 from ....spec.lang.source import method_ast, span_in, written_hints_of
 from ....spec.lang.stored_types import alternatives
 from ...frontend.analysis.local_uses import MUTATING
-from .history import History
+from .history import History, Member
 
 __all__ = ["fields_read_by", "find_changes", "has_new_message_for_log"]
 
@@ -32,14 +31,9 @@ HANDLERS = {
 """The method of a node that each action of its cluster calls."""
 
 
-def fields_read_by(history: History, text: str) -> set[str]:
+def fields_read_by(history: History, lemma: Member) -> set[str]:
     """Return the fields of a node that a lemma reads, also through the methods of the history."""
-    texts, seen = [text], set[str]()
-    for each in texts:  # the list grows during iteration
-        new = history.members.keys() & {*re.findall(r"\bself\.(\w+)", each)} - seen
-        seen |= new
-        texts += [history.members[x].text for x in new]
-    return {*re.findall(r"\bself\.nodes\[\w+\]\.(\w+)", "\n".join(texts))}
+    return history.list_used(lemma.attributes) & {*written_hints_of(history.subject.node)}
 
 
 def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -> list[Span]:
@@ -102,5 +96,10 @@ def _changed_field(part: ast.AST) -> str | None:
             pass
         case _:
             return None
-    found = re.match(r"self\.(\w+)", ast.unparse(target))
-    return found[1] if found else None
+    while isinstance(target, ast.Attribute | ast.Subscript):
+        match target:
+            case ast.Attribute(ast.Name("self"), field):
+                return field
+            case _:
+                target = target.value
+    return None

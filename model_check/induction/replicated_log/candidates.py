@@ -17,11 +17,30 @@ from typing import Any, Literal, NamedTuple, get_args, get_origin
 
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.stored_types import alternatives
-from .history import History
+from ..inference.term_source import format_term
+from ..inference.terms import (
+    FALSE,
+    TRUE,
+    Term,
+    attribute,
+    compare,
+    conjunction,
+    disjunction,
+    field,
+    fold,
+    loop,
+    name,
+    negate,
+    test,
+    tuple_of,
+    variable,
+)
+from .formulas import MESSAGE, RECIPIENT, SENDER, SERVER, equal, is_among, is_instance, is_present
+from .history import History, Member
 from .places import Clause, Place, modes_of, parts_of, present
 from .runs import Step
 
-__all__ = ["Candidate", "Samples", "Scope", "Sieve", "Stage", "shifted"]
+__all__ = ["Candidate", "Samples", "Scope", "Sieve", "Stage"]
 
 MOST_STATES, STATES_PER_ROW = 2500, 3
 LEAST_MESSAGES = 100
@@ -30,13 +49,18 @@ LEAST_MESSAGES = 100
 
 @dataclass(frozen=True)
 class Candidate:
-    """A lemma of a ``family``, as the source of a method. It may be about a class of messages."""
+    """A lemma of a ``family``. A local one has a ``formula``, and may be about a class of messages.
+    Any other is an invariant of the templates."""
 
     name: str
     family: str
-    text: str
+    method: Member
     message: type | None = None
-    is_local: bool = False
+    formula: Term | None = None
+
+    @property
+    def is_local(self) -> bool:
+        return self.formula is not None
 
 
 class Stage(NamedTuple):
@@ -63,19 +87,22 @@ class Scope:
         return replace(self, clauses=(*self.clauses, *filter(None, clauses)))
 
     def where(self, *tests: Place | None) -> Scope:
-        return self.narrowed(*(x and Clause(f"if {x.text}", x.word) for x in tests))
+        return self.narrowed(*(x and Clause.testing(x.term, x.word) for x in tests))
+
+    def for_all(self, claim: Term) -> Term:
+        return fold("all", claim, *self.parts)
+
+    @property
+    def parts(self) -> list[Term]:
+        return [x for clause in self.clauses for x in clause.parts]
 
     @property
     def has_loop(self) -> bool:
-        return any(x.text.startswith("for ") for x in self.clauses[1:])
+        return any(x.is_loop for x in self.clauses[1:])
 
     @property
     def places(self) -> list[Place]:
-        return [*{x.text: x for clause in self.clauses for x in clause.places}.values()]
-
-
-def shifted(place: Place, offset: int) -> str:
-    return f"{place.text} {'+' if offset > 0 else '-'} {abs(offset)}" if offset else place.text
+        return [*{x.term: x for clause in self.clauses for x in clause.places}.values()]
 
 
 class Samples:
@@ -84,10 +111,10 @@ class Samples:
     def __init__(self, history: History) -> None:
         self.history, self.subject = history, history.subject
         self.candidates: list[Candidate] = []
-        self._added: dict[tuple[Scope, str], str] = {}
+        self._added: dict[tuple[Scope, Term], str] = {}
         self._doubted, self.has_doubts = set[str](), False
         self.states: list[tuple[Any, list[Any]]] = []
-        self._scopes_of: dict[str, list[set[str]]] = {}
+        self._scopes_of: dict[Term, list[set[tuple[Term, ...]]]] = {}
         runs, rng = self.subject.runs, Random(0)
         share = MOST_STATES / max(1, sum(len(x.steps) for x in runs))
         sent = Counter(type(m) for run in runs for x in run.steps for *_, m in x.sends)
@@ -115,55 +142,59 @@ class Samples:
         """With roles, yield a scope for each way that a class of messages has been seen to take."""
         steps = (x for run in self.subject.runs for x in run.steps)
         seen = dict.fromkeys((*map(type, x),) for step in steps for x in step.sends)
+        sent = Clause((loop(tuple_of((SENDER, RECIPIENT, MESSAGE)), field("sent")),), "")
         for kind in self.subject.messages:
-            every = Clause("for a, b, m in self.sent", ""), _instance_of("m", kind, whole)
-            tests = []
+            every, routes = (sent, _instance_of(MESSAGE, kind, whole)), []
             for a, b in dict.fromkeys(
                 (a, b) for a, b, its in seen if isinstance(kind, type) and issubclass(its, kind)
             ):
-                ends = Place("a", a, "sender"), Place("b", b, "recipient")
-                scope = Scope("message", (every[0]._replace(places=ends), every[1]), kind)
+                ends = Place(SENDER, a, "sender"), Place(RECIPIENT, b, "recipient")
+                scope = Scope("message", (sent._replace(places=ends), every[1]), kind)
                 if self.subject.roles[1:]:
-                    tests.append(f"isinstance(a, {a.__name__}) and isinstance(b, {b.__name__})")
-                    scope = scope.narrowed(Clause(f"if {tests[-1]}", ""))
+                    routes.append(conjunction(is_instance(SENDER, a), is_instance(RECIPIENT, b)))
+                    scope = scope.narrowed(Clause.testing(routes[-1]))
                 yield scope
             if isinstance(kind, type) and all(its is not kind for *_, its in seen):
-                others = sorted({x.__name__ for *_, x in seen if issubclass(x, kind)})
-                claim = f"isinstance(m, {' | '.join(others)})" if others else "False"
+                others = {x for *_, x in seen if issubclass(x, kind)}
+                claim = is_instance(MESSAGE, *others) if others else FALSE
                 self.add(Scope("message", every, kind), "mode", "never_sent", claim)
-            if tests:
-                self.add(Scope("message", every, kind), "mode", "route", " or ".join(tests))
+            if routes:
+                self.add(Scope("message", every, kind), "mode", "route", disjunction(*routes))
 
     def output_scopes(self, whole: Any = None) -> Iterator[Scope]:
-        output = description_of(self.subject.cluster).types.output
-        every = Clause("for s, o in self.outputs", "output")
+        output, value = description_of(self.subject.cluster).types.output, variable("o")
+        every = Clause((loop(tuple_of((SERVER, value)), field("outputs")),), "output")
         for kind in alternatives(output) if output else ():
-            yield Scope("output", (every, _instance_of("o", kind, whole)))
+            yield Scope("output", (every, _instance_of(value, kind, whole)))
 
     def add_timer_candidates(self) -> None:
         """A handler may rely on a timer being set only in some mode of its node."""
-        subject = self.subject
+        subject, timer = self.subject, variable("k")
         seen = {k for run in subject.runs for x in run.steps for _, k in x.timers}
         if subject.roles[1:] or len(seen) < 2 or not all(isinstance(x, Enum | str) for x in seen):
             return
-        names = sorted(Enum.__str__(x) if isinstance(x, Enum) else repr(x) for x in seen)
-        every = Scope("timer", (Clause("for s, k in self.timers", "timer"),))
-        self.add(every, "mode", "known", f"k in ({', '.join(names)})")
+        names = sorted(
+            attribute(name(type(x).__name__), x.name) if isinstance(x, Enum) else name(repr(x))
+            for x in seen
+        )
+        timers = Clause((loop(tuple_of((SERVER, timer)), field("timers")),), "timer")
+        every = Scope("timer", (timers,))
+        self.add(every, "mode", "known", is_among(timer, tuple_of(names)))
         modes = [*modes_of(subject.places_with_modes(), most=2)]
-        for name in names:
-            sieve = Sieve(
-                self, every.narrowed(Clause(f"if k == {name}", name)), [x.text for x in modes]
-            )
+        for each in names:
+            scope = every.narrowed(Clause.testing(equal(timer, each), format_term(each)))
+            sieve = Sieve(self, scope, [x.term for x in modes])
             for x in modes:
-                sieve.keep_first("mode", x.word, x.text)
+                sieve.keep_first("mode", x.word, x.term)
 
-    def is_known(self, scope: Scope, claim: str) -> bool:
+    def is_known(self, scope: Scope, claim: Term) -> bool:
         """Return whether a claim is a candidate in this scope, or in a wider one."""
-        clauses = {x.text for x in scope.clauses}
-        return any(x <= clauses for x in self._scopes_of.get(claim, ()))
+        wider = self._scopes_of.get(claim, ())
+        clauses = {x.parts for x in scope.clauses if wider}
+        return any(x <= clauses for x in wider)
 
-    def note(self, scope: Scope, claim: str) -> None:
-        self._scopes_of.setdefault(claim, []).append({x.text for x in scope.clauses})
+    def note(self, scope: Scope, claim: Term) -> None:
+        self._scopes_of.setdefault(claim, []).append({x.parts for x in scope.clauses})
 
     def doubt(self, names: Iterable[str]) -> None:
         """Prepare another enumeration, in which these candidates hide no weaker ones."""
@@ -171,7 +202,7 @@ class Samples:
         self.has_doubts = bool(self._doubted)
         self._scopes_of.clear()
 
-    def add(self, scope: Scope, family: str, word: str, claim: str) -> bool:
+    def add(self, scope: Scope, family: str, word: str, claim: Term) -> bool:
         """Make a claim a candidate, and return whether it hides weaker ones."""
         if (scope, claim) not in self._added:
             self.candidates.append(made := self._make_candidate(scope, family, word, claim))
@@ -181,35 +212,36 @@ class Samples:
         self.note(scope, claim)
         return True
 
-    def _make_candidate(self, scope: Scope, family: str, word: str, claim: str) -> Candidate:
+    def _make_candidate(self, scope: Scope, family: str, word: str, claim: Term) -> Candidate:
         words = "_".join(dict.fromkeys([*(x.word for x in scope.clauses), word]))
         stem = re.sub(r"[\W_]+", "_", re.sub("(?<=[a-z])(?=[A-Z])", "_", words)).lower().strip("_")
-        name, taken = stem, {*(x.name for x in self.candidates), *self.history.members}
-        while name in taken:
-            name = f"{stem}_{int(name[len(stem) + 1 :] or 1) + 1}"
-        lines = ["@invariant", f"def {name}(self) -> bool:", "    return all("]
-        lines += [*(f"        {x}" for x in (claim, *(y.text for y in scope.clauses))), "    )"]
-        text = "\n".join(f"    {x}" for x in lines)
-        return Candidate(name, family, text, scope.message, is_local=True)
+        label, taken = stem, {*(x.name for x in self.candidates), *self.history.members}
+        while label in taken:
+            label = f"{stem}_{int(label[len(stem) + 1 :] or 1) + 1}"
+        rows = [format_term(claim), *(" ".join(map(format_term, x.parts)) for x in scope.clauses)]
+        lines = ["@invariant", f"def {label}(self) -> bool:", "    return all("]
+        lines += [*(f"        {x}" for x in rows), "    )"]
+        method = Member(label, "\n".join(f"    {x}" for x in lines))
+        return Candidate(label, family, method, scope.message, scope.for_all(claim))
 
 
-def _instance_of(variable: str, kind: Any, whole: Any) -> Clause:
-    places = (*parts_of(Place(variable, kind, ""), whole),)
+def _instance_of(value: Term, kind: Any, whole: Any) -> Clause:
+    places = [*parts_of(Place(value, kind, ""), whole)]
     if not isinstance(kind, type):
-        return Clause("if True", "", places)
-    return Clause(f"if isinstance({variable}, {kind.__name__})", kind.__name__, places)
+        return Clause.testing(TRUE, "", places)
+    return Clause.testing(is_instance(value, kind), kind.__name__, places)
 
 
 class Sieve:
     """Tests claims on the sampled values of the variables of one scope. A few states are kept for
     each value of the ``key`` expressions."""
 
-    def __init__(self, samples: Samples, scope: Scope, key: Iterable[str]) -> None:
+    def __init__(self, samples: Samples, scope: Scope, key: Iterable[Term]) -> None:
         self._samples, self.scope = samples, scope
-        clauses = " ".join(x.text for x in scope.clauses)
-        self._variables = ", ".join(["self", *re.findall(r"\bfor ([\w, ]+?) in\b", clauses)])
-        rows = f"[(({', '.join(['0', *key])},), ({self._variables},)) {clauses}]"
-        rows_of = samples.subject.compile("self", rows)
+        targets = tuple_of(x.parts[0] for x in scope.parts if x.kind == "for")
+        self._variables = ["self", *targets.labels("variable")]
+        pair = tuple_of((tuple_of(key), tuple_of(map(variable, self._variables))))
+        rows_of = samples.subject.compile(["self"], fold("list", pair, *scope.parts))
         self._rows: list[tuple[Any, list[Any]]] = []
         for universe, states in samples.states:
             counts: dict[Any, int] = {}
@@ -226,7 +258,7 @@ class Sieve:
     def is_empty(self) -> bool:
         return not self._rows
 
-    def always(self, claim: str) -> bool:
+    def always(self, claim: Term) -> bool:
         holds = self._samples.subject.compile(self._variables, claim)
         for universe, rows in self._rows:
             with universe:
@@ -234,7 +266,7 @@ class Sieve:
                     return False
         return True
 
-    def keep_first(self, family: str, word: str, *claims: str) -> bool:
+    def keep_first(self, family: str, word: str, *claims: Term) -> bool:
         """Keep the first true one of some ever weaker claims, and return whether there is one."""
         for claim in claims:
             if self._samples.is_known(self.scope, claim):
@@ -246,28 +278,31 @@ class Sieve:
     def keep_modes(self) -> None:
         """Keep what the scope implies about flags, optional values, and dicts with every server."""
         scope, subject = self.scope, self._samples.subject
-        for clause in scope.clauses:
-            self._samples.note(scope, clause.text.removeprefix("if "))
+        keep, peer, key = self.keep_first, variable("r"), variable("k")
+        for clause in (x for x in scope.clauses if not x.is_loop):
+            self._samples.note(scope, clause.head)
         for x in modes_of(scope.places):
-            self.keep_first("mode", x.word, x.text)
+            keep("mode", x.word, x.term)
         for x in scope.places if scope.origin == "node" else ():
             if present(x):
-                self.keep_first("mode", x.word, f"{x.text} is None", f"{x.text} is not None")
+                keep("mode", x.word, negate(is_present(x.term)), is_present(x.term))
             is_by_server = get_origin(x.type) is dict and get_args(x.type)[0] is subject.types.id
             if is_by_server and not scope.has_loop:
-                total = f"all(r in {x.text} for r in {subject.id}"
-                self.keep_first("mode", f"{x.word}_total", f"{total})", f"{total} if r != s)")
-            if get_origin(x.type) is dict and f" in {x.text}." not in scope.clauses[-1].text:
-                if Place("k", get_args(x.type)[0], "key") in scope.places and not is_by_server:
-                    self.keep_first("mode", f"in_{x.word}", f"k in {x.text}")
+                total = is_among(peer, x.term), loop(peer, name(subject.id))
+                others = test(compare(peer, "!=", SERVER))
+                keep("mode", f"{x.word}_total", fold("all", *total), fold("all", *total, others))
+            if get_origin(x.type) is dict and x.term not in scope.clauses[-1].tables:
+                if Place(key, get_args(x.type)[0], "key") in scope.places and not is_by_server:
+                    keep("mode", f"in_{x.word}", is_among(key, x.term))
             if get_origin(x.type) is Literal:
-                self.keep_first("mode", f"{x.word}_known", f"{x.text} in {get_args(x.type)}")
+                values = tuple_of(name(repr(y)) for y in get_args(x.type))
+                keep("mode", f"{x.word}_known", is_among(x.term, values))
 
     def distinct(self, family: str, places: Iterable[Place]) -> list[Place]:
         """Keep the equations between some places, and return one of each that are equal."""
         found: list[Place] = []
         for x in places:
-            claims = ((f"{x.word}_is_{y.word}", f"{x.text} == {y.text}") for y in found)
+            claims = ((f"{x.word}_is_{y.word}", equal(x.term, y.term)) for y in found)
             if not any(self.keep_first(family, *claim) for claim in claims):
                 found.append(x)
         return found

@@ -38,7 +38,7 @@ class Draft:
             if name in members
         }
         self.broken = next((x for x in true if self.stages[x].is_fact and not true[x]), None)
-        self._facts = [Candidate(x, x, members[x].text) for x in true if true[x]]
+        self._facts = [Candidate(x, x, members[x]) for x in true if true[x]]
         self.candidates: list[Candidate] = []
         self._clashes = set[str]()
 
@@ -64,18 +64,14 @@ class Draft:
         """Return the proof with these lemmas, and the members of the history that they use."""
         history = self.history
         actions = [*history.overrides()]
-        lemmas = [x.text for x in self.candidates if x.name in names]
-        used, work = set[str](), [*lemmas, *(x.text for x in actions)]
-        for text in work:  # the list grows during iteration
-            new = history.members.keys() & {*re.findall(r"\bself\.(\w+)", text)} - used
-            used |= new
-            work += [history.members[x].text for x in new]
+        lemmas = [x.method for x in self.candidates if x.name in names]
+        used = history.list_used(y for x in (*lemmas, *actions) for y in x.attributes)
         members = [x for x in history.members.values() if x.name in used]
         fields = [x.text for x in members if not x.text.startswith("    def ")]
         methods = sorted(
             (x for x in members if x.text not in fields), key=lambda x: not x.is_abstract
         )
-        text = "\n\n".join(["\n".join(fields), *(x.text for x in (*methods, *actions)), *lemmas])
+        text = "\n\n".join(["\n".join(fields), *(x.text for x in (*methods, *actions, *lemmas))])
         text = re.sub(
             r"(?m)(\bself\.|^    (?:def )?)(\w+)", lambda m: m[1] + self._rename(m[2]), text
         )

@@ -6,26 +6,34 @@ import ast
 import inspect
 import re
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property
 from importlib import import_module
 from random import Random
-from typing import Any
+from typing import Any, NamedTuple
 
 from ....spec.lang.nodes.extensions import signature_of
 from ....spec.lang.protocol import methods_of
 from ....spec.lang.source import show_type, written_hints_of
+from ..inference.term_source import format_term
+from ..inference.terms import Term, variable
+from .formulas import is_instance, own
 from .runs import Handler, Run, Step
 from .subject import Subject
 
-__all__ = ["History", "Meaning", "Member", "template_members"]
+__all__ = [
+    "NODE", "OLD_COMMIT", "PEER", "History", "Meaning", "Member", "Proposal", "template_members",
+]  # fmt: skip
 
 TEMPLATES = "ballotproof.proofs.replicated_log"
 SEND = "self.sent.add((node, to, message))"
 """Stands for a call of ``super()``, since the prover compares the text, parameters included."""
 OLD_MESSAGES = 3
 """A recorded state has the newest messages and this many others. Lemmas speak of one at a time."""
+
+NODE, PEER, OLD_COMMIT = map(variable, ("node", "sender", "old_commit"))
+"""What the updates of ghost fields know of a step."""
 
 
 @dataclass(frozen=True)
@@ -37,6 +45,19 @@ class Member:
     is_abstract: bool = False
     doc: str = ""
 
+    @cached_property
+    def attributes(self) -> set[str]:
+        """The names that follow a dot in it: the members and the fields of nodes that it uses."""
+        parts = ast.walk(ast.parse(textwrap.dedent(self.text)))
+        return {x.attr for x in parts if isinstance(x, ast.Attribute)}
+
+
+class Proposal(NamedTuple):
+    """A ``message`` proposes this ballot, slot and value, for each pass through some clauses."""
+
+    clauses: tuple[Term, ...]
+    triple: Term
+
 
 @dataclass(frozen=True, kw_only=True)
 class Meaning:
@@ -44,20 +65,19 @@ class Meaning:
 
     ``templates`` are classes of a ``module``, whose placeholders get the ``names``, and whose
     abstract methods return the ``expressions``. ``records`` has the call that updates each ghost
-    field after a step of ``node``. ``on_send`` is the update for a ``message`` that is sent.
+    field after a step of ``node``. ``proposals`` are recorded when a message is sent.
     """
 
     module: str
     templates: tuple[str, ...]
     names: Mapping[str, str]
-    expressions: Mapping[str, str]
-    records: Mapping[str, str]
+    expressions: Mapping[str, Term]
+    records: Mapping[str, Term]
     term: Any = int
     position: Any = int
     entry: Any
     is_single: bool = False  # one slot, which no field or message names
-    on_init: Sequence[str] = ()
-    on_send: Sequence[str] = ()
+    proposals: Sequence[Proposal] = ()
 
 
 @cache
@@ -91,20 +111,45 @@ class History:
         for name, x in template_members(meaning.module, *meaning.templates).items():
             text = re.sub(r"\w+", lambda m: meaning.names.get(m[0], m[0]), x.text)
             if x.is_abstract:
-                if (body := meaning.expressions[name]).startswith(f"self.{name}("):
+                body = meaning.expressions[name]
+                if body == own(name, *body.parts[1:]):
                     self.declared.append(name)
                     continue
-                text = f"{text.removesuffix(' ...')}\n        return {body}"
+                text = f"{text.removesuffix(' ...')}\n        return {format_term(body)}"
             self.members[name] = Member(name, text, x.is_abstract, x.doc)
+
+    @property
+    def _on_init(self) -> list[str]:
+        return ["self.begin_history()", *["self.voted = {}"] * ("voted" in self.meaning.records)]
+
+    @property
+    def _on_send(self) -> list[str]:
+        lines = []
+        for clauses, triple in self.meaning.proposals:
+            nested = [
+                *(f"{format_term(x)}:" for x in clauses),
+                f"self.led.add({format_term(triple)})",
+            ]
+            lines += ["    " * depth + x for depth, x in enumerate(nested)]
+        return lines
+
+    def list_used(self, names: Iterable[str]) -> set[str]:
+        """Return these names, and all that the members among them use, directly or not."""
+        found = {*names}
+        for name in (work := [*found]):  # the list grows during iteration
+            if name in self.members:
+                work += self.members[name].attributes - found
+                found |= self.members[name].attributes
+        return found
 
     @cached_property
     def _recorder(self) -> type[Any]:
         """A plain class with the methods of the cluster and of the history."""
-        meaning, scope = self.meaning, {**self.subject.scope, "Set": set, "invariant": lambda x: x}
+        scope = {**self.subject.scope, "Set": set, "invariant": lambda x: x}
         lines = ["from __future__ import annotations", "class Recorder:"]
         lines += [x.text for x in self.members.values()]
-        lines += [_method("on_init(self)", ["self.begin_history()", *meaning.on_init])]
-        lines += [_method("on_send(self, message)", meaning.on_send or ["pass"])]
+        lines += [_method("on_init(self)", self._on_init)]
+        lines += [_method("on_send(self, message)", self._on_send or ["pass"])]
         exec("\n".join(lines), scope)  # generated source only
         cluster = self.subject.view({})
         scope["Recorder"].__getattr__ = lambda self, name: (
@@ -115,10 +160,8 @@ class History:
 
     @cached_property
     def _updates(self) -> dict[str, Any]:
-        records = self.meaning.records.items()
-        return {
-            name: self.subject.compile("self, node, sender, old_commit", x) for name, x in records
-        }
+        parameters = ["self", NODE.label, PEER.label, OLD_COMMIT.label]
+        return {k: self.subject.compile(parameters, x) for k, x in self.meaning.records.items()}
 
     def replay(self, run: Run) -> Iterator[tuple[Step, Any]]:
         """Yield each step with the state after it, which the next step changes in place. The
@@ -145,7 +188,7 @@ class History:
         """Update the ghost fields, and note which handlers need to."""
         for name, update in self._updates.items():
             s, old = step.node, vars(state)[name].copy()
-            count = state.commit_of(s) if "old_commit" in self.meaning.records[name] else 0
+            count = state.commit_of(s) if OLD_COMMIT in self.meaning.records[name].parts else 0
             if not (count and state.is_committed(state.term_of(s), count)):
                 update(state, s, step.sender, 0)
             if vars(state)[name] != old:
@@ -163,25 +206,27 @@ class History:
         """Yield the actions that keep the history. Only the handlers that have changed a ghost
         field in some replay update it, which keeps the other obligations small."""
         meaning = self.meaning
-        yield self._override("init", ["self.begin_history()", *meaning.on_init])
-        if meaning.on_send:
-            yield Member("send", _method(self._head_of("send"), [SEND, *meaning.on_send]))
+        yield self._override("init", self._on_init)
+        if self._on_send:
+            yield Member("send", _method(self._head_of("send"), [SEND, *self._on_send]))
             loops = [f"for to in {x.__name__}:\n    {SEND}" for x in reversed(self.subject.sorts)]
-            yield Member(
-                "broadcast", _method(self._head_of("broadcast"), [*loops, *meaning.on_send])
-            )
+            yield Member("broadcast", _method(self._head_of("broadcast"), [*loops, *self._on_send]))
         for action in methods_of(self.subject.cluster, "action"):
-            body = []
+            body, calls = list[str](), list[Term]()
             for ghost, call in meaning.records.items():
                 handlers = [x for x in self._handlers_for(ghost) if x.action == action]
-                if classes := sorted(x.message.__name__ for x in handlers if x.message):
-                    body += [f"if isinstance(message, {' | '.join(classes)}):", f"    {call}"]
+                if classes := [x.message for x in handlers if x.message]:
+                    is_written = format_term(is_instance(variable("message"), *classes))
+                    body += [f"if {is_written}:", f"    {format_term(call)}"]
                 elif handlers:
-                    body.append(re.sub(r"(?<![\w.])sender\b", "node", call))
+                    body.append(format_term(call.substitute({PEER: NODE})))
+                calls += [call] * bool(handlers)
             if body and self.subject.roles[1:]:
                 body = [f"if isinstance(node, {self.subject.id}):", *(f"    {x}" for x in body)]
             if body:
-                yield Member(action, f"    @action\n{self._override(action, body).text}")
+                needs_commit = any(OLD_COMMIT in x.parts for x in calls)
+                made = self._override(action, body, needs_commit=needs_commit)
+                yield Member(action, f"    @action\n{made.text}")
 
     def _handlers_for(self, ghost: str) -> set[Handler]:
         """A leader holds what it appends, and commits it at once if it is a quorum by itself."""
@@ -197,12 +242,12 @@ class History:
         parameters = (f"{k}: {show_type(x)}" for k, x in self.hints_of(name).items())
         return f"{name}({', '.join(['self', *parameters])}) -> None"
 
-    def _override(self, name: str, body: Sequence[str]) -> Member:
+    def _override(self, name: str, body: Sequence[str], *, needs_commit: bool = False) -> Member:
         call = f"super().{name}({', '.join(self.hints_of(name))})"
         commit = "self.commit_of(node)"
         if self.subject.roles[1:]:
             commit += f" if isinstance(node, {self.subject.id}) else 0"
-        first = [f"old_commit = {commit}"] if "old_commit" in "".join(body) else []
+        first = [f"old_commit = {commit}"] if needs_commit else []
         if name == "receive":  # else the message might share a dict or a list with the node
             first.insert(0, "require(message in self.inbox(node, sender))")
         return Member(name, _method(self._head_of(name), [*first, call, *body]))

@@ -1,4 +1,4 @@
-"""List the parts of a node, a message or an output, as Python expressions with their types."""
+"""List the parts of a node, a message or an output, as terms with their types."""
 
 from __future__ import annotations
 
@@ -12,6 +12,8 @@ from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
 from ....spec.lang.source import valid_hints_and_errors
 from ....spec.lang.stored_types import alternatives, is_named_tuple, union_of
 from ....spec.lang.values import Map, Set
+from ..inference.terms import Term, attribute, call, item, loop, name, negate, test, tuple_of
+from .formulas import equal, is_among, is_present, length, variables
 
 __all__ = [
     "Clause",
@@ -28,17 +30,37 @@ __all__ = [
 class Place(NamedTuple):
     """An expression, its type, and a word for it in the names of lemmas."""
 
-    text: str
+    term: Term
     type: Any
     word: str
 
 
 class Clause(NamedTuple):
-    """A ``for`` or an ``if`` of a comprehension, and the places that it makes available."""
+    """Some loops and tests of a comprehension, and the places that they make available."""
 
-    text: str
+    parts: tuple[Term, ...]
     word: str
     places: tuple[Place, ...] = ()
+
+    @classmethod
+    def testing(cls, condition: Term, word: str = "", places: Sequence[Place] = ()) -> Clause:
+        return cls((test(condition),), word, (*places,))
+
+    @property
+    def is_loop(self) -> bool:
+        return self.parts[0].kind == "for"
+
+    @property
+    def head(self) -> Term:
+        """The domain of a clause that begins with a loop, and otherwise its first condition."""
+        return self.parts[0].parts[-1]
+
+    @property
+    def tables(self) -> list[Term]:
+        """The dicts over whose items it loops."""
+        domains = (x.parts[1] for x in self.parts if x.kind == "for")
+        functions = (x.parts[0] for x in domains if x.kind == "call")
+        return [x.parts[0] for x in functions if x.kind == "attribute"]
 
 
 def _bare(kind: Any) -> Any:
@@ -53,18 +75,19 @@ def element_of(kind: Any) -> Any:
 
 def parts_of(place: Place, whole: Any = None) -> Iterator[Place]:
     """Yield a place and all that it always has. Values of the type ``whole`` are not split."""
-    text, kind, word = place
-    yield place._replace(text=f"tuple({text})") if get_origin(kind) is list else place
+    term, kind, word = place
+    yield place._replace(term=call("tuple", term)) if get_origin(kind) is list else place
     if kind == whole:
         return
     if is_dataclass(kind) or is_named_tuple(kind):
         hints, _ = valid_hints_and_errors(kind)
-        for name in [x.name for x in fields(kind)] if is_dataclass(kind) else hints:
-            if name in hints and name not in ("me", "now"):
-                yield from parts_of(Place(f"{text}.{name}", _bare(hints[name]), name), whole)
+        for label in [x.name for x in fields(kind)] if is_dataclass(kind) else hints:
+            if label in hints and label not in ("me", "now"):
+                part = Place(attribute(term, label), _bare(hints[label]), label)
+                yield from parts_of(part, whole)
     elif get_origin(kind) is tuple and element_of(kind) is None:
-        for i, part in enumerate(get_args(kind)):
-            yield from parts_of(Place(f"{text}[{i}]", part, f"{word}_{i}"), whole)
+        for i, own in enumerate(get_args(kind)):
+            yield from parts_of(Place(item(term, name(i)), own, f"{word}_{i}"), whole)
 
 
 def present(place: Place, whole: Any = None) -> Clause | None:
@@ -72,50 +95,50 @@ def present(place: Place, whole: Any = None) -> Clause | None:
     if NoneType not in (kinds := alternatives(place.type)) or len(kinds) == 1:
         return None
     value = place._replace(type=union_of(x for x in kinds if x is not NoneType))
-    return Clause(f"if {place.text} is not None", place.word, (*parts_of(value, whole),))
+    return Clause.testing(is_present(place.term), place.word, [*parts_of(value, whole)])
 
 
 def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator[Clause]:
     """Yield the loop over a collection, and over each collection in its elements."""
-    text, kind, word = place
+    term, kind, word = place
     origin, arguments = get_origin(kind), get_args(kind)
     if not names:
         return
-    key, value = names[0], names[1]
+    key, value = variables(names[:2])
     if origin in (dict, Map):
-        head = f"for {key}, {value} in {text}.items()"
+        head = loop(tuple_of((key, value)), call(attribute(term, "items")))
         bound = [Place(key, arguments[0], "key"), Place(value, arguments[1], "value")]
     elif origin in (set, frozenset, Set):
-        head, bound = f"for {key} in {text}", [Place(key, arguments[0], "member")]
+        head, bound = loop(key, term), [Place(key, arguments[0], "member")]
         if arguments[0] == whole and get_origin(whole) is tuple:  # or a slot and a node
             bound = [*parts_of(bound[0])]
     elif (element := element_of(kind)) is not None:
-        head = f"for {key} in range(len({text}))"
-        bound = [Place(key, int, "position"), Place(f"{text}[{key}]", element, "entry")]
+        head = loop(key, call("range", length(term)))
+        bound = [Place(key, int, "position"), Place(item(term, key), element, "entry")]
     else:
         return
     places = tuple(y for x in bound for y in parts_of(x, whole))
-    yield Clause(head, word, places)
+    yield Clause((head,), word, places)
     for x in places:
         if element_of(x.type) is None or whole is not None:
             for inner in filter(None, [*loops_over(x, whole, names[2:]), present(x, whole)]):
-                yield Clause(f"{head} {inner.text}", word, (*places, *inner.places))
+                yield Clause((head, *inner.parts), word, (*places, *inner.places))
 
 
 def modes_of(places: Sequence[Place], most: int = 1) -> Iterator[Place]:
     """Yield the tests of flags and enumerations. Each allows up to ``most`` members."""
-    for text, kind, word in places:
-        members: dict[str, str] = {}
+    for term, kind, word in places:
+        members: dict[Term, str] = {}
         if kind is bool:
-            yield from (Place(text, bool, word), Place(f"not {text}", bool, f"not_{word}"))
+            yield from (Place(term, bool, word), Place(negate(term), bool, f"not_{word}"))
         elif isinstance(kind, type) and issubclass(kind, Enum):
-            members = {f"{kind.__name__}.{x.name}": x.name.lower() for x in kind}
+            members = {attribute(name(kind.__name__), x.name): x.name.lower() for x in kind}
         elif get_origin(kind) is Literal:
-            members = {repr(x): str(x).lower() for x in get_args(kind)}
-        yield from (Place(f"{text} == {x}", bool, name) for x, name in members.items())
+            members = {name(repr(x)): str(x).lower() for x in get_args(kind)}
+        yield from (Place(equal(term, x), bool, label) for x, label in members.items())
         for count in range(2, min(most + 1, len(members))):
             for some in combinations(members, count):
-                yield Place(f"{text} in ({', '.join(some)})", bool, word)
+                yield Place(is_among(term, tuple_of(some)), bool, word)
 
 
 def mode_pairs_of(places: Sequence[Place]) -> Iterator[tuple[Place, Place]]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from itertools import islice, product
 from typing import Any, get_args, get_origin
@@ -10,34 +9,40 @@ from typing import Any, get_args, get_origin
 from ....spec.lang.node import durable_fields
 from ....spec.lang.source import show_type, written_hints_of
 from ....spec.lang.stored_types import alternatives, nested_types
-from .history import History, Meaning
+from ..inference.terms import Term, conjunction, fold, loop, test, tuple_of, variable
+from .formulas import SERVER, ZERO, at_most, is_instance, is_present, own
+from .history import NODE, History, Meaning, Proposal
 from .places import Clause, Place, loops_over, parts_of, present
+from .quorum_guess import guess_quorums
 from .subject import Subject
 
-__all__ = ["ONLY_SLOT", "guess_slots", "list_tables", "parts_of_ballot"]
+__all__ = ["ONCE", "ONLY_SLOT", "guess_slots", "list_tables", "parts_of_ballot"]
 
-ONLY_SLOT = Place("0", int, "slot")
+ONLY_SLOT = Place(ZERO, int, "slot")
 """The slot of a single decree."""
+ONCE = loop(variable("_"), tuple_of([ZERO]))
+"""A comprehension must begin with a loop, even if it is over one optional value."""
+BALLOT = variable("t")
 
 
 def list_tables(place: Place, ballot: Any, names: str, *, is_single: bool) -> Iterator[Clause]:
     """Yield the loops over a place. For a single decree, an optional value is a collection too."""
     loops = [*loops_over(place, ballot, names)]
-    if is_single and (test := present(place, ballot)):
-        loops.append(test._replace(text=f"for _ in (0,) {test.text}"))
+    if is_single and (found := present(place, ballot)):
+        loops.append(found._replace(parts=(ONCE, *found.parts)))
     yield from (x._replace(places=(ONLY_SLOT, *x.places)) if is_single else x for x in loops)
 
 
-def parts_of_ballot(text: str, kind: Any) -> list[Place]:
+def parts_of_ballot(term: Term, kind: Any) -> list[Place]:
     """Return the round and the owner."""
-    return [*parts_of(Place(text, kind, ""))][1:]
+    return [*parts_of(Place(term, kind, ""))][1:]
 
 
 def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
     """Return the meaning under which most runs replace a vote only by a higher one."""
     kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
     pairs = [[int, x] for x in subject.sorts]
-    ballots = [k for k in kinds if [x.type for x in parts_of_ballot("", k)] in pairs]
+    ballots = [k for k in kinds if [x.type for x in parts_of_ballot(BALLOT, k)] in pairs]
     scored = [
         (_score(subject, x), x)
         for kind in ballots
@@ -47,14 +52,14 @@ def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
     return best if score else None
 
 
-def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[str, tuple[Any, ...]]]:
+def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[Term, tuple[Any, ...]]]:
     """Yield each way to read some places as a ballot, a slot and a value, with two types."""
     ballots = [x for x in places if x.type == ballot]
-    others = [x for x in places if not any(y.text.startswith(x.text) for y in ballots)]
+    others = [x for x in places if all(x.term not in y.term.subterms() for y in ballots)]
     slots = [x for x in others if x.type is int] or others[:1]
     for t, i, v in product(ballots, slots, others):
         if v.type not in (i.type, bool) and not _is_mutable(i.type) and not _is_mutable(v.type):
-            yield f"({t.text}, {i.text}, {v.text})", (i.type, v.type)
+            yield tuple_of((t.term, i.term, v.term)), (i.type, v.type)
 
 
 def _is_mutable(kind: Any) -> bool:
@@ -64,19 +69,19 @@ def _is_mutable(kind: Any) -> bool:
 def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[Meaning]:
     durable = durable_fields(subject.node)
     places = sorted(subject.places(ballot), key=lambda x: x.word not in durable)
-    promises = subject.declared("has_promised", "s", "t") or [
-        f"{x.text} is not None and t <= {x.text}" if present(x) else f"t <= {x.text}"
+    promises = subject.declared("has_promised", SERVER, BALLOT) or [
+        conjunction(*[is_present(x.term)] * bool(present(x)), at_most(BALLOT, x.term))
         for x in places
         if ballot in alternatives(x.type)
     ]
     stores = [
         (x, get_args(get_args(written_hints_of(subject.cluster.votes_of)["return"])[0])[1:])
-        for x in subject.declared("votes_of", "s")
+        for x in subject.declared("votes_of", SERVER)
     ] or [
-        (f"frozenset({triple} {loop.text})", value)
+        (fold("frozenset", triple, *table.parts), value)
         for x in places
-        for loop in list_tables(x, ballot, "kvxy", is_single=is_single)
-        for triple, value in _list_triples(loop.places, ballot)
+        for table in list_tables(x, ballot, "kvxy", is_single=is_single)
+        for triple, value in _list_triples(table.places, ballot)
     ]
     for promise, (votes, (slot, value)) in product(promises, stores):
         proposals = _list_proposals(subject, votes)
@@ -93,18 +98,18 @@ def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[M
             expressions={
                 "has_promised": promise,
                 "votes_of": votes,
-                **subject.guess_quorums({x.__name__ for x in proposals}),
+                **guess_quorums(subject, {x.__name__ for x in proposals}),
             },
-            records={x: f"self.record_{x}(node)" for x in ("led", "held")},
+            records={x: own(f"record_{x}", NODE) for x in ("led", "held")},
             term=ballot,
             position=slot,
             entry=value,
-            on_send=[*_record_proposals(proposals, given, ballot, (slot, value))],
+            proposals=[*_read_proposals(proposals, given, ballot, (slot, value))],
             is_single=is_single,
         )
 
 
-def _list_proposals(subject: Subject, votes: str) -> list[Any]:
+def _list_proposals(subject: Subject, votes: Term) -> list[Any]:
     """A proposal is a message that makes its recipient vote."""
     voting = set[Any]()
     for steps, column in zip(subject.own_steps, subject.column(votes), strict=True):
@@ -116,24 +121,18 @@ def _list_proposals(subject: Subject, votes: str) -> list[Any]:
     return [x for x in subject.messages if x in voting]
 
 
-def _record_proposals(
+def _read_proposals(
     proposals: list[Any], given: list[Place], ballot: Any, kinds: Any
-) -> Iterator[str]:
+) -> Iterator[Proposal]:
+    message = variable("message")
     for kind in proposals:
-        places = [*given, *parts_of(Place("message", kind, ""), ballot)]
+        places = [*given, *parts_of(Place(message, kind, ""), ballot)]
         loops = (y for x in places for y in loops_over(x, ballot))
-        for loop in (
-            Clause("", ""),
-            *(x for x in loops if ballot not in (y.type for y in x.places)),
-        ):
-            triples = _list_triples([*places, *loop.places], ballot)
+        batches = (x for x in loops if ballot not in (y.type for y in x.places))
+        for batch in (Clause((), ""), *batches):
+            triples = _list_triples([*places, *batch.places], ballot)
             if triple := next((x for x, its in triples if its == kinds), None):
-                heads = [
-                    f"if isinstance(message, {kind.__name__})",
-                    *re.split(" (?=for |if )", loop.text),
-                ]
-                lines = [*(f"{x}:" for x in heads if x), f"self.led.add({triple})"]
-                yield from ("    " * depth + x for depth, x in enumerate(lines))
+                yield Proposal((test(is_instance(message, kind)), *batch.parts), triple)
                 break
 
 

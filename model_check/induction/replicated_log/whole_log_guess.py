@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
@@ -13,8 +12,23 @@ from typing import Any, NamedTuple
 from ....spec.lang.source import show_type, written_hints_of
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import TotalOrder
-from .history import History, Meaning
+from ..inference.terms import (
+    NONE,
+    Term,
+    arithmetic,
+    call,
+    compare,
+    conjunction,
+    fold,
+    item,
+    loop,
+    name,
+    variable,
+)
+from .formulas import ENTRY, SERVER, ZERO, equal, fields_in, length, own, shifted
+from .history import NODE, OLD_COMMIT, PEER, History, Meaning
 from .places import Place, element_of, modes_of, parts_of
+from .quorum_guess import guess_quorums
 from .subject import Subject
 
 __all__ = ["guess_whole_log"]
@@ -27,11 +41,11 @@ TRIAL_RUNS = 12
 class _Guess(NamedTuple):
     """``stamp`` is about an ``entry`` if it ``is_in_entries``. A leader meets all ``tests``."""
 
-    term: str
+    term: Term
     log: Place
-    stamp: str
+    stamp: Term
     is_in_entries: bool
-    tests: tuple[str, ...]
+    tests: tuple[Term, ...]
 
 
 def guess_whole_log(subject: Subject) -> Meaning | None:
@@ -39,11 +53,11 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
     column = cache(subject.column)
     scores = {x: _score(subject, x, column) for x in _list_guesses(subject, column)}
     best = max(scores, key=scores.__getitem__, default=None)
-    if best is None or not (scores[best][0] or subject.declared("log_of", "s")):
+    if best is None or not (scores[best][0] or subject.declared("log_of", SERVER)):
         return None
-    entry, leads = element_of(best.log.type), " and ".join(best.tests)
+    entry, leads = element_of(best.log.type), conjunction(*best.tests)
     first = 0 if best.is_in_entries else subject.initially(best.stamp)[0]
-    fields = {*re.findall(r"\]\.(\w+)", leads.replace(best.term, ""))}
+    fields = fields_in(leads) - fields_in(best.term)
     meaning = Meaning(
         module="whole_logs",
         templates=("StampedEntries" if best.is_in_entries else "StampedLogs",),
@@ -56,24 +70,24 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
         },
         expressions={
             "term_of": best.term,
-            "log_of": best.log.text,
+            "log_of": best.log.term,
             "term_of_entry" if best.is_in_entries else "stamp_of": best.stamp,
             "is_leader": leads,
-            "commit_of": "0",
-            **subject.guess_quorums(fields),
+            "commit_of": ZERO,
+            **guess_quorums(subject, fields),
         },
         records={
-            "led": "self.record_led(node)",
-            "held": "self.record_held(node)",
-            "decided": "self.record_decided(node, old_commit)",
+            "led": own("record_led", NODE),
+            "held": own("record_held", NODE),
+            "decided": own("record_decided", NODE, OLD_COMMIT),
         },
         entry=entry,
     )
     meaning = _with(meaning, commit_of=_guess_commit(subject, meaning, column))
     announced = replace(
-        meaning, records={**meaning.records, "decided": "self.record_quorums(node)"}
+        meaning, records={**meaning.records, "decided": own("record_quorums", NODE)}
     )
-    if meaning.expressions["commit_of"] == "0" or (
+    if meaning.expressions["commit_of"] == ZERO or (
         not _do_leaders_decide(subject, meaning) and _do_leaders_decide(subject, announced)
     ):
         meaning = announced
@@ -85,45 +99,48 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
     return min(counts, key=lambda x: x[0])[1]
 
 
-def _with(meaning: Meaning, *templates: str, **expressions: str) -> Meaning:
+def _with(meaning: Meaning, *templates: str, **expressions: Term) -> Meaning:
     every = {**meaning.expressions, **expressions}
     return replace(meaning, templates=(*meaning.templates, *templates), expressions=every)
 
 
-def _list_owners(subject: Subject, term: str) -> list[str]:
-    if (own := subject.declared("owner_of", term)) or not issubclass(subject.types.id, TotalOrder):
-        return own
-    return [f"sorted({subject.id})[{x} % len({subject.id})]" for x in (term, f"({term} - 1)")]
+def _list_owners(subject: Subject, term: Term) -> list[Term]:
+    declared, servers = subject.declared("owner_of", term), name(subject.id)
+    if declared or not issubclass(subject.types.id, TotalOrder):
+        return declared
+    turns = (arithmetic(shifted(term, d), "%", length(servers)) for d in (0, -1))
+    return [item(call("sorted", servers), x) for x in turns]
 
 
-def _list_node_fields(subject: Subject) -> list[str]:
+def _list_node_fields(subject: Subject) -> list[Term]:
     places = subject.places()
-    return [x.text for x in places if {*alternatives(x.type)} - {NoneType} == {subject.types.id}]
+    return [x.term for x in places if {*alternatives(x.type)} - {NoneType} == {subject.types.id}]
 
 
-def _list_guesses(subject: Subject, column: Callable[[str], Column]) -> Iterator[_Guess]:
+def _list_guesses(subject: Subject, column: Callable[[Term], Column]) -> Iterator[_Guess]:
     places = subject.places()
     logs = [
         Place(x, written_hints_of(subject.cluster.log_of).get("return"), "log")
-        for x in subject.declared("log_of", "s")
+        for x in subject.declared("log_of", SERVER)
     ]
     if not (logs := [x for x in logs or places if element_of(x.type) is not None]):
         return
-    rising = [x.text for x in places if x.type is int and _only_rises(subject, column(x.text))]
-    for log, term in product(logs, subject.declared("term_of", "s") or rising):
-        parts = parts_of(Place("entry", element_of(log.type), ""))
-        stamps = [(x, False) for x in subject.declared("stamp_of", "s")]
-        stamps += [(x, True) for x in subject.declared("term_of_entry", "entry")]
+    rising = [x.term for x in places if x.type is int and _only_rises(subject, column(x.term))]
+    for log, term in product(logs, subject.declared("term_of", SERVER) or rising):
+        parts = parts_of(Place(ENTRY, element_of(log.type), ""))
+        stamps = [(x, False) for x in subject.declared("stamp_of", SERVER)]
+        stamps += [(x, True) for x in subject.declared("term_of_entry", ENTRY)]
         stamps = stamps or [
             *((x, False) for x in rising),
-            *((x.text, True) for x in parts if x.type is int),
+            *((x.term, True) for x in parts if x.type is int),
         ]
         for stamp, is_in_entries in stamps:
-            tests = [x.text for x in modes_of(subject.places_with_modes(), most=3)]
+            tests = [x.term for x in modes_of(subject.places_with_modes(), most=3)]
             if not is_in_entries and stamp != term:
-                tests.append(f"{stamp} == {term}")
-            tests += [f"{x} == s" for x in _list_owners(subject, term) + _list_node_fields(subject)]
-            tests = subject.declared("is_leader", "s") or tests
+                tests.append(equal(stamp, term))
+            leaders = _list_owners(subject, term) + _list_node_fields(subject)
+            tests += [equal(x, SERVER) for x in leaders]
+            tests = subject.declared("is_leader", SERVER) or tests
             for some in (*combinations(tests, 1), *combinations(tests, 2)):
                 yield _Guess(term, log, stamp, is_in_entries, some)
 
@@ -138,15 +155,16 @@ def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
     return len({x for column in values for x in column}) > 1
 
 
-def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> tuple[int, ...]:
+def _score(subject: Subject, guess: _Guess, column: Callable[[Term], Column]) -> tuple[int, ...]:
     """Count the runs with entries that a guess fits. Then prefer high terms, leaders whose logs
     have their own stamp, few tests, and early leaders."""
     stamp, fitting, leading = guess.stamp, 0, 0
     if guess.is_in_entries:
-        stamp = f"max(({stamp} for entry in {guess.log.text}[-1:]), default=0)"
-    columns = map(column, (guess.term, guess.log.text, stamp, *guess.tests))
-    for i, (own, *values) in enumerate(zip(subject.own_steps, *columns, strict=True)):
-        if steps := _count_leading_steps([[x.node for x in own], *values]):
+        last = Term("slice", "", (guess.log.term, name(-1), NONE))
+        stamp = fold("max", stamp, loop(ENTRY, last), Term("default", "", (ZERO,)))
+    columns = map(column, (guess.term, guess.log.term, stamp, *guess.tests))
+    for i, (its, *values) in enumerate(zip(subject.own_steps, *columns, strict=True)):
+        if steps := _count_leading_steps([[x.node for x in its], *values]):
             fitting, leading = fitting + 1, leading + steps
         elif i >= TRIAL_RUNS and not fitting:
             break
@@ -154,7 +172,7 @@ def _score(subject: Subject, guess: _Guess, column: Callable[[str], Column]) -> 
     return fitting, sum(map(sum, column(guess.term))), is_stamped, -len(guess.tests), leading
 
 
-def _are_leaders_stamped(guess: _Guess, column: Callable[[str], Column]) -> bool:
+def _are_leaders_stamped(guess: _Guess, column: Callable[[Term], Column]) -> bool:
     columns = (chain(*column(x)) for x in (guess.term, guess.stamp, *guess.tests))
     return all(term == stamp for term, stamp, *tests in zip(*columns, strict=True) if all(tests))
 
@@ -175,28 +193,28 @@ def _count_leading_steps(columns: Sequence[Sequence[Any]]) -> int:
     return count if is_promise and any(led.values()) else 0
 
 
-def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[str], Column]) -> str:
+def _guess_commit(subject: Subject, meaning: Meaning, column: Callable[[Term], Column]) -> Term:
     """Return the number up to which the logs agree in most runs, and of those the largest."""
     logs = column(meaning.expressions["log_of"])
 
-    def score(text: str) -> tuple[int, int]:
+    def score(number: Term) -> tuple[int, int]:
         fitting = 0
-        for counts, own in zip(column(text), logs, strict=True):
-            pairs = [*zip(counts, own, strict=True)]
+        for counts, its in zip(column(number), logs, strict=True):
+            pairs = [*zip(counts, its, strict=True)]
             longest = max((x[:n] for n, x in pairs), key=len, default=())
             if longest and all(0 <= n <= len(x) and x[:n] == longest[:n] for n, x in pairs):
                 fitting += 1
             elif longest:
                 fitting -= 10
-        if not _only_rises(subject, column(text), until="restart"):
+        if not _only_rises(subject, column(number), until="restart"):
             fitting //= 2
-        return fitting, sum(map(sum, column(text)))
+        return fitting, sum(map(sum, column(number)))
 
-    places = [x for x in subject.places() if x.text != meaning.expressions["log_of"]]
-    numbers = [x.text for x in places if x.type is int]
-    numbers = [f"{x} + 1" if subject.initially(x)[0] == -1 else x for x in numbers]
-    numbers += [f"len({x.text})" for x in places if element_of(x.type) is not None]
-    return max(subject.declared("commit_of", "s") or ["0", *numbers], key=score)
+    places = [x for x in subject.places() if x.term != meaning.expressions["log_of"]]
+    numbers = [x.term for x in places if x.type is int]
+    numbers = [shifted(x, 1) if subject.initially(x)[0] == -1 else x for x in numbers]
+    numbers += [length(x.term) for x in places if element_of(x.type) is not None]
+    return max(subject.declared("commit_of", SERVER) or [ZERO, *numbers], key=score)
 
 
 def _do_leaders_decide(subject: Subject, meaning: Meaning) -> bool:
@@ -215,25 +233,24 @@ def _do_leaders_decide(subject: Subject, meaning: Meaning) -> bool:
 
 
 def _list_elections(subject: Subject, meaning: Meaning) -> Iterator[Meaning]:
-    def with_votes(vote: str, given: Meaning) -> Meaning:
-        records = {"voted": f"self.record_voted(node, {vote})", **given.records}
-        return replace(given, records=records, on_init=["self.voted = {}"])
+    def with_votes(vote: Term, given: Meaning) -> Meaning:
+        return replace(given, records={"voted": own("record_voted", NODE, vote), **given.records})
 
-    for owner in _list_owners(subject, "t"):
+    for owner in _list_owners(subject, variable("t")):
         yield _with(meaning, "OwnedTerms", owner_of=owner)
-    for vote in subject.declared("vote_of", "s") or _list_node_fields(subject):
-        yield with_votes("self.vote_of(node)", _with(meaning, "StoredVotes", vote_of=vote))
-    yield with_votes("sender", _with(meaning, "Elections"))
+    for vote in subject.declared("vote_of", SERVER) or _list_node_fields(subject):
+        yield with_votes(own("vote_of", NODE), _with(meaning, "StoredVotes", vote_of=vote))
+    yield with_votes(PEER, _with(meaning, "Elections"))
     term, places = meaning.expressions["term_of"], subject.places()
-    marks = [x.text for x in places if x.type is bool]
-    marks += [f"{x.text} == {term} > 0" for x in places if x.type is int and x.text != term]
-    for mark in subject.declared("has_voted", "s") or marks:
-        marked = _with(meaning, "MarkedVotes", has_voted=mark)
-        yield with_votes("sender if self.has_voted(node) else None", marked)
-    for mode in modes_of(
-        subject.places_with_modes(variable="node")
-    ):  # a message may start its term
-        yield with_votes(f"node if {mode.text} else sender", _with(meaning, "Elections"))
+    numbers = [x.term for x in places if x.type is int and x.term != term]
+    marks = [x.term for x in places if x.type is bool]
+    marks += [conjunction(equal(x, term), compare(term, ">", ZERO)) for x in numbers]
+    for mark in subject.declared("has_voted", SERVER) or marks:
+        vote = Term("conditional", "", (own("has_voted", NODE), PEER, NONE))
+        yield with_votes(vote, _with(meaning, "MarkedVotes", has_voted=mark))
+    for mode in modes_of(subject.places_with_modes(server=NODE)):  # a message may start its term
+        vote = Term("conditional", "", (mode.term, NODE, PEER))
+        yield with_votes(vote, _with(meaning, "Elections"))
 
 
 def _count_unentitled(subject: Subject, meaning: Meaning) -> int:

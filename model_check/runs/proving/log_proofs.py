@@ -16,6 +16,7 @@ from ...answers.value_formatting import render
 from ...induction.candidate_model import find_model_of_query
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
+from ...induction.inference.term_source import format_term
 from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
 from ...induction.replicated_log.blame import fields_read_by, find_changes
 from ...induction.replicated_log.draft import Draft
@@ -80,9 +81,10 @@ def describe_guess(history: History) -> LogReport:
     """Return what each method of the meaning returns."""
     meaning = history.meaning
     members, found = template_members(meaning.module, *meaning.templates), {}
-    for name, text in meaning.expressions.items():
+    for name, term in meaning.expressions.items():
         parameters = ", ".join(re.findall(r", (\w+):", members[name].text))
-        found[f"{name}({parameters})"] = "as declared" if name in history.declared else text
+        text = "as declared" if name in history.declared else format_term(term)
+        found[f"{name}({parameters})"] = text
     return LogReport(found)
 
 
@@ -187,8 +189,8 @@ def _describe_part(selection: Selection, part: Part) -> str:
         spans = (e.span for f, e in places if part.query.goal in (f, *f.args))
         return f"{handler} may raise an error at {next(spans, 'some line')}."
     claim = goal.doc.partition("\n\n")[0]
-    if not claim and goal.name in selection.candidates:
-        claim = " ".join(selection.candidates[goal.name].text.splitlines()[3:-1])
+    if (lemma := selection.candidates.get(goal.name)) and lemma.formula:
+        claim = format_term(lemma.formula)
     return f"{handler} may break {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
 
 
@@ -196,7 +198,7 @@ def _describe_changes(history: History, selection: Selection, part: Part) -> Ite
     """Quote the lines of a part's handler that change a field which its fact reads."""
     if (lemma := selection.candidates.get(part.obligation.property_name)) is None:
         return
-    fields, action = fields_read_by(history, lemma.text), part.obligation.action_name
+    fields, action = fields_read_by(history, lemma.method), part.obligation.action_name
     for span in find_changes(history.subject.node, action, part.message or "", fields)[:MOST_LINES]:
         line = linecache.getline(span.file, span.line).strip()
         yield f"    {shown_path(span.file)}:{span.line}: {line}"
