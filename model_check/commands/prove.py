@@ -157,7 +157,8 @@ def _keep_draft(options: Options, answer: ProofAnswer) -> None:
     text = f"{answer.found.identity}: {proved} proof obligations proved, {len(unproved)} open"
     text += "".join(f"\n    {name}" for name in unproved[:10])
     if (made := answer.inference) and made.log and made.reason:
-        lines = [*(f"  {x}" for x in made.log.failure), *format_meaning(made.log)]
+        said = (*made.log.failure, *made.log.state, *made.log.advice)
+        lines = [*(f"  {x}" for x in said), *format_meaning(made.log)]
         text = "\n  ".join([f"{answer.found.identity}: {made.reason}", *lines])
     tell_supervisor(draft=(answer.code, "proofs", entry, text))
 

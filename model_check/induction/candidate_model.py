@@ -9,7 +9,7 @@ cut down to an implicant: the values that decide the goal.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import z3  # type: ignore[import-untyped]  # ships no types
@@ -30,7 +30,7 @@ RESOURCES = 1_000_000
 """The limit for one query, in Z3's resource units."""
 BOUNDS = (2, 5, 20, None)
 MOST_IMPLICANTS = 12
-PARAMETER = "$given."
+PARAMETER, WATCHED = "$given.", "watched.value."
 UNEVALUATED = re.compile(r"\b(?:Exists|ForAll)\(")
 """Z3 leaves a quantifier in a value that depends on one."""
 
@@ -42,6 +42,8 @@ class CandidateModel:
 
     obligation: str
     values: tuple[str, ...]
+    watched: tuple[str, ...] = ()
+    """The values of the terms that the caller has asked for."""
 
 
 def find_candidate_model(prover: Prover, cell: ProofObligation) -> CandidateModel | None:
@@ -59,17 +61,27 @@ def find_candidate_model(prover: Prover, cell: ProofObligation) -> CandidateMode
 
 
 def find_model_of_query(
-    encoder: QueryEncoder, cell: ProofObligation, query: Query
+    encoder: QueryEncoder,
+    cell: ProofObligation,
+    query: Query,
+    watched: Sequence[t.Term] = (),
+    definitions: Sequence[t.Term] = (),
 ) -> CandidateModel | None:
-    """Return the candidate model of one query of an obligation, if the solver ends with one."""
+    """Return the candidate model of one query of an obligation, if the solver ends with one.
+    It also has the values of the ``watched`` terms, whose own constants have ``definitions``."""
     cases = [] if cell.action is None else encoder.action_cases(cell.action)
+    names = [
+        t.apply_function(t.Function(f"{WATCHED}{i}", (), x.sort)) for i, x in enumerate(watched)
+    ]
     problem = encoder.query_to_named_assertions(query)
+    said = [*definitions, *map(t.equal, names, watched)]
+    problem += [(f"watch.{i}", x) for i, x in enumerate(said)]
     # A query about definedness has constants of its own.
     given = cases[query.case].parameters if cases and cell.goal is not None else {}
     equations = (x for name in given for x in _name_parts(name, given[name]))
     problem += [(f"parameter.{i}", x) for i, x in enumerate(equations)]
-    values = _solve(encoder.signature.to_smtlib(problem), problem)
-    return CandidateModel(cell.name, values) if values else None
+    values, seen = _solve(encoder.signature.to_smtlib(problem), problem)
+    return CandidateModel(cell.name, values, seen) if values else None
 
 
 def _name_parts(name: str, value: Value) -> Iterator[t.Term]:
@@ -83,7 +95,7 @@ def _name_parts(name: str, value: Value) -> Iterator[t.Term]:
             yield from _name_parts(f"{name}.{field}", part)
 
 
-def _solve(text: str, problem: Problem) -> tuple[str, ...]:
+def _solve(text: str, problem: Problem) -> tuple[tuple[str, ...], tuple[str, ...]]:
     context = z3.Context()
     parsed: Any = z3.parse_smt2_string(text, ctx=context)
     named = dict(zip((name for name, _ in problem), parsed, strict=True))
@@ -93,7 +105,9 @@ def _solve(text: str, problem: Problem) -> tuple[str, ...]:
         if name == "goal" or name.startswith("fact.")
     ]
     equations = [x for name, x in named.items() if name.startswith("parameter.")]
-    numbers = [x for x in _list_ground_terms([*own, *equations]) if z3.is_int(x)]
+    watches = _list_ground_terms([x for name, x in named.items() if name.startswith("watch.")])
+    watched = sorted((x for x in watches if _name(x).startswith(WATCHED)), key=_number_of)
+    numbers = [x for x in (*_list_ground_terms([*own, *equations]), *watched) if z3.is_int(x)]
     for bound in BOUNDS:
         limits = [z3.And(x >= -(_name(x)[0] != "$"), x <= bound) for x in numbers if bound]
         known = [*named.values(), *own, *limits]
@@ -104,9 +118,15 @@ def _solve(text: str, problem: Problem) -> tuple[str, ...]:
             # an implicant that it has never looked at.
             implicant = _Implicant(model, own)
             if (model := _find_model(context, [*known, *implicant.literals])) is not None:
-                return _Description(model).list_values(equations, implicant.terms)
+                shown = _Description(model)
+                values = shown.list_values(equations, implicant.terms)
+                return values, (*map(shown.show_value, watched),)
             known.append(z3.Not(z3.And(implicant.literals)))
-    return ()
+    return (), ()
+
+
+def _number_of(watched: Any) -> int:
+    return int(_name(watched).removeprefix(WATCHED))
 
 
 def _find_model(context: Any, formulas: list[Any]) -> Any:

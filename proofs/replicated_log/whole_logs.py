@@ -295,6 +295,25 @@ class StampedLogs(WholeLogs):
         return False
 
 
+class RecoveredLogs(StampedLogs):
+    """A server keeps only its term at a restart, and takes no part until it has a leader's log."""
+
+    @abstractmethod
+    def is_recovering(self, s: Id) -> bool: ...
+
+    def restores(self, s: Id, t: int, n: int) -> bool:
+        """The first n positions of term t include all that a server has held in that term."""
+        return all(i < n for r, u, i in self.held if r == s and u == t)
+
+    @invariant
+    def logs_cover_held(self) -> bool:
+        """Unless a server is recovering, its log is as good as all that it has held."""
+        return all(
+            (u, i) < (self.stamp_of(s), len(self.log_of(s))) or self.is_recovering(s)
+            for s, u, i in self.held
+        )
+
+
 class StampedEntries(WholeLogs):
     """As in Raft, each entry has a term, and the stamp is that of the last one. A server holds only
     entries of its current term, and a leader that drops one may take it away."""

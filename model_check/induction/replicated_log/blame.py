@@ -29,6 +29,7 @@ HANDLERS = {
     "restart": "on_start",
 }
 """The method of a node that each action of its cluster calls."""
+EFFECTS = {"output": "outputs", "send": "sent", "broadcast": "sent"}
 
 
 def fields_read_by(history: History, lemma: Member) -> set[str]:
@@ -38,7 +39,8 @@ def fields_read_by(history: History, lemma: Member) -> set[str]:
 
 def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -> list[Span]:
     """Return the statements by which a handler changes these fields. If it has a branch for the
-    class ``message``, only that branch counts. The name ``output`` stands for the outputs."""
+    class ``message``, only that branch counts. The names ``outputs`` and ``sent`` stand for the
+    calls that add to these fields of the cluster."""
     handlers = [*_definitions(node, HANDLERS.get(action, ""))]
     branches = [(file, x) for file, tree in handlers for x in _branches_for(tree, message)]
     work, seen, found = branches or handlers, {HANDLERS.get(action)}, list[Span]()
@@ -62,7 +64,7 @@ def has_new_message_for_log(variant: type[Any], base: type[Any]) -> bool:
     for node in roles_of(variant):
         kinds = {name: persistence(x)[0] for name, x in written_hints_of(node).items()}
         logs = {name for name, x in kinds.items() if get_origin(x) in (list, tuple)}
-        if any(find_changes(node, "receive", x, {*logs, "output"}) for x in own - old):
+        if any(find_changes(node, "receive", x, {*logs, "outputs"}) for x in own - old):
             return True
     return False
 
@@ -92,8 +94,8 @@ def _changed_field(part: ast.AST) -> str | None:
             target: ast.expr = part
         case ast.Call(ast.Attribute(target, method)) if method in MUTATING:
             pass
-        case ast.Call(ast.Attribute(_, "output") as target):
-            pass
+        case ast.Call(ast.Attribute(ast.Name("self"), method)):
+            return EFFECTS.get(method)
         case _:
             return None
     while isinstance(target, ast.Attribute | ast.Subscript):

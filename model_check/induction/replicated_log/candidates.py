@@ -35,6 +35,7 @@ from ..inference.terms import (
     tuple_of,
     variable,
 )
+from .earlier_proof import EarlierProof
 from .formulas import MESSAGE, RECIPIENT, SENDER, SERVER, equal, is_among, is_instance, is_present
 from .history import History, Member
 from .places import Clause, Place, modes_of, parts_of, present
@@ -108,9 +109,11 @@ class Scope:
 class Samples:
     """States of the sampled runs with their history, and the candidates that they satisfy."""
 
-    def __init__(self, history: History) -> None:
-        self.history, self.subject = history, history.subject
+    def __init__(self, history: History, earlier: EarlierProof | None = None) -> None:
+        self.history, self.subject, self.earlier = history, history.subject, earlier
         self.candidates: list[Candidate] = []
+        self.unsent = set[Term]()
+        """The formulas which say that a class of messages is never sent."""
         self._added: dict[tuple[Scope, Term], str] = {}
         self._doubted, self.has_doubts = set[str](), False
         self.states: list[tuple[Any, list[Any]]] = []
@@ -158,6 +161,7 @@ class Samples:
                 others = {x for *_, x in seen if issubclass(x, kind)}
                 claim = is_instance(MESSAGE, *others) if others else FALSE
                 self.add(Scope("message", every, kind), "mode", "never_sent", claim)
+                self.unsent.add(Scope("message", every, kind).for_all(claim))
             if routes:
                 self.add(Scope("message", every, kind), "mode", "route", disjunction(*routes))
 
@@ -202,11 +206,15 @@ class Samples:
         self.has_doubts = bool(self._doubted)
         self._scopes_of.clear()
 
-    def add(self, scope: Scope, family: str, word: str, claim: Term) -> bool:
-        """Make a claim a candidate, and return whether it hides weaker ones."""
+    def offer(self, scope: Scope, family: str, word: str, claim: Term) -> None:
+        """Make a claim a candidate."""
         if (scope, claim) not in self._added:
             self.candidates.append(made := self._make_candidate(scope, family, word, claim))
             self._added[scope, claim] = made.name
+
+    def add(self, scope: Scope, family: str, word: str, claim: Term) -> bool:
+        """Make a claim a candidate, and return whether it hides weaker ones."""
+        self.offer(scope, family, word, claim)
         if self._added[scope, claim] in self._doubted:
             return False
         self.note(scope, claim)
@@ -268,12 +276,21 @@ class Sieve:
 
     def keep_first(self, family: str, word: str, *claims: Term) -> bool:
         """Keep the first true one of some ever weaker claims, and return whether there is one."""
-        for claim in claims:
-            if self._samples.is_known(self.scope, claim):
-                return True
-            if self.always(claim) and self._samples.add(self.scope, family, word, claim):
+        samples, scope = self._samples, self.scope
+        for i, claim in enumerate(claims):
+            if samples.is_known(scope, claim) or (
+                self.always(claim) and samples.add(scope, family, word, claim)
+            ):
+                self._keep_earlier(family, word, claims[i:])
                 return True
         return False
+
+    def _keep_earlier(self, family: str, word: str, claims: Iterable[Term]) -> None:
+        """What an earlier proof has used is kept even if a stronger claim fits the samples."""
+        earlier = self._samples.earlier
+        for claim in claims:
+            if earlier and earlier.name_of(self.scope.for_all(claim)) and self.always(claim):
+                self._samples.offer(self.scope, family, word, claim)
 
     def keep_modes(self) -> None:
         """Keep what the scope implies about flags, optional values, and dicts with every server."""

@@ -11,6 +11,7 @@ from ..inference.overrides import Override, homes_of_types
 from ..inference.proof_source import LANGUAGE, ProofSource
 from ..inference.starting_proof import StartingProof
 from .candidates import Candidate, Samples, Stage
+from .earlier_proof import EarlierProof
 from .history import History
 from .last_proof import make_log_proof
 from .slot_lemmas import SLOT_STAGES, add_slot_candidates
@@ -24,8 +25,10 @@ class Draft:
     """The ``candidates`` that the sampled runs satisfy, in the order of their proof. If the runs
     refute facts that the theorem needs, the first is ``broken``."""
 
-    def __init__(self, start: StartingProof, history: History) -> None:
-        self._start, self.history, self._samples = start, history, Samples(history)
+    def __init__(
+        self, start: StartingProof, history: History, earlier: EarlierProof | None = None
+    ) -> None:
+        self._start, self.history, self._samples = start, history, Samples(history, earlier)
         meaning, members = history.meaning, history.members
         self.stages: Mapping[str, Stage] = SLOT_STAGES
         self._enumerate = add_slot_candidates
@@ -54,6 +57,19 @@ class Draft:
         has_more = len(found) > len(self.candidates)
         self.candidates = [replace(x, name=self._rename(x.name)) for x in found]
         return has_more
+
+    def list_earlier_hints(self, goals: Collection[str]) -> dict[str, tuple[str, ...]]:
+        """Return the hints of the earlier proof, as far as its lemmas are candidates. Each handler
+        of messages may also assume that those which a variant has replaced are never sent."""
+        if (earlier := self._samples.earlier) is None:
+            return {}
+        local = {x.name: x.formula for x in self.candidates if x.formula}
+        others = [x.name for x in self.candidates if not x.is_local]
+        unsent = [x.name for x in self.candidates if x.formula in self._samples.unsent]
+        return {
+            name: (*lemmas, *unsent) if name.partition("/")[0] == "receive" else lemmas
+            for name, lemmas in earlier.translate_hints(local, (*others, *goals)).items()
+        }
 
     def _rename(self, name: str) -> str:
         return f"{name}_" if name in self._clashes else name

@@ -168,12 +168,14 @@ class History:
         caller must have entered the run's universe."""
         state, sent, rng = self._recorder(), list[Any](), Random(len(run.steps))
         state.nodes = dict(run.initial)
+        state.started = dict.fromkeys(run.initial, False)
         state.on_init()
         for step in run.steps:
             before, state.nodes[step.node] = state.nodes[step.node], step.state
             old = [sent[~int(rng.random() ** 3 * len(sent))] for _ in sent[:OLD_MESSAGES]]
             state.sent, state.outputs, state.timers = [*step.sends, *old], step.outputs, step.timers
             sent += step.sends
+            state.started[step.node] = True
             led, held = len(state.led), len(state.held)
             for _, _, message in step.sends:
                 state.on_send(message)

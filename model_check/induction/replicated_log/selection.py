@@ -8,20 +8,22 @@ queries do not show to be preserved is dropped, and whatever has used it is prov
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ...backends.fol.solver import NO_INSTANCE, SolverAnswer, SolverResult
+from ...backends.fol.terms import TRUE
 from ...backends.fol.values import RecordValue
 from ...native.machine.cache import hash_key_parts
 from ..inference.compile_subclasses import protocol_types_by_name
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
-from ..solving.cache import JsonCache, hash_encoder_inputs
+from ..solving.cache import CachedProof, JsonCache, hash_encoder_inputs
 from ..solving.portfolio import BARE, LEAST_RESOURCES, OWN_RESOURCES, Variation, solve_from
-from ..solving.prover import Prover, ProverSettings
+from ..solving.prover import ObligationResult, ProofStatus, Prover, ProverSettings
 from ..solving.queries import Query, is_trivially_preserved
 from ..solving.strategies import BY_POSITIONS, assumes_own_invariant
 from .candidates import Candidate, Stage
+from .earlier_proof import Hints
 
 __all__ = ["Part", "Selection"]
 
@@ -46,6 +48,13 @@ class Part:
     """A dropped lemma with which it had been proved."""
     saturated: Sequence[tuple[str, ...]] = ()
     """The sets of lemmas with which the solver has run out of instances."""
+    is_hard: bool = False
+    """Whether it has run out of resources with every set."""
+
+
+def _whole(obligation: ProofObligation, core: tuple[str, ...] | None) -> Part:
+    """Return a part that stands for an obligation which is left to the prover."""
+    return Part(obligation, Query(obligation.name, {}, (), TRUE), "", None, core)
 
 
 class Selection:
@@ -69,6 +78,7 @@ class Selection:
         self._order = {**conditions.invariant_order_indices, DEFINED: len(conditions.invariants)}
         self._parts: dict[str, list[Part]] = {}
         self.dropped: dict[str, Part] = {}
+        self.current: Part | None = None
         self._digests = {
             x.name: hash_encoder_inputs(conditions, [x]) for x in conditions.invariants
         }
@@ -82,6 +92,58 @@ class Selection:
         self._given: Sequence[str] = ()
         """The hypotheses of the last proof, which has taken ``_work``."""
         self._has_own_lemmas = len(conditions.goals) > 1
+        self._suggested: Hints = earlier._suggested if earlier else {}
+        self._settled: Hints = earlier._settled if earlier else {}
+        """The obligations that the prover has closed from the suggested lemmas."""
+        if earlier:
+            self.prover.memory = earlier.prover.memory
+
+    def start_from(self, hints: Hints, settings: ProverSettings) -> None:
+        """Let the prover try the obligations of an earlier proof, each briefly. The search then
+        takes up only those that stay open, and the lemmas that it adds for them."""
+        owners = {x.name: x.property_name for x in self._list_obligations()}
+        names = dict.fromkeys([*self.conditions.goals, DEFINED])
+        for name in (work := [*names]):
+            used = (y for x in hints if owners.get(x) == name for y in hints[x])
+            new = {x.removesuffix("'") for x in used} - names.keys()
+            names |= dict.fromkeys(new)
+            work += new
+        brief = replace(
+            settings, resources=min(settings.resources, LEAST_RESOURCES), thorough=False
+        )
+        results = self._ask_prover(names, hints, brief, "trying the earlier lemmas")
+        closed = (x for x in results if x.status.holds and x.status is not ProofStatus.IMPLIED)
+        self._suggested, self._settled = hints, {x.name: x.lemmas for x in closed}
+
+    def hand_over(self, settings: ProverSettings) -> dict[str, CachedProof]:
+        """Let the prover close the selected obligations while their formulas are at hand. Return
+        its results, which hold for any proof whose obligations have the same digests."""
+        needed, memory = self.needed(), self.prover.memory
+        for name, (known, *_) in [*memory.items()]:
+            if not all(x.removesuffix("'") in needed for x in known.lemmas):
+                del memory[name]
+        self._ask_prover(needed, self.hints(), settings, "confirming")
+        return {name: known[0] for name, known in memory.items()}
+
+    def _list_obligations(self) -> list[ProofObligation]:
+        implied = map(self.conditions.implied_invariant_obligation, self.conditions.invariants)
+        return [*self.conditions.obligations, *implied]
+
+    def _ask_prover(
+        self, names: Collection[str], hints: Hints, settings: ProverSettings, phase: str
+    ) -> list[ObligationResult]:
+        cells = [x for x in self.conditions.obligations if x.property_name in names]
+        prover, done = self.prover.with_hints(hints, settings), set[str]()
+
+        def keep(result: ObligationResult) -> None:
+            if known := result.known or result.unchanged:
+                prover.memory[result.name] = [known]
+            done.add(result.name)
+            if cell := next((x for x in cells if x.name not in done and x.goal), None):
+                self.current = _whole(cell, None)
+            self._report(f"{phase}, {min(len(done), len(cells))} of {len(cells)}: {result.name}")
+
+        return [*prover.prove(cells, keep).values()]
 
     def run(self, effort: int) -> bool:
         """Return whether the goals are proved, with ``effort`` times the least resources."""
@@ -151,13 +213,16 @@ class Selection:
         if self._stage_of(name).is_derived and name in conditions.invariants_by_name:
             implied = conditions.implied_invariant_obligation(conditions.invariants_by_name[name])
             ways = [[implied, own[-1]]] if name in self.candidates else [[implied, own[-1]], own]
+            if implied.name not in self._suggested and own[0].name in self._settled:
+                ways.reverse()
         failed = None
         for obligations in ways:
             self._parts[name] = []
             for part in (y for x in obligations for y in self._split(x)):
+                self.current = part
                 self._report(said)
                 self._parts[name].append(part)
-                if not self._prove_part(name, part):
+                if part.core is None and not self._prove_part(name, part):
                     failed = part
                     break
             else:
@@ -166,6 +231,10 @@ class Selection:
 
     def _split(self, obligation: ProofObligation) -> Iterator[Part]:
         if is_trivially_preserved(obligation):
+            return
+        lemmas = self._settled.get(obligation.name)
+        if lemmas is not None and all(map(self._is_usable, lemmas)):
+            yield _whole(obligation, (*lemmas,))
             return
         inputs = hash_encoder_inputs(self.conditions, filter(None, [obligation.goal]))
         for query in self.encoder.queries(obligation, ()):
@@ -189,6 +258,8 @@ class Selection:
         own = (name,) if assumes_own_invariant(part.obligation) else ()
         if self._attempt(part, own, Variation(BARE, OWN_RESOURCES)) is None:
             return True
+        if self._follows_as_suggested(part, own):
+            return True
         # What the user's other invariants say may be the lemma that no candidate is.
         uses = [*stage.uses, f"{stage.uses[-1]} goal"] if self._has_own_lemmas else stage.uses
         sets = [*dict.fromkeys((*own, *self._hypotheses(name, part, x)) for x in uses)]
@@ -197,7 +268,22 @@ class Selection:
                 self._avoid_new_lemmas(part, lemmas, variation)
                 self._add_triggering_lemmas(part, variation)
                 return True
+        part.saturated = [own, *part.saturated]
         return False
+
+    def _follows_as_suggested(self, part: Part, own: Sequence[str]) -> bool:
+        """Most parts of an open obligation are about handlers that have not changed. They keep
+        the whole hint, so that the prover's answers for them are asked for again word for word."""
+        hint = self._suggested.get(part.obligation.name, ())
+        if not (usable := {x for x in hint if self._is_usable(x)}):
+            return False
+        every = self.prover.usable_hypothesis_names(part.obligation, None)
+        lemmas = [x for x in every if x in usable or x in own]
+        style = BY_POSITIONS if self._stage_of(part.obligation.property_name).needs_laws else BARE
+        if self._attempt(part, lemmas, Variation(style, LEAST_RESOURCES)) is not None:
+            return False
+        self._keep_core(part, lemmas)
+        return True
 
     def _list_attempts(
         self, name: str, part: Part, sets: Sequence[tuple[str, ...]]
@@ -209,6 +295,7 @@ class Selection:
         yield from ((x, first) for x in sets)
         hard = [x for x in sets if self._attempt(part, x, first)]
         part.saturated = [x for x in sets if x not in hard]
+        part.is_hard = not part.saturated
         if self._is_local(name):
             hard = hard[:1]
         yield from ((x, Variation(replace(style, shallow=True), limit, 1)) for x in hard)

@@ -16,6 +16,7 @@ from ....spec.lang.stored_types import alternatives
 from ..inference.compile_subclasses import protocol_types_by_name
 from ..inference.term_source import format_term
 from ..inference.terms import Term, variable
+from .constant_fields import list_fields_set_to_constants
 from .formulas import SERVER, node_of, own
 from .places import Place, parts_of
 from .runs import Run, Step, sample_runs
@@ -47,21 +48,23 @@ class Subject:
     def places_with_modes(
         self, whole: Any = None, server: Term = SERVER, role: Any = None
     ) -> list[Place]:
-        """The same, where a string has the type of its sampled values."""
+        """The same, where a string, or an int that stands for a name, has the type of its sampled
+        values."""
         role = role or self.node
         return [
-            x._replace(type=self._strings.get((role, x.word), str)) if x.type is str else x
+            x._replace(type=self._modes.get((role, x.word), x.type)) if x.type in (str, int) else x
             for x in self.places(whole, server, role)
         ]
 
     @cached_property
-    def _strings(self) -> dict[tuple[Any, str], Any]:
+    def _modes(self) -> dict[tuple[Any, str], Any]:
         literal: Any = Literal
         found = {}
         for role, sort in zip(self.roles, self.sorts, strict=True):
             nodes = [x.state for run in self.runs for x in run.steps if type(x.node) is sort]
+            constant = list_fields_set_to_constants(role)
             for term, kind, word in parts_of(Place(variable("node"), role, "")):
-                if kind is str and nodes:
+                if nodes and (kind is str or (kind is int and word in constant)):
                     value_of = self.compile(["node"], term)
                     found[role, word] = literal[*sorted({*map(value_of, nodes)})]
         return found

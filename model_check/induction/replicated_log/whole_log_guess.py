@@ -83,6 +83,8 @@ def guess_whole_log(subject: Subject) -> Meaning | None:
         },
         entry=entry,
     )
+    if not best.is_in_entries and (mode := _guess_recovery(subject, best.log.term, column)):
+        meaning = _with(meaning, "RecoveredLogs", is_recovering=mode)
     meaning = _with(meaning, commit_of=_guess_commit(subject, meaning, column))
     announced = replace(
         meaning, records={**meaning.records, "decided": own("record_quorums", NODE)}
@@ -125,13 +127,15 @@ def _list_guesses(subject: Subject, column: Callable[[Term], Column]) -> Iterato
     ]
     if not (logs := [x for x in logs or places if element_of(x.type) is not None]):
         return
-    rising = [x.term for x in places if x.type is int and _only_rises(subject, column(x.term))]
+    numbers = [x.term for x in places if x.type is int]
+    rising = [x for x in numbers if _only_rises(subject, column(x))]
     for log, term in product(logs, subject.declared("term_of", SERVER) or rising):
         parts = parts_of(Place(ENTRY, element_of(log.type), ""))
         stamps = [(x, False) for x in subject.declared("stamp_of", SERVER)]
         stamps += [(x, True) for x in subject.declared("term_of_entry", ENTRY)]
+        until = "restart" if _is_forgotten(subject, log.term, column) else ""
         stamps = stamps or [
-            *((x, False) for x in rising),
+            *((x, False) for x in numbers if _only_rises(subject, column(x), until)),
             *((x.term, True) for x in parts if x.type is int),
         ]
         for stamp, is_in_entries in stamps:
@@ -153,6 +157,26 @@ def _only_rises(subject: Subject, values: Column, until: str = "") -> bool:
                 return False
             last[step.node] = value
     return len({x for column in values for x in column}) > 1
+
+
+def _list_after_restarts(subject: Subject, values: Column) -> list[Any]:
+    pairs = zip(chain(*subject.own_steps), chain(*values), strict=True)
+    return [x for step, x in pairs if step.handler.action == "restart"]
+
+
+def _is_forgotten(subject: Subject, log: Term, column: Callable[[Term], Column]) -> bool:
+    after = _list_after_restarts(subject, column(log))
+    return bool(after) and not any(after)
+
+
+def _guess_recovery(subject: Subject, log: Term, column: Callable[[Term], Column]) -> Term | None:
+    """Return the rarest mode in which each restart leaves a server that has lost its log."""
+    if declared := subject.declared("is_recovering", SERVER):
+        return declared[0]
+    modes = modes_of(subject.places_with_modes()) if _is_forgotten(subject, log, column) else ()
+    entered = [x.term for x in modes if all(_list_after_restarts(subject, column(x.term)))]
+    later = (x for x in entered if not any(subject.initially(x)))
+    return min(later, key=lambda x: sum(map(sum, column(x))), default=None)
 
 
 def _score(subject: Subject, guess: _Guess, column: Callable[[Term], Column]) -> tuple[int, ...]:

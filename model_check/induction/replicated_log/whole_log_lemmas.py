@@ -42,6 +42,7 @@ from .formulas import (
     variables,
 )
 from .places import Place, element_of, parts_of
+from .recovery_lemmas import add_recovery_candidates
 from .whole_log_scopes import IS_LEADER, STAMP, TERM, list_meant_places, list_scopes
 
 __all__ = ["add_whole_log_candidates"]
@@ -59,6 +60,8 @@ def add_whole_log_candidates(samples: Samples) -> None:
     enumerator = _Enumerator(samples)
     for scope in list_scopes(samples, enumerator.list_terms):
         enumerator.sift(scope)
+    if "is_recovering" in samples.history.meaning.expressions:
+        add_recovery_candidates(samples)
 
 
 class _Enumerator:

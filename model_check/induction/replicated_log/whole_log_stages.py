@@ -72,8 +72,9 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
         "held_kept": Stage(
             [f"{BASIC} held_led", f"{logs} held_led", f"{copies} logs_backed held_led"]
         ),
+        "restore": Stage([f"{BASIC} restore", f"{LED} held_led restore"]),
         "logs_cover_held": Stage(
-            ["held_kept logs_are_copies led_terms_reached", f"{copies} held_led"],
+            ["held_kept logs_are_copies led_terms_reached", f"{copies} held_led restore"],
             is_derived=has_entry_terms,
             is_fact=True,
         ),

@@ -10,7 +10,7 @@ import math
 import re
 import time
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import field, replace
 from enum import Enum
@@ -195,6 +195,14 @@ class Prover:
             else:
                 self._lowerings[style] = QueryEncoder(self.conditions, style)
         return self._lowerings[style]
+
+    def with_hints(self, lemmas: Mapping[str, Sequence[str]], settings: ProverSettings) -> Prover:
+        """Return a prover for the same proof with other ``lemmas=``. It shares the formulas and
+        the memory of this one."""
+        proof = replace(self.conditions.proof, lemmas={k: (*x,) for k, x in lemmas.items()})
+        conditions = replace(self.conditions, proof=proof)
+        conditions.ir_serialisation_cache.update(self.conditions.ir_serialisation_cache)
+        return Prover(conditions, settings, self.memory, _lowerings=self._lowerings)
 
     def prove(
         self,

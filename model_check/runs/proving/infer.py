@@ -10,7 +10,7 @@ from __future__ import annotations
 import math
 import sys
 import time
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -21,6 +21,7 @@ from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.reflection_cache import caching_reflection
 from ...answers.verdict import ExitCode
 from ...backends.fol.solver import storing_answers
+from ...discovery.companions import companions_of
 from ...induction.inference.concepts import authors_lemmas
 from ...induction.inference.concrete_replay import (
     explain_failed_replay,
@@ -54,7 +55,7 @@ from ...induction.inference.starting_proof import StartingProof, hints_with_own_
 from ...induction.inference.work import MILLION
 from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.replicated_log.last_proof import LastProofCache
-from ...induction.solving.cache import AnswerCache
+from ...induction.solving.cache import AnswerCache, CachedProof
 from ...induction.solving.prover import (
     FIRST_SHARE,
     RESOURCES,
@@ -141,7 +142,7 @@ def infer_lemmas_and_prove(
     run = _InferenceRun(
         start, replace(settings, deadline_s=deadline_s), limits, report, cache, least
     )
-    run.show, run.keep = show, keep
+    run.show, run.keep, timed_out = show, keep, False
     try:
         with (
             interrupt_after(max(deadline_s - time.monotonic(), 0) + GRACE_S),
@@ -153,12 +154,14 @@ def infer_lemmas_and_prove(
             made = run.check_uncovered_networks(made)
     except TimeoutError:
         made = run.failure or run.build_incomplete_result("the time limit was reached")
+        timed_out = True
     except KeyboardInterrupt:
         made = replace(run.build_incomplete_result("interrupted"), interrupted=True)
     if made.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED) and run.log_failure is not None:
         made = run.explain_log_failure(run.log_failure, is_interrupted=made.interrupted)
     spent_s, cpu_s = time.monotonic() - run.start_s, cpu_time_s() - run.start_cpu_s
-    return replace(made, result=replace(made.result, seconds=spent_s, cpu_s=cpu_s))
+    result = replace(made.result, seconds=spent_s, cpu_s=cpu_s)
+    return replace(made, result=result, other_argument=run.other_argument, timed_out=timed_out)
 
 
 class _RefutedError(Exception):
@@ -185,11 +188,11 @@ class _InferenceRun:
         self.last_proofs = LastProofCache(start.proof.of, enabled=cache)
         self.show: Callable[[InferenceResult], None] | None = None
         self.keep: Callable[[InferenceResult], None] = lambda _: None
-        self.has_taken_turn = False
         self.false_lemmas: list[str] = []
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
         self.log_failure: InferenceResult | None = None
+        self.other_argument = ""
         self.begin_with(start)
         self.refuter = Refuter(
             start.models,
@@ -260,13 +263,15 @@ class _InferenceRun:
         if not self.start.proof.instances:
             return
         yield "looking for a bug", self.look_for_bug_before_proof
-        if self.is_variant_of_log and self.outgrows_base_lemmas:
+        if self.is_variant_of_log and (self.fits_inferred_proof or self.outgrows_base_lemmas):
             yield "applying the theorem of logs", self.try_log_theorem
         yield "trying the given lemmas", self.try_given_lemmas
         if is_cluster(self.start.proof.of) and self.log_failure is None:
             yield "applying the theorem of logs", self.try_log_theorem
         yield "trying the given lemmas again", self.try_given_lemmas_thoroughly
         yield "looking for a bug", self.look_for_bug_before_inference
+        if is_cluster(self.start.proof.of) and self.log_failure is None:
+            yield "choosing an argument", self.announce_other_argument
 
     def report(self, text: str) -> None:
         self.status = f"{self.stage}: {text}"
@@ -329,6 +334,15 @@ class _InferenceRun:
         """Whether the inherited lemmas are about a node's sequences, and so slow to check."""
         is_inherited = is_cluster(self.start.proof.of) and self.start.inherited is not None
         return is_inherited and self.conditions.uses_sequences
+
+    @property
+    def fits_inferred_proof(self) -> bool:
+        """Whether the base declares an inferred proof, which is checked sooner than its written
+        one. That has only the lemmas that the base's own goals need."""
+        assert self.start.inherited is not None
+        base = self.start.inherited.of
+        has_own_goals = not all(hasattr(base, x) for x in self.conditions.goals)
+        return bool(companions_of(base).inferred) and not has_own_goals
 
     @property
     def outgrows_base_lemmas(self) -> bool:
@@ -397,11 +411,14 @@ class _InferenceRun:
         turns = 0 if self.is_variant_of_log else FIRST_TURNS  # a variant has had these turns
         if violation := self.refuter.continue_swarm_search(turns):
             return self.build_refuted_result(violation)
-        source, reason, log = logs.attempt_log_proof(
-            start, history, report, cache=self.cache, keep=keep
+        source, reason, log, closed = logs.attempt_log_proof(
+            start, history, report, cache=self.cache, settings=self.log_prover_settings, keep=keep
         )
+        if log.is_outside and history.meaning.is_single and not start.inherited:
+            self.log_failure = None  # a register has ballots too
+            return None
         if source is not None:
-            result = self.prove(source, self.log_prover_settings)
+            result = self.prove(source, self.log_prover_settings, closed=closed)
             if result.code is ExitCode.HOLDS:
                 self.last_proofs.write(source, log.meaning, log.lemmas)
             reason = "the prover does not confirm the selected lemmas"
@@ -415,32 +432,15 @@ class _InferenceRun:
             return self.build_refuted_result(violation)
         return None
 
-    def try_single_decree(self) -> InferenceResult | None:
-        """Apply the theorem to a log with one slot. General inference proves many such protocols
-        sooner, so it has had its first turn, and its report stands if this fails."""
-        start, whole = self.start, self.last
-        is_new = is_cluster(start.proof.of) and start.inherited is None and self.log_failure is None
-        if not (is_new and start.models and self.has_no_lemmas_of_user):
-            return None
+    def announce_other_argument(self) -> None:
+        """Tell the author of a new protocol that only general inference is left."""
         from . import log_proofs as logs  # noqa: PLC0415  # slow to load
 
-        stage, self.stage = self.stage, "applying the theorem of logs"
-        try:
-            if (history := logs.guess_history(start, is_single=True)) is None:
-                return None
-            report = self.report_phase_and_time_left
-            source, _, log = logs.attempt_log_proof(start, history, report, cache=self.cache)
-            if source is None:
-                return None
-            result = self.prove(source, self.log_prover_settings)
-        except MISREADINGS:
-            return None
-        finally:
-            self.stage, self.last = stage, whole
-        if result.code is not ExitCode.HOLDS:
-            return None
-        self.last_proofs.write(source, log.meaning, log.lemmas)
-        return InferenceResult(source=source, result=result, invariants=self.given, log=log)
+        if self.start.inherited or not self.has_no_lemmas_of_user or self.start.note:
+            return
+        self.other_argument, is_urgent = logs.explain_other_argument(self.start)
+        if is_urgent and self.show:
+            self.show(replace(self.build_incomplete_result(""), other_argument=self.other_argument))
 
     def check_uncovered_networks(self, made: InferenceResult) -> InferenceResult:
         """Model-check the user's models on the networks that a successful proof does not cover."""
@@ -651,10 +651,6 @@ class _InferenceRun:
                     raise
             finally:
                 self.search = first
-            if not self.has_taken_turn:
-                self.has_taken_turn = True
-                if proved := self.try_single_decree():
-                    return proved
             waiting[:0] = islice(others, 1)
         assert failure is not None
         return failure
@@ -827,6 +823,7 @@ class _InferenceRun:
         settings: ProverSettings,
         selection: Sequence[str] = (),
         is_refuted: Callable[[Sequence[str]], bool] | None = None,
+        closed: Mapping[str, CachedProof] | None = None,
     ) -> ProofResult:
         def report(done: int, of: int, name: str) -> None:
             self.report(f"proving {done} of {of}: {name}")
@@ -841,6 +838,7 @@ class _InferenceRun:
             report=report,
             related=source.start.inherited,
             is_refuted=is_refuted,
+            closed=closed,
         )
         self.last = source, result
         if result.unproved and time.monotonic() >= (settings.deadline_s or 0):

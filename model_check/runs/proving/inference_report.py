@@ -28,6 +28,8 @@ def format_inference(made: InferenceResult, *, details: bool, written: bool) -> 
         if made.log.lemmas:
             advice = "" if written else "; --details shows the text, and --write FILE.py saves it"
             origin = "inferred in an earlier run" if made.log.is_from_last_proof else "inferred"
+            if made.log.started_from:
+                origin += f", starting from the proof of {made.log.started_from}"
             yield f"  {pluralise(made.log.lemmas, 'lemma')} {origin}{'' if details else advice}"
             yield from ("", *source.method_lines(), "") if details else ()
         if made.log.lemmas or start.inherited is None:

@@ -44,6 +44,11 @@ class LogReport(NamedTuple):
     failure: tuple[str, ...] = ()
     is_outside: bool = False
     is_from_last_proof: bool = False
+    started_from: str = ""
+    """The cluster whose inferred proof was tried first."""
+    state: tuple[str, ...] = ()
+    """The lines of the handler that fails, and the table of the nodes in its step."""
+    advice: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -72,6 +77,9 @@ class InferenceResult:
     is_exhausted: bool = False
     """Whether the search has tried the lemmas that are likely, so that more time will not help."""
     log: LogReport | None = None
+    other_argument: str = ""
+    """Why the theorem of replicated logs was not applied to node code."""
+    timed_out: bool = False
 
     @property
     def code(self) -> ExitCode:

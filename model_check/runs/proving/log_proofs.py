@@ -2,50 +2,47 @@
 
 from __future__ import annotations
 
-import linecache
 import re
 import traceback
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 from functools import partial
-from itertools import filterfalse, product
+from itertools import product
 from typing import NamedTuple
 
-from ....spec.lang.errors import SpecError, Unsupported, shown_path
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.nodes.description import description_of, is_cluster
-from ...answers.value_formatting import render
-from ...induction.candidate_model import find_model_of_query
+from ....spec.lang.proof import Proof
+from ....spec.lang.stored_types import alternatives
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
 from ...induction.inference.term_source import format_term
-from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
-from ...induction.replicated_log.blame import fields_read_by, find_changes
+from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.replicated_log.draft import Draft
+from ...induction.replicated_log.earlier_proof import find_earlier_proof
 from ...induction.replicated_log.history import History, Meaning, template_members
-from ...induction.replicated_log.refuting_run import find_refuting_run
-from ...induction.replicated_log.runs import Step
-from ...induction.replicated_log.selection import Part, Selection
+from ...induction.replicated_log.selection import Selection
 from ...induction.replicated_log.slot_guess import guess_slots
 from ...induction.replicated_log.subject import Subject
 from ...induction.replicated_log.whole_log_guess import guess_whole_log
-from ...ir import nodes as n
-from ...ir import walk
-from ...ir.sorts import INT
+from ...induction.solving.cache import CachedProof
+from ...induction.solving.prover import ProverSettings
 from .inference_result import MISREADINGS, LogReport
+from .log_failures import explain_open_fact, explain_refutation, explain_stop
 
 __all__ = [
     "describe_misreading",
     "LogAttempt",
     "attempt_log_proof",
     "describe_guess",
+    "explain_other_argument",
     "guess_history",
 ]
 
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
-MOST_LINES = 3
-"""A report quotes this many lines of a handler, so that it fits a screen."""
-ENCODED = re.compile(r"^(is\.|sent|started|message\.\d)|= $")
-"""Values of a candidate model that only repeat the message, in the terms of its encoding."""
+FEW_MESSAGES = 4
+"""With more classes of messages than Paxos has, general inference is likely to take minutes."""
 
 
 class LogAttempt(NamedTuple):
@@ -54,27 +51,49 @@ class LogAttempt(NamedTuple):
     source: ProofSource | None
     reason: str
     report: LogReport
+    closed: Mapping[str, CachedProof] | None = None
+    """The prover's results for the obligations of the proof."""
 
 
-def guess_history(start: StartingProof, *, is_single: bool = False) -> History | None:
-    """Return the history of a cluster that seems to replicate a log, and None for anything else.
-    With ``is_single``, look only for a single decree."""
+def guess_history(start: StartingProof) -> History | None:
+    """Return the history of a cluster that seems to replicate a log, perhaps with a single slot,
+    and None for anything else."""
     proof = start.proof
-    if not is_cluster(proof.of) or proof.network is not None:
+    if not is_cluster(proof.of) or _find_excluded_feature(proof):
         return None
-    described = description_of(proof.of)
-    if described.has_history or described.timing is not None or described.faulty_role:
-        return None
-    guesses: list[Callable[[Subject], Meaning | None]] = []
-    if not is_single:
-        guesses += [guess_slots, guess_whole_log]
-    if is_single or start.inherited:  # general inference is slow to repair a proof
-        guesses.append(partial(guess_slots, is_single=True))
-    subjects = [Subject(proof.of, start.models, x) for x in described.roles]
+    guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
+    guesses.append(partial(guess_slots, is_single=True))
+    subjects = [Subject(proof.of, start.models, x) for x in description_of(proof.of).roles]
     for guess, subject in product(guesses, subjects):
         if meaning := guess(subject):
             return History(subject, meaning)
     return None
+
+
+def _find_excluded_feature(proof: Proof) -> str:
+    described = description_of(proof.of)
+    features = {
+        "another network": proof.network is not None,
+        "`linearizable_as`": described.has_history,
+        "clocks": described.timing is not None,
+        "faulty nodes": described.faulty_role,
+    }
+    return next((name for name, is_used in features.items() if is_used), "")
+
+
+def explain_other_argument(start: StartingProof) -> tuple[str, bool]:
+    """Say why the theorem is not applied to a cluster, and whether that is worth saying before
+    general inference has had its time."""
+    if feature := _find_excluded_feature(start.proof):
+        why = f"does not cover {feature}"
+    else:
+        why = "needs a leader with one log, or acceptors with one promise, and neither was found"
+    said = (
+        f"The protocol is read, but it needs another argument: the theorem of replicated logs "
+        f"{why}. General inference looks for one, and finishes mostly for small protocols. "
+        'The manual\'s page "Prove it by another argument" shows how to write the lemmas by hand.'
+    )
+    return said, len(alternatives(description_of(start.proof.of).types.message)) > FEW_MESSAGES
 
 
 def describe_guess(history: History) -> LogReport:
@@ -102,12 +121,13 @@ def attempt_log_proof(
     report: Callable[[str], object],
     *,
     cache: bool,
+    settings: ProverSettings | None = None,
     keep: Callable[[LogReport], object] = lambda _: None,
 ) -> LogAttempt:
     """Select lemmas for the theorem. ``keep`` gets what is open before each further effort, in case
     a limit ends that. **Errors** those of ``report``."""
     try:
-        return _attempt(start, history, report, keep, cache=cache)
+        return _attempt(start, history, report, keep, settings or ProverSettings(), cache=cache)
     except MISREADINGS as error:
         lines, reason = (describe_misreading(error),), "the guessed meaning cannot be used"
         return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
@@ -118,116 +138,40 @@ def _attempt(
     history: History,
     report: Callable[[str], object],
     keep: Callable[[LogReport], object],
+    settings: ProverSettings,
     *,
     cache: bool,
 ) -> LogAttempt:
     report("testing lemmas on sampled runs")
-    draft, said = Draft(start, history), describe_guess(history)
+    earlier = find_earlier_proof(start.proof.of, cache=cache)
+    draft, said = Draft(start, history, earlier), describe_guess(history)
+    settings = replace(settings, solver="z3", seeds=0, smtlib=None)  # these are for the last check
     if (fact := draft.broken) is not None:
-        lines = (*_describe_refutation(history, fact),)
         reason = "as it was read, the protocol is outside the theorem of replicated logs"
-        return LogAttempt(None, reason, said._replace(failure=lines, is_outside=True))
-    selection = None
-    for effort in EFFORTS:
-        has_more = draft.enumerate_lemmas(selection.dropped if selection else ())
-        if selection is None or has_more:
-            every = draft.to_source([x.name for x in draft.candidates], {})
-            conditions = generate_obligations(every.proof)
-            selection = Selection(
-                conditions, draft.candidates, draft.stages, report, selection, cache=cache
-            )
-        if selection.run(effort):
-            lemmas = [x for x in selection.needed() if x not in (*selection.conditions.goals, "")]
-            source = draft.to_source(lemmas, selection.hints())
-            return LogAttempt(source, "", said._replace(lemmas=len(lemmas)))
-        keep(said._replace(failure=(*_describe_open_fact(history, selection),)))
-    assert selection is not None
+        return LogAttempt(None, reason, explain_refutation(said, history, fact))
+    selection, failure = None, None
+    try:
+        for effort in EFFORTS:
+            has_more = draft.enumerate_lemmas(selection.dropped if selection else ())
+            if selection is None or has_more:
+                every = draft.to_source([x.name for x in draft.candidates], {})
+                conditions = generate_obligations(every.proof)
+                selection = Selection(
+                    conditions, draft.candidates, draft.stages, report, selection, cache=cache
+                )
+                if earlier and failure is None:
+                    selection.start_from(draft.list_earlier_hints(conditions.goals), settings)
+            if selection.run(effort):
+                failure = None
+                names = [x for x in selection.needed() if x in selection.candidates]
+                said = said._replace(lemmas=len(names), started_from=earlier.of if earlier else "")
+                closed = selection.hand_over(settings)
+                return LogAttempt(draft.to_source(names, selection.hints()), "", said, closed)
+            keep(failure := explain_open_fact(said, history, selection))
+    except (TimeoutError, KeyboardInterrupt):
+        if selection and failure is None:
+            keep(explain_stop(said._replace(lemmas=0), history, selection))
+        raise
+    assert failure is not None
     reason = "the sampled runs fit the theorem of replicated logs, but a lemma is missing"
-    lines = (
-        *_describe_open_fact(history, selection),
-        *_describe_state_before(selection),
-        *_describe_free_constants(selection.conditions),
-    )
-    return LogAttempt(None, reason, said._replace(failure=lines))
-
-
-def _describe_free_constants(conditions: VerificationConditions) -> Iterator[str]:
-    def list_numbers(parts: Iterable[n.Action | n.Property]) -> set[str]:
-        read = (e for x in parts for e in walk.subexpressions(x.body))
-        return {e.name for e in read if isinstance(e, n.Constant) and e.sort == INT}
-
-    for name in sorted(
-        list_numbers(conditions.spec.actions) - list_numbers(conditions.assumptions)
-    ):
-        yield (
-            f"The proof must cover every {name}, negative ones too. If you mean fewer, give the "
-            f"cluster an @assumption such as `self.{name} >= 1`."
-        )
-
-
-def _describe_refutation(history: History, fact: str) -> Iterator[str]:
-    yield f"The theorem needs {fact}: {history.members[fact].doc}"
-    if (run := find_refuting_run(history, fact)) is not None:
-        yield f"The last step of this run on {len(run.initial)} nodes breaks that:"
-        with run.universe:
-            steps = (x for x in run.steps if x.handler.action != "start")
-            yield from (f"{i:>4}  {_describe_step(x)}" for i, x in enumerate(steps, 1))
-
-
-def _describe_step(step: Step) -> str:
-    node, given = render(step.node), "" if step.input is None else render(step.input)
-    if step.handler.message:
-        return f"{node} receives {given} from {render(step.sender)}"
-    return f"{node}: {step.handler.action} {given}".rstrip()
-
-
-def _describe_part(selection: Selection, part: Part) -> str:
-    obligation, goal = part.obligation, part.obligation.goal
-    handler = f"The handler of {part.message}" if part.message else f"`{obligation.action_label}`"
-    if goal is None:
-        places = selection.encoder.partial_expressions.items()
-        spans = (e.span for f, e in places if part.query.goal in (f, *f.args))
-        return f"{handler} may raise an error at {next(spans, 'some line')}."
-    claim = goal.doc.partition("\n\n")[0]
-    if (lemma := selection.candidates.get(goal.name)) and lemma.formula:
-        claim = format_term(lemma.formula)
-    return f"{handler} may break {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
-
-
-def _describe_changes(history: History, selection: Selection, part: Part) -> Iterator[str]:
-    """Quote the lines of a part's handler that change a field which its fact reads."""
-    if (lemma := selection.candidates.get(part.obligation.property_name)) is None:
-        return
-    fields, action = fields_read_by(history, lemma.method), part.obligation.action_name
-    for span in find_changes(history.subject.node, action, part.message or "", fields)[:MOST_LINES]:
-        line = linecache.getline(span.file, span.line).strip()
-        yield f"    {shown_path(span.file)}:{span.line}: {line}"
-
-
-def _find_first_loss(selection: Selection) -> Part:
-    """Return the part whose failure has led to the last one."""
-    part = [*selection.dropped.values()][-1]
-    while part.lost is not None:  # each was dropped before the one that had used it
-        part = selection.dropped[part.lost]
-    return part
-
-
-def _describe_open_fact(history: History, selection: Selection) -> Iterator[str]:
-    """Name the fact that stays open, the lemma whose loss has caused that, and the lines."""
-    last, cause = [*selection.dropped.values()][-1], _find_first_loss(selection)
-    yield _describe_part(selection, last)
-    if cause is not last:
-        yield f"It rests on a lemma that is not preserved. {_describe_part(selection, cause)}"
-    if lines := [*_describe_changes(history, selection, cause)]:
-        yield from ("That handler changes what it is about here:", *lines)
-
-
-def _describe_state_before(selection: Selection) -> Iterator[str]:
-    part = _find_first_loss(selection)
-    obligation = part.obligation
-    for query in (selection.query_with(part, x) for x in reversed(part.saturated)):
-        if model := find_model_of_query(selection.encoder, obligation, query):
-            yield "No lemma excludes this state before the step, which may be unreachable:"
-            yield "    " + ", ".join(filterfalse(ENCODED.search, model.values))
-            return
-    yield "The solver has run out of resources, without a counterexample to induction."
+    return LogAttempt(None, reason, failure)

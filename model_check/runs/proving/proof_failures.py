@@ -46,12 +46,17 @@ def format_open_obligations(
 ) -> Iterator[str]:
     """Explain why proof obligations are open, with a counterexample to induction for one."""
     p, cti = answer.result, answer.cti
+    is_open = answer.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
     if (log := answer.inference and answer.inference.log) and log.failure:
         lines = [*log.failure]
         if len(lines) > LOG_LINES and not details:
             lines[2 : 3 - LOG_LINES] = ["      ... (--details shows every step)"]
         yield from _fit(lines, None if details else LOG_LINES + 3, "  ")
+        yield from (f"  {x}" for x in log.state)
+        yield from _fit(log.advice, None, "  ")
         return
+    if answer.inference and answer.inference.other_argument and is_open:
+        yield from _fit([answer.inference.other_argument], None, "  ")
     run = p.run or p.rule_run
     refused: dict[str, list[str]] = {}
     for r in p.unproved:

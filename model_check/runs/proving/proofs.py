@@ -119,7 +119,8 @@ class ProofRun:
                     result, cti = replace(result, witnesses=witnesses), None
         self._earlier.append(result)
         code = ExitCode.INTERRUPTED if self._interrupted else (inference or result).code
-        timed_out = code is ExitCode.INCONCLUSIVE and self.deadline.left_s == 0
+        is_late = self.deadline.left_s == 0 or (inference is not None and inference.timed_out)
+        timed_out = code is ExitCode.INCONCLUSIVE and is_late
         self.keep_draft(ProofAnswer(found, result, code, (), inference, cti, timed_out))
         with self.progress.during("preparing the report"):
             warnings = (

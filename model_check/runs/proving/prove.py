@@ -202,6 +202,7 @@ def prove(
     earlier: Collection[ProofResult] = (),
     is_refuted: Callable[[Sequence[str]], bool] | None = None,
     attempt: ProofAttempt | None = None,
+    closed: Mapping[str, CachedProof] | None = None,
 ) -> ProofResult:
     """Prove a protocol safe for every size, or report the obligations that remain unproved.
 
@@ -209,6 +210,7 @@ def prove(
     ``related`` proof serves too, for the queries that are the same in both. A proof that this
     one inherits from is proved first, unless its result is among the ``earlier`` ones.
     ``is_refuted`` is as for :meth:`.Prover.prove`. Each result is also added to ``attempt``.
+    ``closed`` has results of the prover from this run, which count like those in the cache.
 
     **Errors** SpecError for an error in the protocol or the proof; InternalError when two solvers
     disagree, or the formulas disagree with plain Python; UsageError for ``least`` with inheritance.
@@ -249,6 +251,9 @@ def prove(
     if related is not None:
         for name, known in ProofCache(related, enabled=cache).read().items():
             memory[name] = [*memory.get(name, ()), *known]
+    if closed:
+        store.add_proofs(closed)
+        memory |= {name: [x, *memory.get(name, ())] for name, x in closed.items()}
     prover = Prover(conditions, settings, memory, cores, failures=store.read_failures())
     results: dict[str, ObligationResult] = {}
     if not (found.broken or found.false):

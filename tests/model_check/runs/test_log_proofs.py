@@ -1,7 +1,7 @@
 """The theorem of replicated logs on users' node code: guesses, proofs, and each kind of failure."""
 
 import linecache
-from itertools import count
+import re
 from pathlib import Path
 
 import pytest
@@ -9,7 +9,6 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models, find_proofs
-from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.induction.replicated_log import last_proof, runs
 from ballotproof.model_check.induction.replicated_log.blame import (
@@ -20,32 +19,15 @@ from ballotproof.model_check.induction.replicated_log.draft import Draft
 from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.proving.log_failures import describe_free_constants
 from ballotproof.model_check.runs.proving.log_proofs import (
-    _describe_free_constants,
     attempt_log_proof,
-    describe_guess,
     guess_history,
 )
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.nodes.raft import RaftCluster
 
-ROOT = Path(__file__).parents[3]
-LOGS = ROOT / "benchmarks/proving/inference_fresh/logs"
-SAVED = ROOT / "tests/data/log_proofs"
-NUMBERS = count()
-
-
-def copy(name, folder, old="", new=""):
-    """Each copy has a name of its own, since Python imports a name once."""
-    text, file = (LOGS / f"{name}.py").read_text(), folder / f"{name}_{next(NUMBERS)}.py"
-    assert old in text
-    file.write_text(text.replace(old, new, 1))
-    return str(file)
-
-
-def start_of(target, *, inherit=False):
-    models = [x.model for x in find_models(target)]
-    return build_starting_proof(models[0].protocol, models, inherit=inherit)
+from ..induction.replicated_log.subjects import FEW_RUNS, SAVED, copy, start_of
 
 
 def attempt(target):
@@ -59,46 +41,7 @@ def command(*arguments):
 
 @pytest.fixture
 def few_runs(monkeypatch):
-    monkeypatch.setattr(runs, "PLAN", ((3, 30_000, 25),))
-
-
-@pytest.mark.sampled(1, "viewstamped")
-@pytest.mark.parametrize(
-    "name",
-    [
-        "viewstamped",
-        "raft_flexible",
-        "raft_batches",
-        "zab",
-        "paxos_complex",
-        "raft_learners",
-        "omni_paxos",
-    ],
-)
-def test_the_meaning_of_the_fields_is_guessed(name, few_runs, tmp_path):
-    expected = {
-        "viewstamped": {"term_of(s)": "view", "stamp_of(s)": "last_normal"},
-        "raft_flexible": {
-            "vote_of(s)": "voted_for",
-            "is_commit_quorum(servers)": "any(all(s in servers for s in w) for w in WriteQuorum)",
-        },
-        "raft_batches": {"term_of_entry(entry)": "entry.term"},  # its node has a Const
-        "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
-        "paxos_complex": {"votes_of(s)": "frozenset((k.b, k.s, k.c) for k in accepted)"},
-        "raft_learners": {
-            "is_commit_quorum(servers)": "2 * len(self.voters & servers) > len(self.voters)"
-        },
-        "omni_paxos": {"is_leader(s)": "state == 'accept'"},
-    }[name]
-    guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
-    assert {x: guess[x].replace("self.nodes[s].", "") for x in expected} == expected
-
-
-@pytest.mark.costly
-def test_a_commit_index_may_fall(tmp_path):
-    """This protocol takes many steps to commit, so it needs all runs."""
-    guess = describe_guess(guess_history(start_of(copy("raft_tla", tmp_path)))).meaning
-    assert guess["commit_of(s)"] == "self.nodes[s].commitIndex"
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
 
 
 @pytest.mark.costly
@@ -119,12 +62,8 @@ def test_learners_get_lemmas_and_a_history_that_changes_no_step(name, lemma, few
 
 
 @pytest.mark.slow
-def test_a_single_decree_gets_the_theorem_after_a_turn_of_inference(monkeypatch):
-    def pause(*_):
-        raise infer.SearchPausedError
-
-    monkeypatch.setattr(infer._InferenceRun, "search_and_prove", pause)
-    start = start_of(str(ROOT / "tests/data/log_proofs/lab_paxos.py"))
+def test_a_single_decree_gets_the_theorem(tmp_path):
+    start = start_of(copy("lab_paxos", tmp_path))
     made = infer.infer_lemmas_and_prove(start, ProverSettings(), seconds=300, cache=False)
     assert made.code == 0
     assert ".promised" in made.log.meaning["has_promised(s, t)"]
@@ -132,7 +71,7 @@ def test_a_single_decree_gets_the_theorem_after_a_turn_of_inference(monkeypatch)
 
 def test_a_protocol_without_a_log_is_not_even_sampled(monkeypatch):
     monkeypatch.setattr(runs, "PLAN", None)
-    assert guess_history(start_of("nodes.paxos")) is None
+    assert guess_history(start_of("examples.election")) is None
 
 
 @pytest.mark.costly
@@ -145,6 +84,10 @@ def test_a_wrong_declaration_is_refuted_by_a_run(few_runs, tmp_path):
     fact, _, step = made.report.failure
     assert "commits_chosen" in fact
     assert "request" in step
+    said = " ".join(" ".join(made.report.state).split())
+    assert "self.log +=" in said
+    assert re.search(r"r\d before r\d after .*log \[\] \[\w+\]", said), said
+    assert "log_of, stamp_of, commit_of" in made.report.advice[0]
 
 
 @pytest.mark.slow
@@ -154,7 +97,8 @@ def test_a_bug_beyond_the_samples_is_shown_as_a_step_of_its_handler(few_runs, tm
     assert made.source is None
     assert not made.report.is_outside
     assert "may break leaders_take_over" in made.report.failure[0]
-    assert any("P2a" in x for x in made.report.failure)
+    assert any("message=P2a(" in x for x in made.report.state)
+    assert any("node before" in x and "node after" in x for x in made.report.state)
 
 
 def test_the_lines_of_a_handler_that_change_a_field_are_found(tmp_path):
@@ -191,6 +135,7 @@ def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypa
     said = " ".join(run.stdout.split())
     assert run.exit_code == 130
     assert "interrupted while applying the theorem of logs: proving 0 of" in said
+    assert "This was being tried: `any state` may break same_order" in said
     assert "term_of(s): self.nodes[s].view" in said
     assert "next: run this again, and let it finish" in said
 
@@ -230,7 +175,7 @@ def test_the_last_proof_serves_a_safe_edit_and_never_an_unsafe_one(monkeypatch, 
 def test_a_constant_without_an_assumption_is_named(tmp_path):
     def describe(*edit):
         start = start_of(copy("raft_batches", tmp_path, *edit))
-        return "".join(_describe_free_constants(generate_obligations(start.proof)))
+        return "".join(describe_free_constants(generate_obligations(start.proof)))
 
     assert "must cover every batch_size" in describe()
     assumption = """    @assumption

@@ -1,0 +1,131 @@
+"""Each guess about the fields, and each kind of local lemma, on a protocol that needs it."""
+
+import pytest
+
+from ballotproof import Node, Sort
+from ballotproof.model_check.induction.inference.term_source import format_term
+from ballotproof.model_check.induction.replicated_log import runs
+from ballotproof.model_check.induction.replicated_log.constant_fields import (
+    list_fields_set_to_constants,
+)
+from ballotproof.model_check.induction.replicated_log.draft import Draft
+from ballotproof.model_check.induction.replicated_log.quorum_guess import guess_quorums
+from ballotproof.model_check.induction.replicated_log.subject import Subject
+from ballotproof.model_check.runs.proving.log_proofs import describe_guess, guess_history
+from ballotproof.spec.lang.nodes.description import roles_of
+
+from .subjects import FEW_RUNS, copy, start_of
+
+GUESSES = {
+    "viewstamped": {
+        "term_of(s)": "view",
+        "log_of(s)": "log",
+        "stamp_of(s)": "last_normal",
+        "owner_of(t)": "sorted(Replica)[t % len(Replica)]",
+    },
+    "diskless_vr": {
+        "stamp_of(s)": "last_normal",
+        "commit_of(s)": "commit",
+        "is_recovering(s)": "status == Status.RECOVERING",
+    },
+    "raft_batches": {  # its node has a Const
+        "term_of_entry(entry)": "entry.term",
+        "is_leader(s)": "role == Role.LEADER",
+        "commit_of(s)": "commit_index",
+        "vote_of(s)": "voted_for",
+    },
+    "mongodb": {"has_voted(s)": "last_vote_term == term and term > 0"},
+    "zab": {"is_leader(s)": "phase in (Phase.SYNC, Phase.BROADCAST)", "commit_of(s)": "0"},
+    "omni_paxos": {"is_leader(s)": "state == 'accept'"},
+    "paxos_complex": {
+        "has_promised(s, t)": "ballot_num is not None and t <= ballot_num",
+        "votes_of(s)": "frozenset((k.b, k.s, k.c) for k in accepted)",
+    },
+    "lab_paxos": {
+        "votes_of(s)": "frozenset((accepted.ballot, 0, accepted.value) for _ in (0,) "
+        "if accepted is not None)"
+    },
+}
+
+LEMMAS = {
+    "viewstamped": {"covers", "is_copy", "has_entry", "has_held", "owner_of", "is_committed"},
+    "diskless_vr": {"restores", "started"},
+    "raft_batches": {"voted", "leader", "has_entries", "has_term", "reaches", "decided"},
+    "paxos_complex": {"has_promised", "covers", "held", "led", "is_chosen", "has_taken_over"},
+}
+"""What some local lemma of each protocol must speak of."""
+
+
+@pytest.mark.sampled(1, "viewstamped")
+@pytest.mark.parametrize("name", GUESSES)
+def test_the_meaning_of_the_fields_is_guessed(name, monkeypatch, tmp_path):
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
+    assert {x: guess[x].replace("self.nodes[s].", "") for x in GUESSES[name]} == GUESSES[name]
+
+
+@pytest.mark.costly
+def test_a_commit_index_may_fall(tmp_path):
+    """This protocol takes many steps to commit, so it needs all runs."""
+    guess = describe_guess(guess_history(start_of(copy("raft_tla", tmp_path)))).meaning
+    assert guess["commit_of(s)"] == "self.nodes[s].commitIndex"
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("name", LEMMAS)
+def test_the_lemmas_of_the_argument_are_candidates(name, monkeypatch, tmp_path):
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    start = start_of(copy(name, tmp_path))
+    draft = Draft(start, guess_history(start))
+    draft.enumerate_lemmas(())
+    found = {y for x in draft.candidates if x.formula for y in x.formula.labels("field")}
+    assert (draft.broken, LEMMAS[name] - found) == (None, set())
+
+
+@pytest.mark.sampled(1, "viewstamped")
+@pytest.mark.parametrize(
+    ("name", "of_leaders", "election", "commit"),
+    [
+        ("viewstamped", {"status"}, "2 * len(servers) > len(Replica)", None),
+        (
+            "raft_flexible",
+            {"role"},
+            "any(all(s in servers for s in q) for q in Quorum)",
+            "any(all(s in servers for s in w) for w in WriteQuorum)",
+        ),
+        ("raft_learners", {"role"}, "2 * len(self.voters & servers) > len(self.voters)", None),
+        (
+            "variant_paxos_flexible",
+            {"Accept"},
+            "len(servers) >= self.q1",
+            "len(servers) >= self.q2",
+        ),
+    ],
+    ids=["viewstamped", "sorts of quorums", "some voters", "thresholds"],
+)
+def test_quorums_are_read_from_the_source(name, of_leaders, election, commit, tmp_path):
+    cluster = start_of(copy(name, tmp_path)).proof.of
+    found = guess_quorums(Subject(cluster, (), roles_of(cluster)[0]), of_leaders)
+    assert [*map(format_term, found.values())] == [election, commit or election]
+
+
+class Id(Sort): ...
+
+
+ACCEPTING = 2
+
+
+class Proposer(Node[Id, int]):
+    phase: int = 0
+    tries: int = 0
+    highest: int = 0
+
+    def on_message(self, sender: Id, message: int) -> None:
+        self.phase, self.highest = ACCEPTING, message
+        if message > 3:
+            self.phase = self.tries = self.highest = 0
+        self.tries += 1
+
+
+def test_an_int_that_only_gets_constants_is_a_mode():
+    assert list_fields_set_to_constants(Proposer) == {"phase"}
