@@ -2,7 +2,7 @@
 
 ``python -m benchmarks.checking.deep_bugs [TARGET...]`` gives the CPU time of whole commands with an
 empty cache. ``--stateright`` needs cargo. Stateright is told the least instance that has each bug,
-and its compilation is not counted.
+and its compilation is not counted. ``--edits`` counts its incremental build too.
 """
 
 from __future__ import annotations
@@ -12,9 +12,11 @@ import shutil
 import statistics
 import sys
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
-from ..process import Took, ours, run
+from ..process import ROOT, Took, ours, run
 
 BUGS = "tests/model_check/rounds/deep_bugs.py"
 MOST_S = 60
@@ -23,6 +25,8 @@ INSTANCES = {
     "Eager": (5, 2, 1),
 }  # fmt: skip
 """Servers, terms and entries."""
+BUILD = ("cargo", "build", "--release", "--quiet", "--bin", "raft-bugs")
+MODES, FOUND = ("simulation", "dfs", "bfs"), "violated"
 OTHERS = ("StaleMatch", "StaleReply", "LastReport", "NoWriteBack", "ShortPromise")
 BASES = (
     "raft/3-servers-2-terms",
@@ -53,23 +57,54 @@ def time_check(target: str, seeds: int) -> None:
     print(f"{target}: found with {found} of {seeds} seeds, {median_s:.1f} s", flush=True)
 
 
-def time_stateright(seeds: int, limit_s: int) -> None:
+@contextmanager
+def building_stateright() -> Iterator[Path]:
+    """Yield a copy of the crate, with all its dependencies compiled."""
     with tempfile.TemporaryDirectory() as name:
-        folder = shutil.copytree(
-            Path(__file__).parents[1] / "peers" / "stateright", Path(name, "peer")
-        )
-        run(["cargo", "build", "--release", "--quiet", "--bin", "raft-bugs"], folder=folder)
-        for bug, instance in INSTANCES.items():
+        folder = shutil.copytree(ROOT / "benchmarks" / "peers" / "stateright", Path(name, "peer"))
+        run(BUILD, folder=folder)
+        yield folder
+
+
+def search_with_stateright(folder: Path, bug: str, mode: str, limit_s: int) -> Took:
+    words = map(str, (bug, *INSTANCES[bug], mode, limit_s, 0))
+    return run([folder / "target" / "release" / "raft-bugs", *words], most_s=limit_s + 1)
+
+
+def time_stateright(seeds: int, limit_s: int) -> None:
+    with building_stateright() as folder:
+        for bug in INSTANCES:
             time_check(f"{BUGS}::{bug}", seeds)
-            for mode in ("simulation", "dfs", "bfs"):
-                words = map(str, (bug, *instance, mode, limit_s, 0))
-                took = run(
-                    [folder / "target" / "release" / "raft-bugs", *words], most_s=limit_s + 1
-                )
-                print(
-                    f"  Stateright, {mode}: {took.output.strip() or 'nothing'}, {took.cpu_s:.2f} s",
-                    flush=True,
-                )
+            for mode in MODES:
+                took = search_with_stateright(folder, bug, mode, limit_s)
+                said = took.output.strip() or "nothing"
+                print(f"  Stateright, {mode}: {said}, {took.cpu_s:.2f} s", flush=True)
+
+
+def time_edits(limit_s: int) -> None:
+    """Time the way from the edit of one handler to the verdict. Both tools have checked another
+    text before, and keep their caches. Stateright is counted with its best search."""
+    with building_stateright() as folder, tempfile.TemporaryDirectory() as cache:
+
+        def check(bug: str) -> Took:
+            words = "check", f"{BUGS}::{bug}", "--threads", "1"
+            return ours(*words, variables={"BALLOTPROOF_CACHE": cache}, accepted=(12,))
+
+        check(OTHERS[0])
+        source = folder / "src" / "bin" / "raft-bugs.rs"
+        text = source.read_text(encoding="utf-8")
+        for bug in INSTANCES:
+            assert (switch := f"self.bug == Bug::{bug}") in text
+            source.write_text(text.replace(switch, "true"), encoding="utf-8")
+            build_s = run(BUILD, folder=folder).cpu_s
+            searches = (search_with_stateright(folder, bug, x, limit_s) for x in MODES)
+            found = [x.cpu_s for x in searches if FOUND in x.output]
+            result = f"{build_s + min(found):.1f} s" if found else "not found"
+            print(
+                f"{bug}: {check(bug).cpu_s:.1f} s; Stateright: {result}, "
+                f"with a build of {build_s:.1f} s",
+                flush=True,
+            )
 
 
 def main() -> None:
@@ -79,10 +114,13 @@ def main() -> None:
     )
     parser.add_argument("--seeds", type=int, default=5)
     parser.add_argument("--stateright", type=int, metavar="SECONDS", help="its limit for each mode")
+    parser.add_argument("--edits", type=int, metavar="SECONDS", help="the same, after an edit")
     parser.add_argument("--bound", metavar="STEPS")
     given = parser.parse_args()
     if given.stateright:
         time_stateright(given.seeds, given.stateright)
+    elif given.edits:
+        time_edits(given.edits)
     elif given.bound:
         for base in BASES:
             took = run_afresh("bound", f"nodes.{base}", "--steps", given.bound)

@@ -11,17 +11,24 @@ import statistics
 import sys
 import tempfile
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 
-from ..process import ROOT, Took, run
+from ..process import BYTECODE, ROOT, Failed, Took, run
 
 LOGS = ROOT / "benchmarks" / "proving" / "inference_fresh" / "logs"
 CORRECT = (
     "variant_raft_noop_notice", "variant_paxos_thrifty", "variant_raft_observers",
-    "variant_paxos_early_learn", "variant_raft_sticky_prevote",
+    "variant_paxos_early_learn", "variant_raft_forward_transfer",
 )  # fmt: skip
 SAMPLED = ("nodes.raft/3-servers-2-terms", str(LOGS / "multi_paxos.py"), "nodes.lease")
+FOUR_BALLOTS = "nodes.paxos/3-nodes-2-ballots --const max_ballots=4"
 WORK = 1_000_000
+MOST_S = 60
+"""A bug that is not reported within this time counts as not found."""
+
+Measure = Callable[[str, str], float | None]
+"""Takes an interpreter and an input."""
 
 ONE_SHARD = """
 import sys, time
@@ -36,60 +43,86 @@ print(steps / (time.process_time() - start_s))
 """It uses only what both releases have. A step is a delivery or a stimulus that has an effect."""
 
 
-def run_afresh(python: str, *words: str) -> Took:
+def run_afresh(python: str, *words: str, most_s: float | None = None) -> Took:
     with tempfile.TemporaryDirectory() as folder:
-        variables = {"BALLOTPROOF_CACHE": folder}
-        command = [python, *words]
-        return run(command, folder=Path(folder), variables=variables, accepted=(0, 12))
+        variables = {"BALLOTPROOF_CACHE": folder, BYTECODE: ""}
+        command, accepted = [python, *words], (0, 12, 13)
+        return run(
+            command, folder=Path(folder), variables=variables, accepted=accepted, most_s=most_s
+        )
 
 
-def check(python: str, file: Path, *options: str) -> Took:
+def check(python: str, file: Path, *options: str, most_s: float | None = None) -> Took:
     """A copy keeps the file apart from this checkout's package."""
     with tempfile.TemporaryDirectory() as folder:
         (copy := Path(folder, file.name)).write_bytes(file.read_bytes())
-        return run_afresh(python, "-m", "ballotproof", "check", str(copy), *options)
+        return run_afresh(python, "-m", "ballotproof", "check", str(copy), *options, most_s=most_s)
 
 
-def compare(
-    names: Sequence[str], measure: Callable[[str, str], float], peer: str, *, is_time: bool
-) -> None:
+def count_steps_per_s(python: str, target: str, *, is_translated: bool) -> float:
+    work = WORK if is_translated else WORK // 4
+    return float(run_afresh(python, "-c", ONE_SHARD, target, str(is_translated), str(work)).output)
+
+
+def time_pass(python: str, file: str) -> float:
+    took = check(python, Path(file), "--threads", "1")
+    if "violated" in took.output:
+        raise Failed(f"{file} does not pass:\n{took.output[-2000:]}")
+    return took.cpu_s
+
+
+def time_failure(python: str, file: str) -> float | None:
+    took = check(python, Path(file), "--threads", "1", most_s=MOST_S)
+    return took.cpu_s if "violated in" in took.output else None
+
+
+def time_complete_search(python: str, target: str) -> float:
+    return run_afresh(python, "-m", "ballotproof", "check", *target.split(), "--threads", "1").cpu_s
+
+
+def compare(names: Sequence[str], measure: Measure, peer: str, *, is_time: bool) -> None:
+    """The median is over the inputs for which both releases have a figure."""
     ratios, unit = list[float](), "CPU seconds" if is_time else "steps a second"
     for name in names:
         own, other = (measure(x, name) for x in (sys.executable, peer))
-        ratios.append(other / own if is_time else own / other)
-        print(f"{Path(name).name}: {own:,.1f} {unit}, beside {other:,.1f}", flush=True)
-    print(f"median: {statistics.median(ratios):.1f} times as fast", flush=True)
+        if own is not None and other is not None:
+            ratios.append(other / own if is_time else own / other)
+        shown = ["not found" if x is None else f"{x:,.1f}" for x in (own, other)]
+        print(f"{Path(name).name}: {shown[0]}, beside {shown[1]} ({unit})", flush=True)
+    if ratios:
+        print(f"median: {statistics.median(ratios):.1f} times as fast", flush=True)
+
+
+def compare_cores(effort: float) -> None:
+    options = "--effort", f"{effort:g}", "--threads"
+    one, two = (check(sys.executable, LOGS / f"{CORRECT[1]}.py", *options, x).wall_s for x in "12")
+    print(f"two cores: {two:.1f} s, beside {one:.1f} s on one; {one / two:.2f} times as fast")
 
 
 def main() -> None:
+    bugs = sorted((ROOT / "tests" / "data" / "deep_bugs").glob("*.py"))
+    rows: dict[str, tuple[Sequence[str], Measure, bool]] = {
+        "steps": (SAMPLED, partial(count_steps_per_s, is_translated=True), False),
+        "python": (SAMPLED, partial(count_steps_per_s, is_translated=False), False),
+        "correct": ([str(LOGS / f"{x}.py") for x in CORRECT], time_pass, True),
+        "bugs": ([*map(str, bugs)], time_failure, True),
+        "complete": ([FOUR_BALLOTS], time_complete_search, True),
+    }
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("peer")
-    parser.add_argument("rows", nargs="*", default=["steps", "python", "correct", "bugs", "cores"])
+    parser.add_argument("rows", nargs="*", help=f"of {', '.join(rows)} and cores; by default all")
     parser.add_argument("--first", type=int, help="the number of inputs to take from each row")
+    parser.add_argument("--every", type=int, default=1, metavar="N", help="take each Nth input")
+    parser.add_argument("--effort", type=float, default=10, help="of the row `cores`")
     given = parser.parse_args()
-
-    def steps_per_s(is_translated: bool) -> Callable[[str, str], float]:
-        arguments = str(is_translated), str(WORK if is_translated else WORK // 4)
-        return lambda python, x: float(run_afresh(python, "-c", ONE_SHARD, x, *arguments).output)
-
-    def cpu_s(python: str, file: str) -> float:
-        return check(python, Path(file), "--threads", "1").cpu_s
-
-    bugs = sorted((ROOT / "tests" / "data" / "deep_bugs").glob("*.py"))
-    rows = {
-        "steps": (SAMPLED, steps_per_s(is_translated=True), False),
-        "python": (SAMPLED, steps_per_s(is_translated=False), False),
-        "correct": ([str(LOGS / f"{x}.py") for x in CORRECT], cpu_s, True),
-        "bugs": ([*map(str, bugs)], cpu_s, True),
-    }
-    for row in given.rows:
+    if unknown := {*given.rows} - {*rows, "cores"}:
+        parser.error(f"there is no row {min(unknown)}")
+    for row in given.rows or [*rows, "cores"]:
         if row == "cores":
-            options = "--effort", "10", "--property", "state_machine_safety", "--threads"
-            one, two = (check(sys.executable, LOGS / f"{CORRECT[0]}.py", *options, x) for x in "12")
-            print(f"two cores: {two.wall_s:.1f} s, beside {one.wall_s:.1f} s on one")
+            compare_cores(given.effort)
         else:
             names, measure, is_time = rows[row]
-            compare(names[: given.first], measure, given.peer, is_time=is_time)
+            compare(names[:: given.every][: given.first], measure, given.peer, is_time=is_time)
 
 
 if __name__ == "__main__":
