@@ -21,7 +21,7 @@ from collections import deque
 from collections.abc import Callable, Container, Iterator
 from functools import cache, partial
 from itertools import islice, pairwise
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
@@ -102,6 +102,14 @@ class SelectedSteps:
         return message in received or ends_of(message)[1] in self._down
 
 
+class _Facts(NamedTuple):
+    """Functions of a state, whose results all recoveries share."""
+
+    is_goal: Callable[[State], bool]
+    is_within: Callable[[State], bool]
+    without_messages: Callable[[State], State]
+
+
 class DeadEndSearch:
     """Searches for dead ends of one property. ``make_steps`` may give a faster equivalent of
     :class:`SelectedSteps`. **Errors** RuntimeErrorFound, LimitReached."""
@@ -116,15 +124,19 @@ class DeadEndSearch:
         make_steps = make_steps or partial(SelectedSteps, events)
         self._system, self._claim = system, claim
         self._drops_nothing = not (events.environment.networks or events.environment.is_cluster)
+        self._truth = truth = cache(partial(system.evaluate_premise_and_conclusion, claim))
+        traffic, within = events.traffic, events.environment.given(Kind.RANDOM_TIMING).methods
+        facts = _Facts(
+            lambda state: truth(state)[1],
+            cache(lambda state: all(traffic.satisfies(state, x) for x in within)),
+            cache(lambda state: traffic.drop(state, _always)),
+        )
         self._recoveries = [
-            _Recovery(events, x, make_steps(x), self._is_goal) for x in events.all_choices_of_down()
+            _Recovery(events, x, make_steps(x), facts) for x in events.all_choices_of_down()
         ]
         # Without messages that delay or vanish, further nodes that are up only add ways to a goal.
         hardest = len(events.choices_of_down()) if self._drops_nothing else None
         self._from_past = self._recoveries[:hardest]
-
-    def _is_goal(self, state: State) -> bool:
-        return self._system.evaluate_premise_and_conclusion(self._claim, state)[1]
 
     def run(
         self,
@@ -185,12 +197,11 @@ class DeadEndSearch:
         """Yield the states breadth first, each with whether the property waits for its goal."""
         system, is_once = self._system, self._claim.form is TemporalOperator.EVENTUALLY
         successors = getattr(system, "successor_tuples", system.successors)
-        truth = cache(lambda state: system.evaluate_premise_and_conclusion(self._claim, state))
         waiting = deque[tuple[State, bool]]()
 
         def visit(state: State, source: tuple[State, bool] | None) -> None:
             try:
-                premise, goal = truth(state)
+                premise, goal = self._truth(state)
             except SpecError as error:
                 raise RuntimeErrorFound(error, None) from error
             pair = state, not goal and (premise or (source is not None and source[1]))
@@ -211,10 +222,9 @@ class DeadEndSearch:
 class _Recovery:
     """The steps after faults have ended, while the nodes ``down`` do nothing."""
 
-    def __init__(
-        self, events: Events, down: Nodes, steps: RecoverySteps, is_goal: Callable[[State], bool]
-    ) -> None:
-        self._events, self._down, self._steps, self._is_goal = events, down, steps, is_goal
+    def __init__(self, events: Events, down: Nodes, steps: RecoverySteps, facts: _Facts) -> None:
+        self._events, self._down, self._steps = events, down, steps
+        self._is_goal, self._is_within, self._without_messages = facts
         self._environment = events.environment
         self._within = self._environment.given(Kind.RANDOM_TIMING).methods
         self._random = random.Random(0)
@@ -229,7 +239,7 @@ class _Recovery:
 
     def find_dead_end(self, state: State, poll: Callable[[], None]) -> DeadEnd | None:
         if self._environment.may_lose:
-            state = self._starts.setdefault(state, self._events.traffic.drop(state, _always))
+            state = self._starts.setdefault(state, self._without_messages(state))
             if state not in self._recovers and self._is_goal(state):  # it may read the network
                 return None
         for attempt in range(WALKS):
@@ -307,9 +317,6 @@ class _Recovery:
             path = path.extended_by(step)
         return path
 
-    def _is_within(self, state: State) -> bool:
-        return all(self._events.traffic.satisfies(state, x) for x in self._within)
-
     def _walk(self, start: State, *, is_orderly: bool) -> bool:
         """Walk without repeating a state, and return whether that has marked the start. Actions get
         very unequal weights, since one that undoes progress must be rare (swarm testing).
@@ -325,7 +332,9 @@ class _Recovery:
             for _, action in steps:
                 if action not in weights:
                     weights[action] = 1000 ** self._random.random()
-            ((state, _),) = self._random.choices(steps, [weights[x] for _, x in steps])
+            if steps[1:]:
+                steps = self._random.choices(steps, [weights[x] for _, x in steps])
+            state = steps[0][0]
             seen.add(state)
         return False
 

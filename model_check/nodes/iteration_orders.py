@@ -17,6 +17,7 @@ from collections import Counter, deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import deepcopy
 from functools import cache
+from types import FunctionType, MethodType
 from typing import Any
 
 from ...spec.lang.errors import Span
@@ -31,6 +32,8 @@ __all__ = ["ORDERS", "AskForOrder", "Orders", "ask_for_order_at"]
 EXHAUSTIVE = 4
 LEAST_TABLE = 8
 """CPython's smallest set has this many places, so smaller numbers never collide."""
+MOST_REMEMBERED = 4096
+"""Code that makes a new closure in each call would otherwise fill the memory."""
 ORDERS = "__iteration_orders__"
 SETS = set, frozenset
 NEVER_ITERATING = frozenset({"len", "isinstance", "range", "super"})
@@ -83,6 +86,7 @@ class Orders:
         self.files: set[str] = set()
         """The files whose code has iterated over such a collection, since this was cleared."""
         self.rank: Callable[[Any], str] = rank
+        self._blind: dict[int, object] = {}  # callees that need no order, by `id`
 
     def further_turns(self) -> Iterator[int]:
         """After a first run, set each other order that can make a difference."""
@@ -168,7 +172,12 @@ class Orders:
 
     def builtin(self, function: Any) -> Any:
         """Return a function that gets its sets in the current order, if it may observe that."""
+        called = function.__func__ if type(function) is MethodType else function
+        if id(called) in self._blind:
+            return function
         if (use := use_of_sets(function)) is Use.NONE:
+            if type(called) in (FunctionType, type) and len(self._blind) < MOST_REMEMBERED:
+                self._blind[id(called)] = called
             return function
 
         def call_in_order(*given: Any, **named: Any) -> Any:

@@ -153,6 +153,7 @@ class LocalGraph:
         self._batch_numbers: dict[frozenset[tuple[int, int, int]], int] = {frozenset(): 0}
         self._changed_sets: dict[tuple[int, frozenset[Any]], int] = {}
         self._members: dict[int, list[int]] = {}
+        self._orders: dict[tuple[type, Any], tuple[Any, ...]] = {}
         self._value_images: dict[int, tuple[int, ...]] = {}
         self._images: dict[int, tuple[int, ...]] = {}
         self._none, self._true = values.number(None), values.number(True)
@@ -247,7 +248,9 @@ class LocalGraph:
         return self._members[number]
 
     def order_of(self, packed: Any) -> tuple[Any, ...]:
-        return sort_key(self.values.shown(packed))
+        if (key := self._orders.get((type(packed), packed))) is None:
+            key = self._orders[type(packed), packed] = sort_key(self.values.shown(packed))
+        return key
 
     def whole_field(self, name: str, locals_: Sequence[int]) -> Any:
         """Return the cluster's part of one of the ``LOCAL_FIELDS`` for some nodes, or the observed
@@ -551,7 +554,9 @@ class LocalGraph:
     def number_batch(self, sends: frozenset[tuple[int, int, int]]) -> int:
         if (batch := self._batch_numbers.get(sends)) is not None:
             return batch
-        ordered = sorted(sends, key=lambda x: (x[1], self.order_of(self.values.packed[x[2]])))
+        ordered = sorted(sends)
+        if len({to for _, to, _ in sends}) < len(sends):  # numbers differ between processes
+            ordered.sort(key=lambda x: (x[1], self.order_of(self.values.packed[x[2]])))
         self.batches.append(tuple(self._number_message(Message(*x)) for x in ordered))
         self._batch_numbers[sends] = len(self.batches) - 1
         return len(self.batches) - 1

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import is_dataclass, replace
 from functools import cache, partial
-from itertools import takewhile
 from operator import itemgetter
 from typing import Any
 
@@ -29,6 +28,7 @@ from ...answers.instance_bounds import liveness_property_names
 from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, violations_of
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
+from ...checking.recovery_on_tables import NoStall, look_for_stall_on_tables
 from ...discovery.companions import companions_of, load_companion
 from ...discovery.discover import SPEC
 from ...discovery.system_loading import Engine
@@ -46,8 +46,6 @@ __all__ = ["ProgressCheck", "progress_models_of"]
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
 for this much CPU time."""
-MOST_ON_TABLES_S = 20.0
-"""In this CPU time the tables get further than the interpreter does in ``MOST_S``."""
 MOST_WALL_S = 300.0
 """This ends a handler that loops for ever, during which no progress is reported."""
 
@@ -238,7 +236,7 @@ class ProgressCheck:
         variant, models = own[0].protocol, [*progress_models_of(own)]
         held = list[str]()
         self._warn_of_other_sizes(own)
-        known_to_hold = self._list_holding(models)
+        passed = self._pass_quickly(models)
         for done, model in enumerate(models):
             report_stage(STAGE, done / len(models))
             name = model.name.removeprefix("progress: ")
@@ -246,8 +244,11 @@ class ProgressCheck:
             if clash := _find_clash(model):
                 self._skip(f"progress was not checked: it needs the name {clash}", "rename yours")
                 return None
-            if done in known_to_hold:
-                held.append(name)
+            if done < len(passed):
+                if (why := passed[done].stopped) is None:
+                    held.append(name)
+                else:
+                    self._warn_of_unknown(name, f"unknown: stopped at the {why.value}", why)
                 continue
             try:
                 verdict = self._check(model)
@@ -278,49 +279,51 @@ class ProgressCheck:
             if isinstance(verdict, Holds):
                 held.append(name)
             else:
-                if isinstance(verdict, Unknown) and verdict.why is StopReason.TIME:
-                    note_search_cut_short()
-                most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
-                self._skip(f"progress is {headline(verdict)} ({name}); its search gets {most}")
+                why = verdict.why if isinstance(verdict, Unknown) else None
+                self._warn_of_unknown(name, headline(verdict), why)
         if held:
             self._findings.covered.append(f"progress holds once faults end: {', '.join(held)}")
         return None
 
-    def _list_holding(self, models: Sequence[Model]) -> set[int]:
-        """Return the indices of the first models that hold, as far as a faster way can tell: the
-        tables of node code, or several processes. Any other model gets an ordinary check."""
-        options, holds = self._subject.options, self._holds
+    def _warn_of_unknown(self, name: str, said: str, why: StopReason | None) -> None:
+        if why is StopReason.TIME:
+            note_search_cut_short()
+        most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
+        self._skip(f"progress is {said} ({name}); its search gets {most}")
+
+    def _pass_quickly(self, models: Sequence[Model]) -> list[NoStall]:
+        """Return the results of the first models that do not fail, if there is a faster way to get
+        them: the tables of node code, or several processes. The others get an ordinary check."""
+        options, attempt = self._subject.options, self._try_ordinary_check
         jobs = min(options.threads or count_processors(), len(models))
         if options.memory_bytes or is_one_of_several_jobs() or not can_fork():
             jobs = 1
         if self._is_translated_node_code():
-            holds = self._holds_on_tables
+            attempt = self._try_on_tables
         elif jobs < 2:
-            return set()
-        holding = set[int]()
-        with closing(run_in_parallel([partial(holds, x) for x in models], jobs)) as results:
-            for i, _ in enumerate(takewhile(bool, results)):
-                holding.add(i)
-                report_stage(STAGE, len(holding) / len(models))
-        return holding
+            return []
+        passed = list[NoStall]()
+        with closing(run_in_parallel([partial(attempt, x) for x in models], jobs)) as results:
+            for result in results:
+                if result is None:
+                    break
+                passed.append(result)
+                report_stage(STAGE, len(passed) / len(models))
+        return passed
 
     def _is_translated_node_code(self) -> bool:
         verdicts = self._subject.verdicts
         is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
         return self._subject.is_node_code and bool(verdicts) and is_translated
 
-    def _holds(self, model: Model) -> bool:
+    def _try_ordinary_check(self, model: Model) -> NoStall | None:
         with suppress(BallotproofError):
-            return isinstance(self._check(model), Holds)
-        return False
+            return NoStall() if isinstance(self._check(model), Holds) else None
+        return None
 
-    def _holds_on_tables(self, model: Model) -> bool:
-        from ...checking.recovery_on_tables import holds_on_tables  # noqa: PLC0415  # only for node code
-
-        if _find_clash(model):
-            return False
-        context = SearchContext(self._limits(), report=CpuLimit(MOST_ON_TABLES_S))
-        return holds_on_tables(model, context)
+    def _try_on_tables(self, model: Model) -> NoStall | None:
+        context = SearchContext(self._limits(), report=CpuLimit(MOST_S))
+        return None if _find_clash(model) else look_for_stall_on_tables(model, context)
 
     def _limits(self) -> Limits:
         return Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))

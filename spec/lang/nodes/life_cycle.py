@@ -60,6 +60,8 @@ def stored_copy(value: Any, kind: Any, *, is_sent: bool = False) -> Any:
         return value
 
     def convert(x: Any, declared: Any) -> Any:
+        if type(x) is declared and isinstance(shape_of(declared), Leaf):
+            return x
         cls, arguments = get_origin(declared) or declared, get_args(declared)
         if cls is Union or cls is UnionType:
             fitting = (y for y in arguments if find_mistyped_part(x, y) is None)
@@ -144,10 +146,14 @@ def find_mistyped_part(value: Any, kind: Any) -> tuple[Any, Any] | None:
     >>> find_mistyped_part([1, "2"], list[int] | None)
     ('2', <class 'int'>)
     """
+    if type(value) is kind and not field_hints(kind):
+        return None
     cls, arguments = get_origin(kind) or kind or NoneType, get_args(kind)
     if cls is Annotated or isinstance(kind, typing.NewType):
         return find_mistyped_part(value, arguments[0] if arguments else kind.__supertype__)
     if cls is Union or cls is UnionType:
+        if type(value) in arguments and find_mistyped_part(value, type(value)) is None:
+            return None
         found = [find_mistyped_part(value, x) for x in arguments]
         inner = (x for x in found if x is not None and x[0] is not value)
         return None if None in found else next(inner, (value, kind))

@@ -8,11 +8,11 @@ import pytest
 from ballotproof import Cluster, random_timing
 from ballotproof.model_check.answers import verdict
 from ballotproof.model_check.checking.check import check
-from ballotproof.model_check.checking.recovery_on_tables import holds_on_tables
+from ballotproof.model_check.checking.recovery_on_tables import NoStall, look_for_stall_on_tables
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.model_check.explore.environment import Environment, Events
 from ballotproof.model_check.explore.recovery import SelectedSteps
-from ballotproof.model_check.explore.search import Limits, SearchContext
+from ballotproof.model_check.explore.search import Limits, SearchContext, StopReason
 from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.model_check.nodes.recovery_steps import TabulatedRecoverySteps
 from ballotproof.model_check.nodes.traffic import TabulatedTraffic
@@ -92,15 +92,21 @@ def progress_model(cluster, name):
 )
 def test_the_tables_agree_with_the_interpreter(cluster, name, holds):
     model = progress_model(cluster, name)
-    assert holds_on_tables(model, SearchContext(Limits())) == holds
+    assert look_for_stall_on_tables(model, SearchContext(Limits())) == (
+        NoStall() if holds else None
+    )
     assert isinstance(check(model, engine=Engine.INTERPRET), verdict.Holds) == holds
 
 
 def test_an_error_in_a_recovery_is_left_to_the_ordinary_check():
     model = progress_model(CrashingCluster, "conflicts are repaired")
-    assert not holds_on_tables(model, SearchContext(Limits()))
+    assert look_for_stall_on_tables(model, SearchContext(Limits())) is None
 
 
-def test_a_search_that_is_cut_short_does_not_hold():
-    model = progress_model(raft.RaftCluster, "conflicts are repaired")
-    assert not holds_on_tables(model, SearchContext(Limits(states=20)))
+@pytest.mark.critical
+@pytest.mark.parametrize(
+    ("cluster", "result"), [(raft.RaftCluster, NoStall(StopReason.STATES)), (SleepyCluster, None)]
+)
+def test_a_search_that_is_cut_short_says_so_and_still_examines_its_states(cluster, result):
+    model = progress_model(cluster, "a majority commits")
+    assert look_for_stall_on_tables(model, SearchContext(Limits(states=150))) == result
