@@ -65,17 +65,15 @@ def find_model_of_query(
     cell: ProofObligation,
     query: Query,
     watched: Sequence[t.Term] = (),
-    definitions: Sequence[t.Term] = (),
 ) -> CandidateModel | None:
     """Return the candidate model of one query of an obligation, if the solver ends with one.
-    It also has the values of the ``watched`` terms, whose own constants have ``definitions``."""
+    It also has the values of the ``watched`` terms."""
     cases = [] if cell.action is None else encoder.action_cases(cell.action)
     names = [
         t.apply_function(t.Function(f"{WATCHED}{i}", (), x.sort)) for i, x in enumerate(watched)
     ]
     problem = encoder.query_to_named_assertions(query)
-    said = [*definitions, *map(t.equal, names, watched)]
-    problem += [(f"watch.{i}", x) for i, x in enumerate(said)]
+    problem += [(f"watch.{i}", x) for i, x in enumerate(map(t.equal, names, watched))]
     # A query about definedness has constants of its own.
     given = cases[query.case].parameters if cases and cell.goal is not None else {}
     equations = (x for name in given for x in _name_parts(name, given[name]))

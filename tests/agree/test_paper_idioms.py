@@ -145,6 +145,14 @@ def test_the_advice_on_a_shared_object_fits_a_node():
         assert compare(model).codes == set()
 
 
+def test_the_advice_on_a_loop_that_fills_a_dict_is_read():
+    loop = "for r in self.replies.values():\n    if r.at is not None:\n        self.best[r.value] = r.at[0]"
+    field = "best: dict[int, int] = {}"
+    _, advised, _ = refusal_of(write(loop, field)).advice.split("`")
+    with loaded(write(advised, field)) as (model,):
+        assert compare(model).codes == set()
+
+
 def test_a_default_may_have_every_element_of_a_sort():
     fields = (
         "members: frozenset[Id] = frozenset(Id)\nwaiting: set[Id] = set(Id)\n"

@@ -5,7 +5,8 @@ transformation              applies to
 ==========================  ===================================================================
 unrolling                   a loop over a literal
 scalar replacement          a loop that changes the fields of one object, such as a node
-trip count                  ``while c < limit``, perhaps ``and test(c)``, where each round adds 1
+trip count                  ``while c < limit``, perhaps ``and test(c)``, where each round adds 1;
+                            also ``while c in table``
 induction variables         a number to which each round adds a constant
 distribution                a loop whose variables do not depend on each other
 idiom recognition           appending to a log (:mod:`.append_loops`); merging into a dict
@@ -25,7 +26,7 @@ from functools import reduce
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import split_object_fields, substitute
-from ...ir.sorts import BOOL, INT, SeqSort
+from ...ir.sorts import BOOL, INT, SeqSort, SetSort
 from .append_loops import summarise_append_loop
 from .loop_variables import (
     ONE,
@@ -119,9 +120,9 @@ def _induction_variables(body: Block, variables: Variables) -> Iterator[tuple[Va
 
 
 def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
-    """Turn a ``while`` whose test compares a counter with fixed limits into a loop over a range.
-    Further tests may follow, if only the counter changes them. The front end has made it a loop
-    with a flag, and then asserts that the flag is clear."""
+    """Turn a ``while`` into a loop over a range, if it compares a counter with fixed limits or
+    looks it up in a fixed table. Further tests may follow, if only the counter changes them. The
+    front end has made it a loop with a flag, and then asserts that the flag is clear."""
     match s.body:
         case (n.Branch(n.Var() as flag, (n.Branch(test, body, (stop,)),), ()),) if (
             s.name.startswith("the iteration") and stop == n.Let(flag.name, FALSE)
@@ -134,6 +135,8 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
     for counter, _, step in _induction_variables(body, variables):
         gaps = [*_gaps_to_limits(tests, counter, step, variables)]
         others, changing = tests[len(gaps) :], variables.keys() - reads(counter)
+        if not gaps and step == 1:
+            gaps = [*_gap_to_last_key(tests[0], counter, variables)]
         if gaps and all(reads(x).isdisjoint(changing) for x in others):
             rounds = reduce(lambda a, b: n.Min(a, b, INT), gaps)
             scan: Block = ()
@@ -162,6 +165,30 @@ def _gaps_to_limits(
         if not all(reads(x).isdisjoint(variables) for x in limit):
             return
         yield _gap(test)
+
+
+def _gap_to_last_key(test: n.Expr, counter: Variable, variables: Variables) -> Iterator[n.Expr]:
+    """Yield a bound on the rounds, if the test is that a dict or a set has the counter."""
+    match test:
+        case n.LetIn(name, value, body):
+            known = substitute(body, n.Var(name, value.sort), value)
+            yield from _gap_to_last_key(known, counter, variables)
+            return
+        case n.In(key, table) if isinstance(table.sort, SetSort):
+            each = n.Generator("the key", key.sort, table, None)
+            own: n.Expr = n.Var(each.name, key.sort)
+        case n.Fold(n.FoldOp.ANY, n.Eq(own, key), (each,)) if f"${each.name}" not in reads(
+            key
+        ) and reads(own) == {f"${each.name}"}:
+            pass
+        case _:
+            return
+    fixed = [each.domain, *filter(None, [each.where])]
+    if key.sort == own.sort == INT and all(
+        reads(x).isdisjoint(variables) for x in (*fixed, *linear_form(n.Sub(key, counter)))
+    ):
+        last = n.Fold(n.FoldOp.MAX, own, (each,), INT)
+        yield n.If(test, _gap(n.Le(key, last)), number(0), INT)
 
 
 def _count_until_false(tests: Sequence[n.Expr], counter: Variable, step: int, most: n.Let) -> Block:

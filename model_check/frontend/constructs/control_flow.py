@@ -25,7 +25,7 @@ from ..analysis.truthiness import possible_result_variables
 from ..builders import fresh_variable, make_assertion, make_bool_literal, make_int_literal
 from ..coercion import is_ordered_domain, merge_narrowings
 from ..context import MethodContext
-from ..diagnostics.advice import advise_on_unordered_loop
+from ..diagnostics.advice import advise_on_filling_dict, advise_on_unordered_loop
 from ..dict_encoding import rewrite_dicts_as_maps
 from ..dispatch import (
     TranslatedIterable,
@@ -188,7 +188,7 @@ def _translate_for_without_else(
                 reason=reason,
                 domain=shown,
             )
-            raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, shown))
+            raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, node))
     return [*before, loop]
 
 
@@ -203,9 +203,10 @@ def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) ->
     return reason.replace("self.nodes.", "self.") if reason and m.is_node_method else reason
 
 
-def _advise_node(m: MethodContext, domain: str) -> str | None:
+def _advise_node(m: MethodContext, loop: ast.For) -> str | None:
+    domain = ast.unparse(loop.iter)
     advice = f"loop over `sorted({domain})`, or let each round set only its own entry of a dict"
-    return advice if m.is_node_method else None
+    return advise_on_filling_dict(loop) or advice if m.is_node_method else None
 
 
 def _defined_locals(m: MethodContext, scope: Scope) -> set[str]:

@@ -28,6 +28,7 @@ __all__ = [
     "DEFAULT_DICT",
     "advise_on_decorator",
     "advise_on_diagnostic",
+    "advise_on_filling_dict",
     "advise_on_import_error",
     "advise_on_unordered_list",
     "advise_on_unordered_loop",
@@ -104,6 +105,24 @@ def advise_on_unordered_loop(loop: ast.For, reason: str) -> str | None:
             case _:
                 pass
     return None
+
+
+def advise_on_filling_dict(loop: ast.For) -> str | None:
+    """Suggest a loop over the keys, if two rounds of a node's loop may set the same entry."""
+    body, source = loop.body, f"for {ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
+    while isinstance(first := body[0], ast.If) and not (body[1:] or first.orelse):
+        body, source = first.body, f"{source} if {ast.unparse(first.test)}"
+    match body:
+        case [ast.Assign([ast.Subscript(entries, index)], stored)]:
+            table, key, value = map(ast.unparse, (entries, index, stored))
+        case _:
+            return None
+    if table in source or table in value:
+        return None
+    return (
+        f"write `for key in {{{key} {source}}}: {table}[key] = "
+        f"next(iter({{{value} {source} if {key} == key}}))`, where two values are an error"
+    )
 
 
 def advise_on_unordered_list(of: ir.Sort) -> str:

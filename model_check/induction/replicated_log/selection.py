@@ -45,7 +45,7 @@ class Part:
     message: str | None
     core: tuple[str, ...] | None = None
     lost: str | None = None
-    """A dropped lemma with which it had been proved."""
+    """A dropped lemma with which it had been proved, or a dropped fact that it should assume."""
     saturated: Sequence[tuple[str, ...]] = ()
     """The sets of lemmas with which the solver has run out of instances."""
     is_hard: bool = False
@@ -269,6 +269,8 @@ class Selection:
                 self._add_triggering_lemmas(part, variation)
                 return True
         part.saturated = [own, *part.saturated]
+        families = {x.removesuffix("'") for each in stage.uses for x in each.split()}
+        part.lost = part.lost or next((x for x in self.dropped if x in families), None)
         return False
 
     def _follows_as_suggested(self, part: Part, own: Sequence[str]) -> bool:

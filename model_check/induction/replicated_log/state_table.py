@@ -10,6 +10,7 @@ from typing import Any
 
 from ...answers.value_formatting import record_fields, render
 from ...backends.fol import terms as t
+from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.values import (
     MapValue,
     OptionValue,
@@ -22,17 +23,19 @@ from ...backends.fol.values import (
     guarded_record_alternatives,
     set_contains,
 )
-from ...ir.sorts import INT, SetSort, Sort, TupleSort
+from ...ir.sorts import INT, MapSort, RecordSort, SetSort, Sort, TupleSort
 from ..candidate_model import find_model_of_query
 from ..obligations.proof_obligations import ProofObligation
 from ..solving.queries import Query, QueryEncoder
 from .runs import Run
 
-__all__ = ["draw_candidate_step", "draw_last_step"]
+__all__ = ["draw_candidate_step", "draw_last_step", "find_servers"]
 
 MOST_ENTRIES = 3
 """This many entries of a sequence are shown. The solver is asked for short ones first."""
-MOST_ROWS, MOST_CHARACTERS = 8, 26
+NUMBERS = range(-1, 7)
+"""The values that are looked for in a dict. The solver is asked for small ones first."""
+MOST_ROWS, MOST_CHARACTERS = 8, 28
 """With these limits, a table fits a screen together with the rest of its report."""
 
 Column = Mapping[str, str]
@@ -85,9 +88,8 @@ class _Watch:
     """Collects the terms whose values a table needs. Of a collection of servers, it looks only at
     the ``servers`` that take part in the step."""
 
-    def __init__(self, servers: Mapping[str, t.Term], sort: Sort | None) -> None:
+    def __init__(self, servers: Mapping[str, t.Term], sort: Sort) -> None:
         self.terms: list[t.Term] = []
-        self.facts: list[t.Term] = []
         self._servers, self._sort = servers, sort
 
     def _scalar(self, term: t.Term) -> Show:
@@ -124,58 +126,71 @@ class _Watch:
         return show
 
     def _collection(self, value: SetValue, element: Sort) -> Show:
-        members: list[tuple[Show, Show, Show | None]] = []
+        members: list[tuple[Show, Show, str]] = []
         for server in self._servers.values():
             if element == self._sort:
-                is_in, number = set_contains(value, server), None
-            elif isinstance(element, TupleSort) and element.items == (self._sort, INT):
-                name, some = f"entry.{len(self.terms)}", t.variable("entry", t.INT)
-                own = t.apply_function(t.Function(name, (), t.INT))
-                is_in = set_contains(value, TupleValue((server, own)))
-                is_other = set_contains(value, TupleValue((server, some)))
-                self.facts.append(t.forall((some,), is_other, is_in))
-                number = self._scalar(own)
+                elements: dict[str, Value] = {"": server}
+            elif element == TupleSort((self._sort, INT)):
+                elements = {f": {x}": TupleValue((server, t.int_literal(x))) for x in NUMBERS}
             else:
                 return lambda _: "..."
-            members.append((self._scalar(is_in), self._scalar(server), number))
+            name = self._scalar(server)
+            members += [
+                (self._scalar(set_contains(value, y)), name, x) for x, y in elements.items()
+            ]
 
         def show(values: Sequence[str]) -> str:
-            found = (x[1:] for x in members if x[0](values) == "True")
-            shown = (key(values) + (f": {x(values)}" if x else "") for key, x in found)
+            shown = (
+                name(values) + rest for is_in, name, rest in members if is_in(values) == "True"
+            )
             return f"{{{', '.join([*dict.fromkeys(shown), '...'])}}}"
 
         return show
 
     def column(self, node: Value) -> dict[str, Show]:
-        """With roles, take the first class."""
         (_, record), *_ = guarded_record_alternatives(node)
         parts = zip(record.sort.fields, record.parts, strict=True)
         return {name: self.watch(x, sort) for (name, sort), x in parts if name != "me"}
 
 
+def find_servers(case: SymbolicActionResult) -> dict[str, t.Term]:
+    """Return the node that takes a step, and the sender of its message if that has its role."""
+    given = {x: case.parameters[x] for x in ("node", "sender") if x in case.parameters}
+    bare = {k: x.parts[0] if isinstance(x, RecordValue) else x for k, x in given.items()}
+    found = {k: x for k, x in bare.items() if isinstance(x, t.Term)}
+    return {k: x for k, x in found.items() if "node" in found and x.sort == found["node"].sort}
+
+
 def draw_candidate_step(
     encoder: QueryEncoder, obligation: ProofObligation, query: Query, fields: Collection[str]
 ) -> list[str]:
-    """Describe the step of a query's candidate model: its input, the table, and the other values
-    that decide the goal. Return nothing if the solver finds no model."""
-    action, nodes = obligation.action, encoder.before.get("nodes")
-    if action is None or obligation.goal is None or not isinstance(nodes, MapValue):
+    """Describe the step of a query's candidate model by its input and a table. Return nothing if
+    the solver finds no model."""
+    action = obligation.action
+    if action is None or obligation.goal is None:
         found = find_model_of_query(encoder, obligation, query)
         return [", ".join(found.values)] if found else []
     case = encoder.action_cases(action)[query.case]
-    given = {x: y for x in ("node", "sender") if isinstance(y := case.parameters.get(x), t.Term)}
-    later = case.fields["nodes"]
-    if "node" not in given or not isinstance(later, MapValue):
+    if not (given := find_servers(case)):
         return []
-    watch = _Watch(given, next(x.sort for x in action.parameters if x.name == "node"))
+    table, sort = next(
+        (x.name, x.sort.key)
+        for x in encoder.conditions.spec.fields
+        if isinstance(x.sort, MapSort) and isinstance(x.sort.value, RecordSort)
+        if encoder.signature.sort_name(x.sort.key) == given["node"].sort
+    )
+    nodes, later, watch = encoder.before[table], case.fields[table], _Watch(given, sort)
+    assert isinstance(nodes, MapValue)
+    assert isinstance(later, MapValue)
     before = {name: watch.column(nodes.at(x)) for name, x in given.items()}
     after, inputs = watch.column(later.at(given["node"])), list[tuple[str, Show]]()
     for name, value in case.parameters.items():
-        if isinstance(value, RecordValue | UnionValue):
-            inputs += [(name, _watch_input(watch, value))]
+        if name == "sender":
+            inputs += [(name, watch.watch(given[name]) if name in given else lambda _: "sender")]
         elif name != "node":
-            inputs += [(name, watch.watch(value))]
-    found = find_model_of_query(encoder, obligation, query, watch.terms, watch.facts)
+            is_record = isinstance(value, RecordValue | UnionValue)
+            inputs += [(name, _watch_input(watch, value) if is_record else watch.watch(value))]
+    found = find_model_of_query(encoder, obligation, query, watch.terms)
     if found is None:
         return []
     values = found.watched
@@ -184,14 +199,15 @@ def draw_candidate_step(
         return {name: show(values) for name, show in column.items()}
 
     said = {name: show(values) for name, show in inputs}
-    others = {"sender": fill(before["sender"])} if said.get("sender") == "sender" else {}
-    read = {x for x in after if any(y.startswith(f"nodes.{x}[node") for y in found.values)}
+    is_other = "sender" in given and said["sender"] != "node"
+    others = {"sender": fill(before["sender"])} if is_other else {}
+    read = {x for x in after if any(y.startswith(f"{table}.{x}[node") for y in found.values)}
     step = ", ".join(["node", *(x if x == y else f"{x}={y}" for x, y in said.items())])
-    table = _draw("node", fill(before["node"]), fill(after), others, {*fields, *read})
-    return [f"{action.name}({step})", *table]
+    rows = _draw("node", fill(before["node"]), fill(after), others, {*fields, *read})
+    return [f"{action.name}({step})", *rows]
 
 
-def _watch_input(watch: _Watch, value: RecordValue | UnionValue) -> Show:
+def _watch_input(watch: _Watch, value: Value) -> Show:
     cases = [
         (watch.watch(is_it), x.sort, [watch.watch(y) for y in x.parts])
         for is_it, x in guarded_record_alternatives(value)

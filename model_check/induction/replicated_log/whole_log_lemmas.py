@@ -21,6 +21,7 @@ from ..inference.terms import (
     item,
     loop,
     name,
+    negate,
     tuple_of,
     variable,
 )
@@ -124,6 +125,8 @@ class _Enumerator:
         for i, r in product(commits, nodes):
             sieve.keep_first("index", f"{r.word}_commit", at_most(i.term, own("commit_of", r.term)))
         self._sift_entries(sieve, terms, indices)
+        if self._samples.has_doubts and self._has_entry_terms:
+            self._sift_branches(sieve, terms, indices)
         self._sift_acknowledgements(sieve, terms, indices, nodes)
         self._sift_promises(sieve, terms, indices, nodes)
 
@@ -136,20 +139,20 @@ class _Enumerator:
         if key not in self._kinds:
             is_term = sieve.always(at_most(x.term, TERM_BOUND))
             is_index = sieve.always(at_most(x.term, INDEX_BOUND))
-            if is_term and sieve.scope.message and x.term in self._term_fields:
+            if is_term and sieve.scope.message and x.word in self._term_fields:
                 is_index = False
             self._kinds[key] = is_term and not is_index, is_index
         return self._kinds[key]
 
     @cached_property
-    def _term_fields(self) -> set[Term]:
+    def _term_fields(self) -> set[str]:
         """The fields that are too large for an index in some class of messages. In a rare class,
         the samples may not show that."""
-        found = set[Term]()
+        found = set[str]()
         for scope in self._samples.message_scopes():
-            numbers = [x.term for x in scope.places if x.type is int]
-            sieve = Sieve(self._samples, scope, numbers)
-            found.update(x for x in numbers if not sieve.always(at_most(x, INDEX_BOUND)))
+            numbers = [x for x in scope.places if x.type is int]
+            sieve = Sieve(self._samples, scope, [x.term for x in numbers])
+            found.update(x.word for x in numbers if not sieve.always(at_most(x.term, INDEX_BOUND)))
         return found
 
     def _sift_link(
@@ -180,8 +183,9 @@ class _Enumerator:
     def _sift_terms(self, sieve: Sieve, terms: list[Place], nodes: list[Place]) -> None:
         keep = sieve.keep_first
         if self._has_entry_terms:  # the facts say all that is needed of a last term
-            last = field("last_term_in")
-            terms = [x for x in terms if x.term != STAMP and last not in x.term.parts]
+            is_doubted = self._samples.has_doubts and sieve.scope.origin == "message"
+            last = [x for x in terms if field("last_term_in") in x.term.parts and not is_doubted]
+            terms = [x for x in terms if x.term != STAMP and x not in last]
         for a, b in combinations(nodes, 2):
             keep("mode", "ends", equal(a.term, b.term), compare(a.term, "!=", b.term))
         for t, u in permutations(terms, 2):
@@ -274,6 +278,29 @@ class _Enumerator:
                 if u not in of_entries and keep("entries", f"{word}_matches", *claims):
                     is_first = disjunction(compare(i, ">", ZERO), equal(u, ZERO))
                     keep("index", f"{word}_first", is_first)
+
+    def _sift_branches(self, sieve: Sieve, terms: list[Place], indices: list[Place]) -> None:
+        """A follower that answers another speaks of the leader that has made its last entry. That
+        leader has the entry which was asked about, or it has dropped it. So a follower may commit
+        only up to an entry of the term in which that was decided."""
+        if sieve.scope.origin == "node":
+            term = own("term_of_entry", item(LOG, shifted(COMMIT, -1)))
+            is_own = conjunction(
+                at_most(COMMIT, length(LOG)), own("is_committed_prefix", term, LOG, COMMIT)
+            )
+            if not sieve.scope.clauses[1:]:
+                sieve.keep_first("commit", "on_branch", disjunction(at_most(COMMIT, ZERO), is_own))
+            return
+        for (t, u), i in product(permutations(terms[1:], 2), indices):
+            j = shifted(i.term, -1)
+            is_there, is_start = own("has_term", t.term, j, u.term), below(j, ZERO)
+            if not sieve.always(disjunction(is_start, own("has_term", u.term, j, u.term))):
+                continue
+            if not sieve.keep_first(
+                "entries", f"{u.word}_follows", disjunction(is_start, is_there)
+            ):
+                lacks = disjunction(at_most(t.term, u.term), _is_led_and(t.term, negate(is_there)))
+                sieve.keep_first("branch", f"{u.word}_dropped", lacks)
 
     def _sift_acknowledgements(
         self, sieve: Sieve, terms: list[Place], indices: list[Place], nodes: list[Place]

@@ -25,10 +25,12 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
     covers = f"{BASIC} cover link logs_cover_held"
     commits = "decided_led commit commits_decided"
     complete = f"{logs} {commits} leaders_complete"
+    pulled = f"{BASIC} entries branch {commits} leaders_complete logs_backed led_backed"
+    within = f"{LED} {TERMS} commits_decided"  # which bounds a commit index by the log
     elected = f"{VOTES} {LEADER} one_leader_per_term'"
     return {
         "mode": Stage([VOTES, elected]),
-        "term": Stage([BASIC, f"{LED} {TERMS}", f"{elected} leaders_entitled"]),
+        "term": Stage([BASIC, f"{LED} {TERMS}", f"{elected} leaders_entitled", within]),
         "terms_begun": Stage([BASIC]),
         "terms_have_leaders": Stage([BASIC]),
         "leaders_have_terms": Stage([BASIC]),
@@ -49,8 +51,8 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
         "leaders_only_append": Stage([elected, f"{elected} {copies}"], is_fact=True),
         "index": Stage([BASIC, LED, copies, complete]),
         "length": Stage([LED, copies, f"{elected} {copies}", f"{complete} link commits_agree"]),
-        "entries": Stage([LED, copies, f"{elected} {copies}", f"{copies} logs_backed"]),
-        "log_terms_reached": Stage([f"{LED} {TERMS}"]),
+        "entries": Stage([LED, copies, f"{elected} {copies}", f"{copies} logs_backed", within]),
+        "log_terms_reached": Stage([f"{LED} {TERMS}", f"{LED} {TERMS} led_backed"]),
         "led_terms_reached": Stage([f"{LED} {TERMS} log_terms_reached'"]),
         "logs_are_prefixes": Stage([LED, logs, f"{LED} logs_backed led_backed"], is_fact=True),
         "led_backed": Stage([f"{LED} logs_backed"]),
@@ -69,8 +71,9 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
             [f"{LED} {acks}", f"{logs} {acks}", f"{copies} {acks} logs_backed logs_are_copies'"]
         ),
         "match": Stage([f"{LED} match", f"{logs} match"]),
+        "branch": Stage([f"{LED} branch", f"{logs} {TERMS} logs_backed led_backed branch"]),
         "held_kept": Stage(
-            [f"{BASIC} held_led", f"{logs} held_led", f"{copies} logs_backed held_led"]
+            [f"{BASIC} held_led", f"{logs} held_led", f"{copies} logs_backed held_led branch"]
         ),
         "restore": Stage([f"{BASIC} restore", f"{LED} held_led restore"]),
         "logs_cover_held": Stage(
@@ -106,6 +109,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
                 f"{logs} {acks} leaders_complete commit commits_agree",
                 f"{LED} {commits} leaders_complete' logs_are_copies'",
                 f"{BASIC} commit logs_backed",
+                pulled,
                 f"{elected} {complete} {acks}",
             ],
             is_fact=True,
@@ -118,6 +122,7 @@ def whole_log_stages(*, has_entry_terms: bool) -> dict[str, Stage]:
                 f"{LED} {acks}",
                 complete,
                 f"{complete} {acks} commits_decided'",
+                pulled,
             ]
         ),
         "defined": Stage([BASIC, LED, f"{logs} commits_agree match", complete]),

@@ -8,14 +8,20 @@ from contextlib import suppress
 
 from ....spec.lang.errors import shown_path
 from ...answers.value_formatting import render
+from ...backends.fol.signature import strip_name_prefixes
 from ...induction.inference.term_source import format_term
 from ...induction.obligations.proof_obligations import VerificationConditions
 from ...induction.replicated_log.blame import fields_read_by, find_changes
+from ...induction.replicated_log.formulas import fields_in
 from ...induction.replicated_log.history import History, Member
 from ...induction.replicated_log.refuting_run import find_refuting_run
 from ...induction.replicated_log.runs import Step
 from ...induction.replicated_log.selection import Part, Selection
-from ...induction.replicated_log.state_table import draw_candidate_step, draw_last_step
+from ...induction.replicated_log.state_table import (
+    draw_candidate_step,
+    draw_last_step,
+    find_servers,
+)
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import INT
@@ -38,8 +44,10 @@ def explain_refutation(said: LogReport, history: History, fact: str) -> LogRepor
             lines += (f"{i:>4}  {_describe_step(x)}" for i, x in enumerate(steps, 1))
         action, message = run.steps[-1].handler
         fields = fields_read_by(history, member)
-        state += _quote_changes(history, fields, action, message.__name__ if message else "")
-        state += (f"    {x}" for x in draw_last_step(run, fields))
+        state += _quote_changes(
+            type(run.steps[-1].state), fields, action, getattr(message, "__name__", "")
+        )
+        state += (f"    {x}" for x in draw_last_step(run, fields | _meant_fields(history)))
     advice = (
         f"This fact depends on the guess of {_list_guesses(history, member)}. If one is wrong, "
         "define that method in the cluster. If all are right, the protocol is unsafe, or it needs "
@@ -49,7 +57,8 @@ def explain_refutation(said: LogReport, history: History, fact: str) -> LogRepor
 
 
 def explain_open_fact(said: LogReport, history: History, selection: Selection) -> LogReport:
-    """Add the fact that stays open, the lemma whose loss has caused that, and a step."""
+    """Add the fact that stays open, the lemma whose loss has caused that, and a step. If that is
+    ``said`` already, the solver is not asked for the step again."""
     last = cause = [*selection.dropped.values()][-1]
     while cause.lost is not None:  # each was dropped before the one that had used it
         cause = selection.dropped[cause.lost]
@@ -58,6 +67,8 @@ def explain_open_fact(said: LogReport, history: History, selection: Selection) -
         lines.append(
             f"It rests on a lemma that is not preserved. {_describe_part(selection, cause)}"
         )
+    if said.failure == (*lines,):
+        return said
     state = [*_quote_part(history, selection, cause), *_draw_part(history, selection, cause)]
     advice = [
         "If the state before this step cannot occur, say why in an @invariant of the cluster: "
@@ -73,7 +84,7 @@ def explain_stop(said: LogReport, history: History, selection: Selection) -> Log
     """Add the fact that the search was working on when a limit or Ctrl-C ended it."""
     if (part := selection.current) is None:
         return said
-    line = f"No fact has failed so far. This was being tried: {_describe_part(selection, part)}"
+    line = f"This was still open, and may only need more time: {_describe_part(selection, part)}"
     return said._replace(failure=(line,), state=(*_quote_part(history, selection, part),))
 
 
@@ -113,7 +124,8 @@ def _describe_part(selection: Selection, part: Part) -> str:
     claim = goal.doc.partition("\n\n")[0]
     if (lemma := selection.candidates.get(goal.name)) and lemma.formula:
         claim = format_term(lemma.formula)
-    return f"{handler} may break {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
+    subject = f"{handler} may break" if obligation.action else "The lemmas do not imply"
+    return f"{subject} {goal.name}{': ' if claim else '.'}{' '.join(claim.split())}"
 
 
 def _fields_of(history: History, selection: Selection, part: Part) -> set[str]:
@@ -126,14 +138,27 @@ def _fields_of(history: History, selection: Selection, part: Part) -> set[str]:
     return names | fields_read_by(history, lemma.method) if lemma else names
 
 
+def _meant_fields(history: History) -> set[str]:
+    """Return the fields with the term and the log, which every table shows."""
+    meant = (history.meaning.expressions.get(x) for x in ("term_of", "log_of"))
+    return {y for x in meant if x for y in fields_in(x)}
+
+
 def _quote_part(history: History, selection: Selection, part: Part) -> Iterator[str]:
     fields = _fields_of(history, selection, part)
-    return _quote_changes(history, fields, part.obligation.action_name, part.message or "")
+    subject, role = history.subject, history.subject.node
+    if (action := part.obligation.action) and part.message is not None:
+        node = find_servers(selection.encoder.action_cases(action)[part.query.case]).get("node")
+        roles = {x.__name__: y for x, y in zip(subject.sorts, subject.roles, strict=True)}
+        role = roles.get(strip_name_prefixes(node.sort), role) if node else role
+    if "led" in fields and history.meaning.proposals:
+        fields.add("sent")
+    return _quote_changes(role, fields, part.obligation.action_name, part.message or "")
 
 
-def _quote_changes(history: History, fields: set[str], action: str, message: str) -> Iterator[str]:
+def _quote_changes(role: type, fields: set[str], action: str, message: str) -> Iterator[str]:
     """Quote the lines of a handler that change one of these fields."""
-    if spans := find_changes(history.subject.node, action, message, fields)[:MOST_LINES]:
+    if spans := find_changes(role, action, message, fields)[:MOST_LINES]:
         yield "That handler changes what it is about here:"
     for span in spans:
         line = linecache.getline(span.file, span.line).strip()
@@ -142,7 +167,7 @@ def _quote_changes(history: History, fields: set[str], action: str, message: str
 
 def _draw_part(history: History, selection: Selection, part: Part) -> Iterator[str]:
     """Draw a step from a state that satisfies as many lemmas as the solver can cope with."""
-    fields = _fields_of(history, selection, part)
+    fields = _fields_of(history, selection, part) | _meant_fields(history)
     for lemmas in reversed(part.saturated):
         with suppress(*MISREADINGS):  # the rest of the report is still of use
             query = selection.query_with(part, lemmas)

@@ -167,7 +167,7 @@ def _attempt(
                 said = said._replace(lemmas=len(names), started_from=earlier.of if earlier else "")
                 closed = selection.hand_over(settings)
                 return LogAttempt(draft.to_source(names, selection.hints()), "", said, closed)
-            keep(failure := explain_open_fact(said, history, selection))
+            keep(failure := explain_open_fact(failure or said, history, selection))
     except (TimeoutError, KeyboardInterrupt):
         if selection and failure is None:
             keep(explain_stop(said._replace(lemmas=0), history, selection))

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.restriction import contracts_of
 from ....spec.lang.values import Map
 from ...answers.ansi_colours import PLAIN, Colouriser
@@ -296,7 +297,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield f"  next: `ballotproof {search} {quote_word(target)}` looks for a real violation"
     elif not asked:
         return
-    elif contracts_of(found.proof.of):  # a core is too large for `--bounded` or `--auto`
+    elif contracts_of(found.proof.of) and not is_cluster(found.proof.of):
+        # A core is too large for `--bounded` or `--auto`.
         yield f"  next: {CORE_ADVICE}"
     elif all(isinstance(x, RefinementPremise) for x in premises):
         yield "  The mapping may be wrong, or a lemma or an entry of `witnesses` may be missing;"

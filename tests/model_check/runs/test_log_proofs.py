@@ -27,7 +27,7 @@ from ballotproof.model_check.runs.proving.log_proofs import (
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.nodes.raft import RaftCluster
 
-from ..induction.replicated_log.subjects import FEW_RUNS, SAVED, copy, start_of
+from ..induction.replicated_log.subjects import FEW_RUNS, ROOT, SAVED, copy, start_of
 
 
 def attempt(target):
@@ -135,7 +135,7 @@ def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypa
     said = " ".join(run.stdout.split())
     assert run.exit_code == 130
     assert "interrupted while applying the theorem of logs: proving 0 of" in said
-    assert "This was being tried: `any state` may break same_order" in said
+    assert "may only need more time: The lemmas do not imply same_order" in said
     assert "term_of(s): self.nodes[s].view" in said
     assert "next: run this again, and let it finish" in said
 
@@ -223,6 +223,34 @@ def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monk
     run = command("prove", copy("raft_noop", tmp_path, old, new))
     assert run.exit_code == 12, run.output
     assert "instance `small`" in run.stdout
+
+
+@pytest.mark.costly
+def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monkeypatch, tmp_path):
+    def interrupt(_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(infer._InferenceRun, "infer_and_prove_lemmas", interrupt)
+    run = command("prove", copy("epaxos", tmp_path), "--no-cache")
+    assert run.exit_code == 130
+    for said in (run.stderr, run.stdout):
+        assert "The protocol is read, but it needs another argument" in " ".join(said.split())
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("edit", "code"), [("", 0), ("seen: frozenset[Id]", 12)], ids=["durable", "forgetful"]
+)
+def test_the_proof_by_hand_in_the_manual(edit, code, tmp_path):
+    folder, module = ROOT / "docs/how_to/argument", f"dependencies_{code}"
+    durable = "seen: Durable[frozenset[Id]]"
+    text = (folder / "dependencies.py").read_text().replace(durable, edit or durable)
+    (tmp_path / f"{module}.py").write_text(text)
+    proof = (folder / "dependencies_proof.py").read_text()
+    saved = tmp_path / f"{module}_proof.py"
+    saved.write_text(proof.replace("from dependencies import", f"from {module} import"))
+    run = command("prove", saved, "--jobs=1")
+    assert run.exit_code == code, run.output
 
 
 OTHERS = [

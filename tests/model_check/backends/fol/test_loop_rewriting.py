@@ -64,6 +64,7 @@ COMMIT_RULE = (
     "  self.done = n"
 )
 OTHER = "self.best = {0: 1, 1: 2}\nother = {1: r.start + 1, 2: 0}\n"
+DECIDED = "self.best = {1: 5, 3: 7}\nself.best[len(r.entries)] = 6\n"
 
 READ = {
     "delete, then append": EACH
@@ -90,6 +91,12 @@ READ = {
     " self.output(self.log[self.done - 1])",
     "apply to a state": "while len(self.log) > self.done and self.done <= 1:\n"
     " e = self.log[self.done]\n self.last = e\n self.seen.add(e)\n self.done += 1",
+    "apply each decided slot": DECIDED + "while self.done in self.best:\n"
+    " self.output(self.best[self.done])\n self.done += 1",
+    "apply the next slot": DECIDED + "while self.done + 1 in self.best and self.done < 2:\n"
+    " self.done += 1\n self.output(self.best[self.done])",
+    "skip what is seen": "self.seen = {0, len(r.entries), 3}\n"
+    "while self.done in self.seen:\n self.done += 1",
     "count down": "while self.done > 0:\n self.output(self.done)\n self.done -= 1",
     "scan up": "while self.done < len(self.log) and self.log[self.done] == 1:\n"
     " self.done += 1\n self.output(self.done)",
@@ -132,6 +139,9 @@ REFUSED = {
     "a test before the limit": "while self.done != 1 and self.done < 2:\n self.done += 1",
     "a test that the body changes": "while self.done < 3 and self.last < 3:\n"
     " self.done += 1\n self.last += self.done",
+    "a table that the body changes": DECIDED + "while self.done in self.best:\n"
+    " del self.best[self.done]\n self.done += 1",
+    "every other key": DECIDED + "while 2 * self.done in self.best:\n self.done += 1",
     "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
     "another round's entry": "for k in range(r.start):\n"
     " self.best[k] = self.best.get(k - 1, 0) + 1",
@@ -208,6 +218,8 @@ def test_the_commit_rule_of_the_paper_stays_within_its_range(slack):
 @pytest.mark.sampled(5)
 @pytest.mark.parametrize("loop", REFUSED.values(), ids=REFUSED)
 def test_another_loop_is_named_at_its_line(loop):
-    with pytest.raises(Unsupported, match=r":25:\d+: no first-order form: a loop whose") as error:
+    with pytest.raises(
+        Unsupported, match=r":2[57]:\d+: no first-order form: a loop whose"
+    ) as error:
         compare(loop)
     assert "--bounded" not in str(error.value)
