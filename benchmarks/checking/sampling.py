@@ -1,16 +1,18 @@
 """Time the sampling of node code, and whole checks, beside an earlier release.
 
 ``python -m benchmarks.checking.sampling PYTHON [ROW...]`` takes the interpreter of an environment
-that has the other release. The two run in turn, each with an empty cache.
+that has the other release. The two run in turn, each with an empty cache. It needs Linux.
 """
 
 from __future__ import annotations
 
 import argparse
+import os
 import statistics
 import sys
 import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
@@ -43,6 +45,17 @@ print(steps / (time.process_time() - start_s))
 """It uses only what both releases have. A step is a delivery or a stimulus that has an effect."""
 
 
+@contextmanager
+def on_one_core() -> Iterator[None]:
+    """Confine the commands of the block. ``--threads 1`` would also choose another engine."""
+    allowed = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {min(allowed)})
+    try:
+        yield
+    finally:
+        os.sched_setaffinity(0, allowed)
+
+
 def run_afresh(python: str, *words: str, most_s: float | None = None) -> Took:
     with tempfile.TemporaryDirectory() as folder:
         variables = {"BALLOTPROOF_CACHE": folder, BYTECODE: ""}
@@ -65,19 +78,19 @@ def count_steps_per_s(python: str, target: str, *, is_translated: bool) -> float
 
 
 def time_pass(python: str, file: str) -> float:
-    took = check(python, Path(file), "--threads", "1")
+    took = check(python, Path(file))
     if "violated" in took.output:
         raise Failed(f"{file} does not pass:\n{took.output[-2000:]}")
     return took.cpu_s
 
 
 def time_failure(python: str, file: str) -> float | None:
-    took = check(python, Path(file), "--threads", "1", most_s=MOST_S)
+    took = check(python, Path(file), most_s=MOST_S)
     return took.cpu_s if "violated in" in took.output else None
 
 
 def time_complete_search(python: str, target: str) -> float:
-    return run_afresh(python, "-m", "ballotproof", "check", *target.split(), "--threads", "1").cpu_s
+    return run_afresh(python, "-m", "ballotproof", "check", *target.split()).cpu_s
 
 
 def compare(names: Sequence[str], measure: Measure, peer: str, *, is_time: bool) -> None:
@@ -122,7 +135,8 @@ def main() -> None:
             compare_cores(given.effort)
         else:
             names, measure, is_time = rows[row]
-            compare(names[:: given.every][: given.first], measure, given.peer, is_time=is_time)
+            with on_one_core():
+                compare(names[:: given.every][: given.first], measure, given.peer, is_time=is_time)
 
 
 if __name__ == "__main__":

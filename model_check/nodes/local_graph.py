@@ -153,6 +153,7 @@ class LocalGraph:
         self._batch_numbers: dict[frozenset[tuple[int, int, int]], int] = {frozenset(): 0}
         self._changed_sets: dict[tuple[int, frozenset[Any]], int] = {}
         self._members: dict[int, list[int]] = {}
+        self._guesses: dict[tuple[int, ...], bool] = {}
         self._orders: dict[tuple[type, Any], tuple[Any, ...]] = {}
         self._value_images: dict[int, tuple[int, ...]] = {}
         self._images: dict[int, tuple[int, ...]] = {}
@@ -317,10 +318,15 @@ class LocalGraph:
                 return False
         if self.max_crashes is not None and self.count_crashes(locals_) > self.max_crashes:
             return False
-        if self.max_calls is None:
+        states, slot = self.states, self.history
+        if self.max_calls is None or states[before][slot] == states[locals_[node]][slot]:
             return True
-        every = [*map(self._history_of, locals_)]
-        return is_in_order(self._history_of(before), every[node], every)
+        key = node, states[before][slot], *[states[x][slot] for x in locals_]
+        if (is_right := self._guesses.get(key)) is None:
+            every = [*map(self._history_of, locals_)]
+            is_right = is_in_order(self._history_of(before), every[node], every)
+            self._guesses[key] = is_right
+        return is_right
 
     # ----------------------------------------------------------------------------------- steps
     def receive(self, local: int, message: int) -> list[Edge]:

@@ -7,6 +7,7 @@ compilation serves every instance of a protocol.
 
 * :mod:`.layout` is the map of the memory, and says how each sort is represented.
 * :mod:`.heap` and :mod:`.host` are kernels: the operations on values, and on the network.
+  :mod:`.interpreted_heap` has faster forms of some for a browser.
 * :mod:`.program` lowers a cluster's IR, with :mod:`.own_actions`, :mod:`.statements` and
   :mod:`.expressions`.
 * :mod:`.words` converts values, and :mod:`.linking` loads the code.

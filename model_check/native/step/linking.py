@@ -21,7 +21,7 @@ from ....spec.lang.errors import Unsupported
 from ..kernels import read_kernel_sources
 from ..machine.callbacks import Interruption
 from ..machine.interpreted import InterpretedProgram
-from . import heap, host, linearization
+from . import heap, host, interpreted_heap, linearization
 from . import layout as at
 
 if TYPE_CHECKING:
@@ -82,6 +82,11 @@ def _join(functions: Iterable[str]) -> str:
 def _runtime() -> dict[str, str]:
     """The functions that every kernel has, and lends to its step program."""
     return _read_functions((heap, host), ())
+
+
+@cache
+def _interpreted_runtime() -> str:
+    return _join((_runtime() | _read_functions((interpreted_heap, linearization), ())).values())
 
 
 def program_of_kernel(kernel: Kernel) -> Program:
@@ -165,9 +170,7 @@ class Machine:
         self, kernel: Kernel, step_source: str, size: int
     ) -> tuple[memoryview, Mapping[str, Callable[..., int]]]:
         memory = array("q", bytes(8)) * size
-        source = _join(
-            [*_runtime().values(), assemble([linearization]), kernel.source, step_source]
-        )
+        source = _join([_interpreted_runtime(), kernel.source, step_source])
         given: dict[str, Any] = {"M": memory, "ask_python": self._callback}
         program = InterpretedProgram(source, given)
         return memoryview(memory), {x: program.function(x) for x in (*kernel.exported, "intern")}
