@@ -15,8 +15,8 @@ from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.expectation import outcome_of
 from ...answers.text_report import ModelResult
-from ...answers.verdict import AssumptionFalse, Holds, Verdict, Violated
-from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
+from ...answers.verdict import AssumptionFalse, Verdict, Violated
+from ...checking.check import RuntimeErrorWithTrace, check
 from ...discovery.discover import FoundModel
 from ...discovery.tla_model import AnyModel
 from ...explore.search import Limits
@@ -28,11 +28,12 @@ from ...rounds.instances import Growth, overrides_between, safety_names, why_not
 from ...rounds.scripts import parse_script
 from ...rounds.simulator import LIMITS, Reading, describe_limit
 from ...rounds.verdicts import verdict_of_run, without_constraints
-from ...support.resources import Resources, count_processors
+from ...support.resources import count_processors
 from ...support.shell import join_words
 from ...support.stage_status import report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
 from ..settings import effort_from_options
+from .brief_searches import BriefSearches, Ending, identify_instance
 from .sampled_coverage import BranchCoverage, describe_extent
 from .subject import Findings, Subject
 from .unaltered_variants import LARGER_INSTANCE
@@ -181,26 +182,21 @@ class NodeGrowth:
         """The search is breadth first, but prefers an instance that lets more branches run."""
         pairs = zip(self._origins, self._campaign.growths, strict=True)
         waiting = [(x, y, z) for x, y in pairs if x in self._models for z in y.next_larger(y.model)]
-        tried = [(x.protocol, x.sizes, x.constants) for x in self._complete]
-        options, scale = self._options, math.sqrt(self._effort)
+        tried, scale = [*map(identify_instance, self._complete)], math.sqrt(self._effort)
         most = int(COMPLETE_SEARCHES * scale)
-        resources = Resources(threads=options.threads, memory_bytes=options.memory_bytes)
+        searches = BriefSearches(self._options, COMPLETE_WORK * scale)
         for done in range(most):
-            waiting = [
-                x for x in waiting if (x[2].protocol, x[2].sizes, x[2].constants) not in tried
-            ]
+            waiting = [x for x in waiting if identify_instance(x[2]) not in tried]
             if not waiting:
                 break
             report_stage("larger searches", done / most)
             origin, growth, model = max(
                 waiting[:MOST_COMPARED], key=lambda x: bool(coverage.list_new_branches(x[2]))
             )
-            tried.append((model.protocol, model.sizes, model.constants))
+            tried.append(identify_instance(model))
             model = replace(model, name=LARGER_INSTANCE)
             try:
-                verdict = check(
-                    model, cache=options.cache, resources=resources, most_work=COMPLETE_WORK * scale
-                )
+                result = searches.search(model, [x[2] for x in waiting], most - done)
             except RuntimeErrorWithTrace as error:
                 if error.code not in LIMITS and error.behaviour is not None:
                     return self._report(origin, model, [], [], error)
@@ -211,9 +207,9 @@ class NodeGrowth:
                 if isinstance(error, SpecError) and error.code == Diagnostic.NODE_CLASS.code:
                     return self._report(origin, model, [], [], RuntimeErrorWithTrace(error, None))
                 continue  # the text is not meant for this size
-            if isinstance(raise_if_interrupted(verdict), Violated):
-                return self._report(origin, model, [], [], verdict)
-            if isinstance(verdict, Holds):
+            if isinstance(result, Violated):
+                return self._report(origin, model, [], [], result)
+            if result is Ending.COMPLETE:
                 self._complete.append(model)
                 coverage.add_complete_searches([model])
                 waiting += [(origin, growth, x) for x in growth.next_larger(model)]

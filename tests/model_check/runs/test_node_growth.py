@@ -9,6 +9,8 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.runs import models
+from ballotproof.model_check.runs.variant_checks.brief_searches import BriefSearches
+from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 
 TEXT = """
 import random
@@ -243,3 +245,28 @@ def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):
     _, out = run("check FILE", ("# cluster", "@constraint" + FEW))
     assert "more than few allows" in out
     assert "within few" not in out + run(printed_command(out))[1]
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("edits", [[SAFE], []], ids=["safe", "unsafe"])
+def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monkeypatch, edits):
+    """Sampling would find the violation first, so it is left out."""
+    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: None)
+    ahead, search_ahead = [], BriefSearches._search_ahead
+
+    def count(searches, *given):
+        search_ahead(searches, *given)
+        ahead.append(len(searches._known))
+
+    monkeypatch.setattr(BriefSearches, "_search_ahead", count)
+    few = FEW.replace("< 3", "<= self.max_votes")
+    bounded = [
+        ("# cluster", f"max_votes = Const[int]()\n    @constraint{few}"),
+        ("sizes={Id: 3}", 'sizes={Id: 3}, constants={"max_votes": 4}'),
+    ]
+    results = [run(f"check FILE --effort 0.5 --threads {x}", *edits, *bounded) for x in (1, 2)]
+    lines = [re.findall(r"searched completely.*|outside the written.*", out) for _, out in results]
+    assert [code for code, _ in results] == [0 if edits else 12] * 2
+    assert lines[0] == lines[1] != []
+    assert (ahead[0], ahead[-1]) == (0, 2)
