@@ -201,9 +201,9 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         code = self.code
         typed = [(getattr(node, name), kind) for name, kind in code.fields.items()]
         if self._needs_objects(find_departures(typed, ())):
-            return ObjectFields(node, code.durable, code.json)
+            return ObjectFields(node, code.durable, code.store_json)
         kinds = reachable_types(code.durable.values(), code.extensions)
-        differ = Differ(code.json, trusts_equality=not any(map(has_own_equality, kinds)))
+        differ = Differ(code.store_json, trusts_equality=not any(map(has_own_equality, kinds)))
         is_bypassed = may_bypass_barrier(code.cls)
         return NodeFields(node, code.fields, code.durable, differ, distrusts_barrier=is_bypassed)
 
@@ -220,7 +220,7 @@ class NodeHost(RequestHost[Node[Any, Any]]):
                 fields.last_field = name
                 code.json.encode(getattr(node, name), kind)
                 require_restorable(getattr(node, name), kind, name)
-            self.fields = ObjectFields(node, code.durable, code.json)
+            self.fields = ObjectFields(node, code.durable, code.store_json)
             return [Persist(write_fields(code, node))]
         return [Persist(json.dumps(edits))] if (edits := fields.commit()) else []
 

@@ -33,6 +33,7 @@ from .schema import (
     refuse_namesakes,
     refuse_undeclared_attributes,
 )
+from .tree_check import is_constant_type
 
 __all__ = ["SORT_SIZE", "NodeClass"]
 
@@ -90,6 +91,7 @@ class NodeClass:
         names = {x: repr(x) for elements in self.universe.elements.values() for x in elements}
         aliases = {} if classes[1:] else {x: format_server_name(x.index) for x in self.ids}
         self.json = TypedJson(names, aliases, self.extensions)
+        self.store_json = self.json.keeping_padding(is_constant_type)
         self.layout = self._describe_layout()
 
     def _take_role(self, cls: Any) -> None:

@@ -67,6 +67,7 @@ class Differ:
 
     def __init__(self, values: TypedJson, *, trusts_equality: bool) -> None:
         self.encode, self.trusts_equality = values.encode, trusts_equality
+        self.is_padded = values.is_padded
 
     def between(self, old: Any, new: Any, kind: Any, path: Path) -> Iterator[Edit]:
         """Yield the edits that turn one value into another."""
@@ -83,6 +84,11 @@ class Differ:
         elif fields is not None and type(old) is type(new) is cls:
             for name, part in fields.items():
                 yield from self.between(getattr(old, name), getattr(new, name), part, (*path, name))
+        elif cls is tuple and (self.is_padded(old, own) or self.is_padded(new, own)):
+            if type(old) is type(new) and old.padding == new.padding and old.filler is new.filler:
+                yield from self.between(old.rest, new.rest, own, (*path, "rest"))
+            else:
+                yield path, "put", self.encode(new, kind)
         elif cls in SEQUENCES and isinstance(new, cls) and (cls is not tuple or parts[-1] is ...):
             yield from self.of_splice(0, _sliceable(old), _sliceable(new), parts[0], path)
         elif cls is tuple and isinstance(new, tuple) and len(new) == len(parts):

@@ -16,6 +16,7 @@ from ..live.trace_file_writer import TimestampedTraceLines
 from ..storage.kept import Format
 from .node_class import NodeClass
 from .patches import replay_patches
+from .tree_check import is_constant_type
 
 __all__ = ["FORM", "SettingChanged", "StoredFields", "read_fields", "write_fields"]
 
@@ -86,11 +87,12 @@ def read_fields(code: NodeClass, text: str) -> tuple[dict[str, Any], bool]:
                 "options, or name a new folder with --data"
             )
     values = code.make_codec(None if header is None else header["sorts"])
+    values = values.keeping_padding(is_constant_type)
     fields = {name: values.decode(x, code.durable[name]) for name, x in data.items()}
     return fields, header == _header(code)
 
 
 def write_fields(code: NodeClass, node: Any) -> str:
     """Return the record with all durable fields. **Errors** ValueError."""
-    fields = {x: code.json.encode(getattr(node, x), kind) for x, kind in code.durable.items()}
+    fields = {x: code.store_json.encode(getattr(node, x), kind) for x, kind in code.durable.items()}
     return json.dumps({HEADER: _header(code), **fields})

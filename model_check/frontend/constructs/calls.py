@@ -21,6 +21,7 @@ from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
 from ....spec.lang.node import CopyOf, recovered
 from ....spec.lang.nodes.description import is_node_class
+from ....spec.lang.padding import padded
 from ....spec.lang.protocol import implies, require
 from ....spec.lang.sort_defaults import OverSort
 from ....spec.lang.source import class_span, member_span
@@ -84,7 +85,7 @@ from .dicts import (
 )
 from .division import translate_ceil_or_floor
 from .draws import is_random_function, translate_draw
-from .lists import translate_count_or_index
+from .lists import translate_count_or_index, translate_padded
 from .names import make_set_of_whole_sort, resolve_method, resolve_record_member
 from .networks import make_deliverable_messages_expr, resolve_network_field
 from .node_code import recovery_as_constructor
@@ -171,6 +172,8 @@ def _translate_global_call(
         return _translate_record_constructor(m, *recovery_as_constructor(m, node, scope), scope)
     if value is deque or value is Counter:
         return (translate_deque if value is deque else translate_counter)(m, node, scope, expect)
+    if value is padded:
+        return translate_padded(m, node, scope, expect)
     if value is copy.deepcopy:
         return translate_deep_copy(m, node, scope)
     if value is math.ceil or value is math.floor:

@@ -52,6 +52,7 @@ __all__ = [
     "translate_count_or_index",
     "translate_iterable_to_list",
     "translate_ordered_iterable",
+    "translate_padded",
     "unordered_combinations_error",
 ]
 
@@ -195,6 +196,17 @@ def translate_list_call(
         )
     (argument,) = m.expect_arguments(node, 1, "list")
     return translate_iterable_to_list(m, argument, scope, _expected_element_sort(m, node, expect))
+
+
+def translate_padded(
+    m: MethodContext, node: ast.Call, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    """Translate ``padded(filler, count, rest)`` as ``(filler,) * count + rest``."""
+    filler, count, rest = m.expect_arguments(node, 3, "padded")
+    single = ast.copy_location(ast.Tuple([filler], ast.Load()), filler)
+    padding = ast.copy_location(ast.BinOp(single, ast.Mult(), count), node)
+    whole = ast.copy_location(ast.BinOp(padding, ast.Add(), rest), node)
+    return translate_expression(m, whole, scope, expect)
 
 
 @register_builtin("set")

@@ -24,6 +24,7 @@ from msgspec.structs import force_setattr
 
 from ....spec.lang.callees import is_user_function
 from ....spec.lang.nodes.extensions import NO_EXTENSIONS, Extensions, with_extensions
+from ....spec.lang.padding import PaddedTuple
 from ....spec.lang.stored_types import FrozenDict, is_struct
 from ....spec.lang.values import Map, Set, Sort
 
@@ -178,6 +179,22 @@ class TypedJson:
         self.names, self.aliases, self.extensions = names, aliases or {}, extensions
         self._elements: dict[type, dict[str, Any]] = {}
         self._restores = True
+        self._may_pad: Callable[[Any], bool] = lambda _: False
+
+    def keeping_padding(self, may_pad: Callable[[Any], bool]) -> TypedJson:
+        """Return a codec for a store. If ``may_pad`` accepts the item type of a
+        :class:`PaddedTuple`, that is written as an object with its three attributes."""
+        other = copy.copy(self)
+        other._may_pad = may_pad
+        return other
+
+    def is_padded(self, value: Any, kind: Any) -> bool:
+        """Whether a value is written with its padding."""
+        return isinstance(value, PaddedTuple) and self._allows_padding(kind)
+
+    def _allows_padding(self, kind: Any) -> bool:
+        parts = split_type(kind)[1]
+        return parts[1:] == (...,) and self._may_pad(parts[0])
 
     def constructing(self) -> TypedJson:
         """Return a codec for what people write: a record is what its constructor makes of it.
@@ -209,6 +226,9 @@ class TypedJson:
         if cls in MAPPINGS and isinstance(value, MAPPINGS):
             pairs = [[self.encode(k, parts[0]), self.encode(x, parts[1])] for k, x in value.items()]
             return dict(pairs) if all(isinstance(k, str) for k, _ in pairs) else pairs
+        if cls is tuple and self.is_padded(value, kind):
+            filler, rest = self.encode(value.filler, parts[0]), self.encode(value.rest, kind)
+            return {"filler": filler, "padding": value.padding, "rest": rest}
         if cls in (*SETS, *SEQUENCES) and isinstance(value, SETS if cls in SETS else cls):
             items = [*map(self.encode, value, _item_types(kind, value))]
             return sorted(items, key=json.dumps) if cls in SETS else items
@@ -270,6 +290,11 @@ class TypedJson:
             pairs = map(list, data.items()) if isinstance(data, dict) else data
             pair = tuple.__class_getitem__(parts)
             return cls(dict(self.decode(x, pair) for x in pairs))
+        if cls is tuple and isinstance(data, dict) and self._allows_padding(kind):
+            if data.keys() != {"filler", "padding", "rest"}:
+                raise _mismatch(data, kind)
+            filler, rest = self.decode(data["filler"], parts[0]), self.decode(data["rest"], kind)
+            return PaddedTuple(filler, self.decode(data["padding"], int), rest)
         if cls in SETS and isinstance(data, dict):  # a model stores a dict as a set of pairs
             data = [*map(list, data.items())]
         if cls in (*SETS, *SEQUENCES) and isinstance(data, list):

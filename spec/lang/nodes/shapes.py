@@ -23,6 +23,7 @@ from itertools import chain, count
 from random import Random
 from typing import Any, NamedTuple
 
+from ..padding import PaddedTuple
 from ..stored_types import is_struct
 from ..values import Const, Set, Sort, SubsetOf
 from .description import is_node_class
@@ -443,6 +444,7 @@ SHAPES: dict[type, Shape] = {
         _Counter(count),
         _StateSet(Set, object),
         *map(_View, VIEWS),
+        Leaf(PaddedTuple, lambda x: (x.filler, x.padding, x.rest)),
         *(Leaf(x, repr) for x in (types.NoneType, bool, int, float, complex, str, bytes, range)),
     )
 }

@@ -24,6 +24,7 @@ from ballotproof.impl.host.nodes.stored_fields import FORM
 from ballotproof.impl.host.storage.in_memory_files import InMemoryFiles
 from ballotproof.impl.host.storage.kept import Kept
 from ballotproof.impl.host.transport.cluster_identity import ClusterIdentity
+from ballotproof.spec.lang import padding
 from ballotproof.spec.lang.mutable_values import call_with_mutable_values, freeze_value
 from ballotproof.spec.lang.protocol import Disabled
 
@@ -206,3 +207,42 @@ def test_a_host_that_skips_part_of_a_transaction_is_found_out(skipped, tmp_path,
     with pytest.raises((AssertionError, HandlerError)):  # noqa: PT012  # at the first such class
         for seed in range(60):
             run_generated(seed, tmp_path)
+
+
+COMPACTS = """
+from ballotproof import Cluster, Durable, Node, Sort, record
+from ballotproof.spec.lang.padding import padded
+class Id(Sort, prefix="s"): ...
+@record
+class Note:
+    a: int
+    b: int
+    to: Id
+class Compacts(Node[Id, Note, int]):
+    log: Durable[tuple[int, ...]] = ()
+    def on_start(self) -> None:
+        self.set_timer("compact")
+    def on_timeout(self, timer: str) -> None:
+        self.set_timer("compact")
+        self.log = padded(len(self.log), len(self.log) // 2, self.log[len(self.log) // 2 :])
+    def on_request(self, request: Note) -> None:
+        self.send(request.to, request)
+    def on_message(self, sender: Id, message: Note) -> None:
+        self.log = self.log[:-1] if message.b == 0 else self.log + (message.b,)
+        self.output(len(self.log))
+class Nodes(Cluster[Compacts]):
+    def requests(self, node: Id) -> frozenset[Note]:
+        return frozenset(Note(2, b, to) for b in range(4) for to in Id)
+"""
+
+
+@pytest.mark.critical
+def test_a_padded_log_is_stored_with_its_padding_and_survives_crashes(tmp_path, monkeypatch):
+    monkeypatch.setattr(padding, "LONGEST_PLAIN", 1)
+    (file := tmp_path / "compacts.py").write_text(COMPACTS)
+    both = Lockstep(file, 0)
+    with both.code.universe:
+        asyncio.run(both.run(200))
+    stored = [json.loads(x.disk.state.merge())["log"] for x in both.hosts.values()]
+    assert both.crashes > 10
+    assert any(isinstance(x, dict) and x["padding"] > 1 for x in stored)
