@@ -16,6 +16,7 @@ import subprocess
 import sys
 import tempfile
 from abc import ABC, abstractmethod
+from collections import deque
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
@@ -26,7 +27,8 @@ from statistics import median
 import click
 
 from ballotproof.impl.host.live.client import Client
-from ballotproof.running import LocalCluster
+from ballotproof.running import LocalCluster, NoAnswer
+from ballotproof.spec.nodes.raft import Submit
 
 from .servers import Ours, eventually, free_addresses
 
@@ -80,6 +82,27 @@ class Run(Hosts):
 
     def folder(self, n: int) -> Path:
         return self.cluster.folder / self.cluster.names[n]
+
+
+class RunNodes(Run):
+    """A node class on Raft's log. A follower ignores a command, so a client tries each in turn."""
+
+    def __init__(self, base: str, folder: Path, stack: ExitStack) -> None:
+        self.cluster = stack.enter_context(LocalCluster(base, SERVERS, folder, timeout=1))
+        self.names = deque(self.cluster.names)
+
+    def write(self, commands: int) -> None:
+        while commands > 0:
+            try:
+                self.cluster.request(Submit("c1"), to=self.names[0])  # type: ignore[arg-type]  # a name
+                commands -= 1
+            except NoAnswer:
+                self.names.rotate()
+
+    def restart_and_read(self, n: int) -> None:
+        self.cluster.kill(self.cluster.names[n])
+        self.cluster.start(self.cluster.names[n])
+        self.write(1)
 
 
 class Serve(Hosts):
@@ -152,6 +175,7 @@ class Replicas(Hosts):
 HOSTS: dict[str, tuple[Callable[[Path, ExitStack], Hosts], int]] = {
     "run-raft": (partial(Run, "impl.raft"), 3_000),
     "run-paxos": (partial(Run, "impl.paxos.multi"), 3_000),
+    "run-nodes": (partial(RunNodes, "nodes.raft_members_snapshots"), 1_500),
     "serve": (Serve, 6_000),
     "replica": (Replicas, 40_000),
 }

@@ -1,0 +1,97 @@
+"""Progress of Raft with snapshots and with changes of membership, once faults end.
+
+**Problem** A feature that keeps Raft safe can still stall it: a follower that needs a snapshot and
+never gets one, or a removal after which no server can be elected.
+
+**Claim** With snapshots, any majority commits a new command, also if a member must first catch up
+from a snapshot. With changes of membership, the servers can always commit a further change.
+
+**Source** D. Ongaro, "Consensus: Bridging Theory and Practice" (2014), sections 4.2 and 5.1.
+
+**Modelled** The faulty pasts are bounded as in :mod:`ballotproof.spec.nodes.progress`. After a
+removal, a majority of all servers need not be a quorum, so the models of membership keep every
+server up.
+
+**Left out** Delays, and voters that stay down. ``check`` samples both on a clock, with the goals in
+``RECOVERY``, where each server's own configuration says which servers are a quorum.
+"""
+
+from __future__ import annotations
+
+from ..lang import Holds, Model, always_eventually, faults_end, random_timing
+from . import progress
+from .progress import UNBOUNDED, RaftProgress
+from .raft import Applied, Command, Id, RaftCluster
+from .raft_members import Configuration, MembersCluster
+from .raft_members_snapshots import MembersSnapshotsCluster
+from .raft_snapshots import Restored, SnapshotsCluster
+
+
+class SnapshotsProgress(SnapshotsCluster, RaftProgress):
+    """Servers that run Raft with snapshots, and that they commit."""
+
+    def have_applied(self, index: int) -> frozenset[Id]:
+        """A snapshot stands for its entries."""
+        return super().have_applied(index) | frozenset(
+            s
+            for s, x in self.outputs
+            if isinstance(s, Id) and isinstance(x, Restored) and x.index >= index
+        )
+
+
+class MembersProgress(MembersCluster, RaftProgress):
+    """Servers that run Raft with changes of membership, and that they can change it again."""
+
+    @always_eventually
+    def commits_new_change(self) -> bool:
+        """Some server applies a configuration that came after the faults."""
+        return any(
+            isinstance(x, Applied)
+            and isinstance(x.entry, Configuration)
+            and x.index > self.past_log
+            for _, x in self.outputs
+        )
+
+
+class MembersSnapshotsProgress(MembersSnapshotsCluster, SnapshotsProgress, MembersProgress):
+    """Servers with both features, and the goals of both."""
+
+
+RECOVERY = dict.fromkeys(
+    (SnapshotsCluster, MembersCluster, MembersSnapshotsCluster), progress.RECOVERY[RaftCluster]
+)
+
+TIMING = random_timing(within=RaftProgress.room_to_recover)
+
+MODELS = [
+    Model(
+        name="a server catches up from a snapshot",
+        protocol=SnapshotsProgress,
+        sizes={Id: 3, Command: 1},
+        constants={**UNBOUNDED, "past_term": 1, "past_log": 1, "absent": {3}},
+        properties=["commits_new_command"],
+        fairness=[TIMING],
+        slow=True,
+        expect=Holds(),
+    ),
+    Model(
+        name="the members change again",
+        protocol=MembersProgress,
+        sizes={Id: 2, Command: 1},
+        constants={**UNBOUNDED, "past_term": 1, "past_log": 2, "absent": set()},
+        properties=["commits_new_change"],
+        fairness=[TIMING, faults_end(Id, down=0)],
+        slow=True,
+        expect=Holds(),
+    ),
+    Model(
+        name="the members change again after a snapshot",
+        protocol=MembersSnapshotsProgress,
+        sizes={Id: 2, Command: 1},
+        constants={**UNBOUNDED, "past_term": 1, "past_log": 2, "absent": set()},
+        properties=["commits_new_change"],
+        fairness=[TIMING, faults_end(Id, down=0)],
+        slow=True,
+        expect=Holds(),
+    ),
+]

@@ -1,0 +1,89 @@
+"""The bases with members, snapshots and slots: they combine, are proved, and run."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from ballotproof.running import LocalCluster
+from ballotproof.spec.nodes import multi_paxos, raft, raft_members
+
+from ...docs.command import run_here
+from .test_bases import assert_conforms, first_answer
+
+GUIDES = Path(__file__).parents[3] / "docs" / "how_to"
+BASES = ["multi_paxos", "raft_members", "raft_snapshots", "raft_members_snapshots"]
+
+
+def python_blocks(page):
+    return re.findall(r"```python\n(.*?)```", (GUIDES / page).read_text("utf-8"), re.DOTALL)
+
+
+THESIS, COMBINED, JOINT = python_blocks("bases.md")
+WITH_PRE_VOTE = f"""{python_blocks("extend.md")[0].partition("MODELS = [")[0]}
+from ballotproof.spec.nodes.raft_members_snapshots import MODELS as KNOWN
+from ballotproof.spec.nodes.raft_members_snapshots import MembersSnapshotsCluster
+from ballotproof.spec.nodes.raft_members_snapshots import RaftMembersSnapshots
+{COMBINED}
+MODELS = [replace(model, protocol=All, expect=None) for model in KNOWN]
+"""
+
+
+def run_on(text, folder, *command):
+    (folder / "mine.py").write_text(text, "utf-8")
+    return run_here([*command, "mine.py", "--jobs", "1"], folder)
+
+
+@pytest.mark.costly
+def test_the_bug_of_2015_is_found_beyond_the_models(tmp_path):
+    code, said = run_on(THESIS, tmp_path, "check")
+    assert (code, "election_safety violated" in said, "Id=4" in said) == (12, True, True), said
+
+
+@pytest.mark.slow
+def test_the_bug_of_2015_is_not_proved(tmp_path):
+    code, said = run_on(THESIS, tmp_path, "prove")
+    assert code == 12, said
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("text", [JOINT, WITH_PRE_VOTE], ids=["joint consensus", "pre-vote"])
+def test_a_variant_of_the_guide_is_safe_and_makes_progress(text, tmp_path):
+    code, said = run_on(text, tmp_path, "check")
+    assert (code, "progress holds" in said, "no stall" in said) == (0, True, True), said
+
+
+@pytest.mark.nightly_cases(*BASES[1:])
+@pytest.mark.slow
+@pytest.mark.parametrize("base", BASES)
+def test_a_base_is_proved_and_certified(base, tmp_path):
+    code, said = run_here(["prove", f"nodes.{base}", "--jobs", "1", "--certify", "out"], tmp_path)
+    assert (code, "certified: " in said) == (0, True), said
+
+
+def ask_until(cluster, request, names, is_wanted):
+    """A request is answered by the node's next output, which may be about an earlier one."""
+    return next(x for _ in range(50) if is_wanted(x := first_answer(cluster, request, names)))
+
+
+def is_configuration(output):
+    return output.get("entry", {}).get("is") == "Configuration"
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("base", BASES)
+def test_three_processes_go_on_after_all_are_killed(base, tmp_path):
+    submit = (multi_paxos if base == "multi_paxos" else raft).Submit
+    with LocalCluster(f"nodes.{base}", 3, tmp_path / "data", trace=True, timeout=0.5) as cluster:
+        ask_until(cluster, submit("c1"), cluster.names, lambda x: "c1" in str(x))
+        names = ["s2", "s3"]
+        if "members" in base:
+            ask_until(cluster, raft_members.RemoveServer("s1"), cluster.names, is_configuration)
+            ask_until(cluster, submit("c3"), names, lambda x: "c3" in str(x))
+        cluster.kill(*cluster.names)
+        cluster.start(*names)
+        last = ask_until(cluster, submit("c2"), names, lambda x: "c2" in str(x))
+    assert last.get("index", last.get("slot")) > 1
+    assert_conforms(cluster, tmp_path)
