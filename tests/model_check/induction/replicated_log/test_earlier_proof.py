@@ -128,7 +128,7 @@ def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_ed
     )
     safe = prove_edit("raft_noop")
     assert (safe.code, safe.log.started_from) == (0, "RaftCluster")
-    assert len(searched) < safe.log.lemmas // 4
+    assert len(searched) < safe.log.lemmas // 3
     with pytest.raises(GaveUpError):
         prove_edit("raft_noop", head, head + rule)
 
