@@ -5,6 +5,8 @@ import inspect
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import replace
+from functools import partial
+from itertools import product
 from random import Random
 
 import pytest
@@ -12,8 +14,11 @@ from msgspec import structs
 
 from ballotproof.model_check.discovery.discover import find_proofs
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.obligations.ranking import add_ranking_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
-from ballotproof.proofs.impl.progress import raft_bounds
+from ballotproof.proofs.impl import raft as safety
+from ballotproof.proofs.impl.paxos import multi_servers
+from ballotproof.proofs.impl.progress import multi_paxos_settings, raft_bounds, raft_settings
 from ballotproof.proofs.impl.raft_core.instance import Choices
 from ballotproof.spec.lang import explicit
 from ballotproof.spec.lang.instantiation import instantiate
@@ -38,25 +43,42 @@ def test_the_real_raft_core_keeps_the_lower_bounds():
         raft_bounds.lower_bounds(Random(seed))
 
 
+def test_the_settings_of_each_host_are_checked(monkeypatch):
+    raft_hosts, paxos_hosts = raft_settings.RAFT_HOSTS, multi_paxos_settings.PAXOS_HOSTS
+    for check, hosts, wrong, said in (
+        (raft_settings.raft_hosts_are_covered, raft_hosts, {"heartbeat_ticks": 50}, "fewer than 4"),
+        (multi_paxos_settings.paxos_hosts_are_covered, paxos_hosts, {"pre_vote": False}, "of run"),
+    ):
+        check(Random(0))
+        monkeypatch.setitem(hosts, "run", structs.replace(hosts["run"], **wrong))
+        with pytest.raises(AssertionError, match=said):
+            check(Random(0))
+
+
 # --------------------------------------------------------------- runs that meet the assumptions
-def instance(core):
+def instance(core, **constants):
     """Return a blank state of the proof's class, a universe with three servers, and its module."""
     (found,) = find_proofs(f"impl.{core}/progress")
     model, module = found.proof.instances[0], inspect.getmodule(found.proof.protocol)
-    quorums = {module.Group: explicit({1, 2}, {1, 2, 3})}
+    quorums = {next(iter(model.quorums)): explicit({1, 2}, {1, 2, 3})}
     model = replace(model, sizes={**model.sizes, module.Id: 3}, quorums=quorums)
+    model = replace(model, constants={**model.constants, **constants})
     return model.protocol.__new__(model.protocol), model.universe(), module
+
+
+def is_about_progress(protocol, lemma):
+    return any(lemma in vars(x) for x in protocol.__mro__ if ".progress." in x.__module__)
 
 
 def run_until(s, is_done, list_steps):
     """Take the first step that keeps the assumptions, and check the lemmas of progress after it."""
-    lemmas = [x for x in methods_of(type(s), "invariant") if x in vars(type(s))]
-    for _ in range(300):
+    lemmas = [x for x in methods_of(type(s), "invariant") if is_about_progress(type(s), x)]
+    for _ in range(600):
         for state, name, *arguments in list_steps(s):
             after = deepcopy(state)
             with suppress(Disabled):
                 getattr(after, name)(*arguments)
-                if after.settled:
+                if after.settled == s.settled and getattr(after, "is_exact", True):
                     break
         else:
             pytest.fail("no step keeps the assumptions")
@@ -83,53 +105,91 @@ def test_a_run_of_single_decree_paxos():
         assert run_until(s, lambda s: s.is_answered, list_steps).own().durable.round == 2
 
 
+@pytest.mark.costly
 def test_a_run_of_multi_paxos():
+    """The follower still trusts a dead leader, and one of that leader's messages is in flight."""
     s, universe, m = instance("paxos.multi")
     with universe:
-        (a, b, c), (two, three), (command,) = m.Id, sorted(m.Group, key=len), m.Command
+        (a, b, c), (two, three), (command,) = m.Id, sorted(m.Group, key=len), multi_servers.Command
+        old = m.ballot.Ballot(1, c)
         s.init(three)
         s.on_election_timeout(c)
         s.finish(c)
-        s.on_prepare(b, c, m.wire.Prepare(m.ballot.Ballot(1, c), 1))
-        s.finish(b)
+        for n in (b, c):
+            s.on_prepare(n, c, m.wire.Prepare(old, 1))
+            s.finish(n)
+            s.on_promise(c, n, m.wire.Promise(old, 0, (), s.servers[n].durable.votes))
+            s.finish(c)
+        s.on_heartbeat_timeout(c)
+        s.finish(c)
+        for n in (a, b):
+            s.delay(n, c, m.wire.Heartbeat(old, 0))
         s.settle(a, two, three, command)
 
         def list_steps(s):
             yield from ((s, "finish", n) for n in two)
             for sender, to, x in s.due:
                 yield s, f"on_{type(x).__name__.lower()}", to, sender, x
-            yield from ((s, "begin_period"), (s, "propose", a, command))
-            yield from ((s, "on_heartbeat_timeout", a), (s, "on_election_timeout", a))
+            yield from ((s, "hasten", to, sender, x) for sender, to, x in s.later if to == a)
+            yield s, "begin_period"
+            if s.is_retry_due:
+                yield s, "propose", a, command
+            if s.own().leading is not None:
+                yield s, "on_heartbeat_timeout", a
+            yield from ((s, "on_election_timeout", n) for n in (*s.stragglers(), a))
 
-        assert run_until(s, lambda s: s.is_executed(), list_steps).own().durable.round == 2
+        s = run_until(s, lambda s: s.is_served(), list_steps)
+        assert (s.own().durable.round, s.servers[b].durable.chosen[0]) == (2, s.wanted)
 
 
 @pytest.mark.costly
 def test_a_run_of_raft():
-    s, universe, m = instance("raft")
+    """The backlog is limited, and the healthy follower needs a snapshot of two chunks."""
+    config = structs.astuple(structs.replace(safety.CONFIG, most_uncommitted=1))
+    s, universe, m = instance("raft", configs={config}, leader=1, audible={1, 2, 3})
     with universe:
-        (a, b, _), (two, three), (call,) = m.Id, sorted(m.Group, key=len), m.Call
-        s.init(three, a, *s.configs)
-        s.settle(a, two, call)
+        (a, b, c), (_, three), (call,) = m.Id, sorted(safety.Group, key=len), safety.Call
         handlers = {x.replace("_", ""): x for x in methods_of(type(s), "action")}
+        chunks = [[[[(((at, 1),), at + 1)] * 3] * 3 for at in range(2)]] * 2
 
-        def list_actions(s):
-            yield from (("finish_step", n) for n in two if s.running == n)
-            for sender, to, x in s.in_flight():
-                yield handlers[f"on{type(x).__name__.lower()}"], to, sender, x
-            yield from (("begin_period",), ("propose", a, call), ("heartbeat_timeout", a))
-            yield from (("election_timeout", n) for n in two)
+        def list_actions(s, up):
+            yield from (("finish_step", n) for n in up if s.running == n)
+            for sender, to in product(m.Id, up):
+                for x in s.sent[sender, to] - (seen if not s.settled else set()):
+                    yield handlers[f"on{type(x).__name__.lower()}"], to, sender, x
+            if s.settled:
+                yield from (("begin_period",), ("propose", a, call), ("heartbeat_timeout", a))
+            yield from (
+                ("election_timeout", n) for n in (*(n for n in up if s.servers[n].recent), a)
+            )
 
-        def list_steps(s):
-            for step in list_actions(s):
-                match = max(s.own().progress_of(b).match, getattr(step[-1], "match", 0))
-                for last in (s.last_index(a), s.last_index(a) + 1):
-                    cuts = tuple(((n, last),) for n in range(last))
-                    choices = Choices(tuple(m.Id), True, match, frozenset(two), cuts)
-                    s.servers[a] = structs.replace(s.own(), choices=choices)
-                    yield s, *step
+        def list_steps(s, up):
+            for step in list_actions(s, up):
+                n = step[1] if len(step) > 1 else a
+                for last in (s.last_index(n), s.last_index(n) + 1):
+                    cuts = tuple(((i, last),) for i in range(last))
+                    for reached, other in product(range(last, -1, -1), (b, c)):
+                        backers = frozenset({a, other})
+                        choices = Choices(tuple(m.Id), True, reached, backers, cuts, chunks, size=2)
+                        s.servers[n] = structs.replace(s.servers[n], choices=choices)
+                        latest[:] = step[-1:]
+                        yield s, *step
 
-        assert run_until(s, lambda s: s.is_executed(), list_steps).own().term == 1
+        def has_committed(s):
+            seen.update(latest)
+            return s.running is None and s.commit(a) == 1
+
+        seen, latest = set(), []
+        s.init(three, a, config)
+        s = run_until(s, has_committed, partial(list_steps, up=(a, c)))
+        for step in (("compact", a, 1), ("finish_step", a), ("restart", a, False, 1, config)):
+            getattr(s, step[0])(*step[1:])
+        for x in [x for x in s.sent[a, b] if isinstance(x, m.core.AppendEntries)]:
+            s.lose(b, a, x)
+        s.settle(call)
+        assert s.settled
+        s = run_until(s, lambda s: s.is_served(), partial(list_steps, up=(a, b)))
+        assert (s.own().term, s.servers[b].snapshot_index, s.answered_at) == (2, 1, 3)
 
 
 # ------------------------------------------------------------------------------ cores that stall
@@ -147,13 +207,27 @@ BUGS = {
         ),
     },
     "paxos.multi_stages paxos.multi_servers paxos.multi "
-    "progress.multi_paxos_model progress.multi_paxos": {
+    "progress.multi_paxos_model progress.multi_paxos_failover progress.multi_paxos": {
+        "on_election_timeout/executes_begin_period_lowers_rank_by_on_election_timeout": (
+            "paxos.multi.leaders",
+            "step_down(replace(s, leader=None))",
+            "step_down(s)",
+        ),
         "on_accept/help_coming": SHIPPED["0.3.0: no answer for a compacted slot"],
         "on_heartbeat_timeout/help_coming": ("paxos.multi.leaders", ", *recount)", ")"),
     },
     "raft_core.instance raft_core.stages raft_core.cluster raft_core.ghosts raft_core.history "
     "raft_core.servers raft_core.snapshots raft_core.reads raft_core.leases raft "
-    "progress.raft_model progress.raft": {
+    "progress.raft_bounds progress.raft_model progress.raft_failover progress.raft_repair "
+    "progress.raft": {
+        "restart/candidate_armed": (
+            "raft.restart",
+            "return s, (*effects, election_timer(s))",
+            "if s.recent or disk.term == 0:\n"
+            "        effects.append(election_timer(s))\n"
+            "    return s, tuple(effects)",
+        ),
+        "propose/retry_coming": ("raft.replication", "<= last - s.commit:", "<= last:"),
         "on_pre_vote/answers_coming": REPORTED["etcd 8501: an outdated poll gets no answer"],
         "on_pre_vote_reply/answers_coming": REPORTED[
             "openraft 1796: a refused poll does not spread the term"
@@ -181,7 +255,7 @@ def test_each_stall_breaks_its_obligation(files, tmp_path, monkeypatch):
             text = text.replace(old, new)
         edit(module, text, tmp_path, monkeypatch)
     modules = [importlib.import_module(f"ballotproof.proofs.impl.{x}") for x in files.split()]
-    conditions = generate_obligations(instantiate(*modules)[-1].PROOFS[0])
+    conditions = add_ranking_obligations(generate_obligations(instantiate(*modules)[-1].PROOFS[0]))
     prover = Prover(conditions, ProverSettings(thorough=False))
     expected = dict.fromkeys(bugs, "UNKNOWN") | {"settle/no_rival": "PROVED"}
     cells = conditions.select_obligations(list(expected))

@@ -22,6 +22,7 @@ __all__ = ["SNAPSHOT_ENTRIES", "MultiPaxosHost", "multi_paxos_program"]
 
 NAME = "multi-paxos"
 SNAPSHOT_ENTRIES = 500
+OPTIONS = core.Options()
 
 _decoder: msgpack.Decoder[m.Message] = msgpack.Decoder(m.Message)
 
@@ -43,7 +44,7 @@ class MultiPaxosHost(CoreHost[core.Server]):
         super().__init__(given)
 
     def recover(self, durable: core.Durable) -> tuple[core.Server, core.Effects]:
-        return core.recover(self.me, durable, core.Options())
+        return core.recover(self.me, durable, OPTIONS)
 
     def step(self, state: core.Server, given: core.Input, /) -> tuple[core.Server, core.Effects]:
         return step(state, given)

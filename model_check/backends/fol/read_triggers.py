@@ -25,7 +25,7 @@ from .terms import Function, Pattern, Term
 
 __all__ = ["ReadTriggers", "branches_of", "mention_tag"]
 
-MAX_PATTERNS = 32
+MAX_PATTERNS, MAX_FORMS = 32, 4
 
 
 class ReadTriggers:
@@ -91,9 +91,22 @@ class ReadTriggers:
             return quantifier(f.binders, guard, body)
         if f.patterns:
             return quantifier(f.binders, t.TRUE, body, f.patterns)
+        own = [_mention(x) for x in extrema if x.sort == t.INT and not x.free <= f.free]
+        if rows := self._rows(f):
+            return quantifier(f.binders, t.conjunction(own), body, rows)
         quorums = (mention_tag(x) for x in f.binders if x.sort in self._signature.subsets)
-        own = (_mention(x) for x in extrema if x.sort == t.INT and not x.free <= f.free)
         return quantifier(f.binders, t.conjunction((*quorums, *own)), body, self._patterns(f))
+
+    def _rows(self, f: Term) -> Sequence[Pattern]:
+        """With ``integers="read"``, return the reads that bind a whole row of several integers. A
+        quorum in such a row needs no tag."""
+        is_wide = sum(x.sort == t.INT for x in f.binders) > 1
+        if not is_wide or self._signature.style.integers != "read":
+            return ()
+        applied = (x for x in t.subterms(f.args[0]) if x.op == "app" and x.free)
+        reads = dict.fromkeys(y for x in applied for y in self._readable(x, f))
+        rows = (y for y in reads if all(x in y.args for x in f.binders))
+        return [(z,) for z in dict.fromkeys(z for y in rows for z in _without_conditionals(y))]
 
     def _patterns(self, f: Term) -> Sequence[Pattern]:
         applied = [x for x in t.subterms(f.args[0]) if x.op == "app" and x.free]
@@ -102,10 +115,6 @@ class ReadTriggers:
         reads = dict.fromkeys(y for x in applied for y in self._readable(x, f))
         keys = [x for x in f.binders if x.sort not in self._signature.subsets]
         whole = [y for y in reads if all(x in keys and x in y.args for x in f.binders)]
-        is_wide = sum(x.sort == t.INT for x in f.binders) > 1
-        if is_wide and self._signature.style.integers == "read":
-            if rows := [(y,) for y in reads if all(x in y.args for x in f.binders)]:
-                return rows
         choices = [
             [mention_tag(x), *(y for y in reads if x in keys and x in y.args and y not in whole)]
             for x in f.binders
@@ -130,6 +139,20 @@ def branches_of(x: Term) -> tuple[Term, ...]:
     if x.op != "ite":
         return (x,)
     return tuple(dict.fromkeys((*branches_of(x.args[2]), *branches_of(x.args[1]))))
+
+
+@cache
+def _without_conditionals(x: Term) -> tuple[Term, ...]:
+    """Return a term once for each choice of branches, also of a conditional inside a key, as in
+    ``sent[log[i if c else j]]``. If there are too many, return it as it is."""
+    if x.op == "ite":
+        return tuple(dict.fromkeys(z for y in branches_of(x) for z in _without_conditionals(y)))
+    if x.function is None or not x.args:
+        return (x,)
+    forms = list(islice(product(*map(_without_conditionals, x.args)), MAX_FORMS + 1))
+    if len(forms) > MAX_FORMS:
+        return (x,)
+    return tuple(t.apply_function(x.function, args) for args in forms)
 
 
 def mention_tag(x: Term) -> Term:

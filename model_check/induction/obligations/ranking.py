@@ -24,6 +24,9 @@ lowers_rank       if it is a step of the helpful action with x, and H(x) held, t
 For ``eventually_always``, every state is pending, and the premises about steps are required of all
 steps, whether or not Q holds before or after them.
 
+If a single H has no x, ``stays_helpful`` follows from ``can_progress``, because the state after the
+step is waiting too. It is then left out if H has several actions, whose guards make it costly.
+
 **The order is well-founded.** Map a bool to 0 or 1, an int k to max(k, 0), and a set to its size,
 which is finite for every Python value. A rank that does not rise (falls) is then mapped to a tuple
 of natural numbers that does not rise (falls) lexicographically. A rank with further
@@ -89,8 +92,10 @@ def add_ranking_obligations(conditions: VerificationConditions) -> VerificationC
     arguments = read_rankings(proof, spec)
     if not arguments:
         return conditions
+    hinted = {key.rpartition("/")[2] for key in proof.lemmas}
+    premises = (x for argument in arguments for x in RankingFormulas(spec, argument).premises())
     ranked = conditions.add_rule_premises_to_goals(
-        [x for argument in arguments for x in RankingFormulas(spec, argument).premises()]
+        [x for x in premises if x.formula.name in hinted or not _follows_from_can_progress(x)]
     )
     known = {x for cell in ranked.obligations for x in (cell.name, cell.property_name)}
     for key in proof.lemmas:
@@ -103,6 +108,18 @@ def add_ranking_obligations(conditions: VerificationConditions) -> VerificationC
                 proof.at("lemmas", key), name=key, protocol=spec.name
             )
     return ranked
+
+
+def _follows_from_can_progress(premise: RankingRulePremise) -> bool:
+    argument, helpful = premise.argument, premise.helpful
+    return (
+        premise.kind is PremiseKind.STAYS_HELPFUL
+        and argument.goal.kind is not n.PropertyKind.EVENTUALLY_ALWAYS
+        and len(argument.helpful) == 1
+        and helpful is not None
+        and len(helpful.actions) > 1
+        and not helpful.fairness.each
+    )
 
 
 class RankingFormulas:

@@ -1,17 +1,21 @@
 """The Multi-Paxos core makes progress, for any number of servers, ballots and slots.
 
-**Theorem** Let the faults end, and lose all messages in flight. If a majority stays up and
-connected, the group stays fixed, and only one suitable server's timers fire, then a command that a
-client retries there is executed. ``multi_paxos_model.py`` has the exact assumptions.
+**Theorem** Let the faults end in any state, with any messages in flight. If a majority stays up and
+connected, the group stays fixed, and one server is left alone, then a client that retries a command
+there is answered, and every server of the majority executes the command. ``multi_paxos_model.py``
+has the exact assumptions.
 
 **The argument**
 
-1. *The work is finite.* The leader loses a ballot only by catching up, or if its round is at most
+1. *Former leaders* step down, and their messages run out (``multi_paxos_failover.py``). A follower
+   forgets its old leader when its timer fires, and then grants the poll.
+2. *The work is finite.* The leader loses a ballot only by catching up, or if its round is at most
    `top`, the highest from before. Within a ballot, each slot above `horizon` gets the client's
    command, and each slot up to there needs finitely many promises and votes.
-2. *Some work is done within six periods.* A timer sends a *useful* message: one that is at most
+3. *Some work is done within six periods.* A timer sends a *useful* message: one that is at most
    four hops from lowering the work. Each handler answers it with one that is nearer
    (`help_coming`).
+4. *The followers catch up*, one after another, by heartbeats alone (`news_coming`).
 """
 
 # pyright: reportInvalidTypeForm=false
@@ -22,17 +26,12 @@ from dataclasses import replace
 
 from ....spec.lang import Ranking, action, invariant
 from ....spec.lang.protocol import methods_of
-from ..paxos.multi import DEFINED, MultiPaxosCoreProof
+from ..paxos.multi import DEFINED
 from ..paxos.multi import PROOFS as SAFETY_PROOFS
-from ..paxos.multi_servers import Command, Group, Id, ballot, core, wire
-from .multi_paxos_model import (
-    FAIRNESS,
-    Packets,
-    SettlingMultiPaxos,
-    has_only,
-    is_majority_of,
-    yields_to,
-)
+from ..paxos.multi_servers import Group, Id, ballot, core, queue_of, wire
+from .multi_paxos_failover import FailoverLemmas, round_of
+from .multi_paxos_model import FAIRNESS, PATIENCE, Packets, SettlingMultiPaxos
+from .multi_paxos_settings import paxos_hosts_are_covered
 
 PERIODS = 6
 """The rest of the current period, one for a timer, and four for messages."""
@@ -41,62 +40,71 @@ Servers = frozenset[Id]
 Stage = tuple[int, int, bool, bool, bool, Servers, Servers]
 
 
-def round_of(b: ballot.Ballot | None) -> int:
-    return 0 if b is None else b.round
-
-
 def last_proposed(s: core.Server) -> int:
     return s.last_executed_slot + (0 if s.leading is None else len(s.leading.proposals))
 
 
-class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
-    """The reasons why nothing stops the leader."""
+class SettlingMultiPaxosProof(FailoverLemmas):
+    """The reasons why nothing stops the leader after the grace."""
 
-    top: int  # the highest round that was promised when the faults ended
+    top: int  # the highest round when the grace ended
     highest: int  # no later slot has a proposal
-    inherited: int  # the same, when the faults ended or the leader's ballot began
+    inherited: int  # the same, when the grace ended or the leader's ballot began
     horizon: int  # that slot, plus the length of its queue then
+    pupil: Id  # the laggard that the proof attends to
     countdown: int  # the periods within which the work falls
 
     def init(self, founders: Group) -> None:
         super().init(founders)
         self.top = self.highest = self.inherited = self.horizon = self.countdown = 0
-
-    @action
-    def settle(self, leader: Id, healthy: Group, group: Group, command: Command) -> None:
-        super().settle(leader, healthy, group, command)
-        x = self.own().leading
-        self.top = max((round_of(self.servers[a].durable.promised) for a in Id), default=0)
-        self.inherited = self.highest
-        self.horizon = self.highest + (0 if x is None else len(x.waiting))
-        self.countdown = PERIODS
+        self.pupil = Id.first()
 
     @action
     def begin_period(self) -> None:
-        super().begin_period()
         self.countdown -= 1
+        if self.grace > 0:
+            x, disk = self.own().leading, self.own().durable
+            promised = max((round_of(self.servers[a].durable.promised) for a in Id), default=0)
+            self.top = max(promised, disk.round)
+            self.inherited = self.highest
+            self.horizon = self.highest + (0 if x is None else len(x.waiting))
+            self.countdown = PERIODS
+        super().begin_period()
 
     def handle(self, n: Id, given: core.Input, asked: wire.Entry | None = None) -> None:
         stage, had_ballot = self.stage(), self.own().leading is not None
+        was_spreading, lag = self.is_spreading(), self.lag()
         super().handle(n, given, asked)
-        if self.stage() != stage:
+        self.note_work(stage, was_spreading)
+        if self.lag() != lag:
             self.countdown = PERIODS
+            self.choose_pupil()
         if not had_ballot and self.own().leading is not None:
             self.inherited = self.horizon = self.highest
 
     @action
     def on_election_timeout(self, n: Id) -> None:
-        if self.own().leading is None:
+        if n == self.leader and self.own().leading is None:
             self.countdown = PERIODS
         super().on_election_timeout(n)
 
     @action
     def finish(self, n: Id) -> None:
-        stage = self.stage()
+        stage, was_spreading, answered_at = self.stage(), self.is_spreading(), self.answered_at
         super().finish(n)
         self.highest = max(self.highest, last_proposed(self.servers[n]))
-        if self.stage() != stage:
+        self.note_work(stage, was_spreading)
+        if self.answered_at != answered_at:
             self.countdown = PERIODS
+            self.pupil = min(self.laggards(), default=self.leader)
+
+    def note_work(self, stage: Stage, was_spreading: bool) -> None:
+        if self.is_spreading() != was_spreading or (not was_spreading and self.stage() != stage):
+            self.countdown = PERIODS
+
+    def choose_pupil(self) -> None:
+        if self.lag() == 0:
+            self.pupil = min(self.laggards(), default=self.leader)
 
     # ------------------------------------------------------------------------- the leader's state
     def last(self) -> int:
@@ -140,21 +148,6 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
 
     # ------------------------------------------------------------------------------ at all times
     @invariant
-    def timers_run(self) -> bool:
-        """Each server has an election timer, and one with a ballot has a heartbeat timer. Holds
-        because each timeout sets its timer again."""
-        return all(
-            (n, core.Timer.ELECTION) in self.armed
-            and (s.leading is None or (n, core.Timer.HEARTBEAT) in self.armed)
-            for n, s in self.servers.items()
-        )
-
-    @invariant
-    def ballots_latest(self) -> bool:
-        """A server leads only its latest ballot. Holds because a new one replaces the old."""
-        return all(x.ballot == ballot.Ballot(s.durable.round, s.me) for s, x in self.leaders())
-
-    @invariant
     def slots_bounded(self) -> bool:
         """No slot above `highest` is used. Holds because that follows the proposals."""
         return (
@@ -163,26 +156,7 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
             and all(last_proposed(s) <= self.highest for s in self.servers.values())
         )
 
-    # -------------------------------------------------------------------------- after the faults
-    @invariant
-    def majority_healthy(self) -> bool:
-        """The leader is in a healthy majority. Holds because `settle` requires it."""
-        return not self.settled or is_majority_of(self.healthy, self.group)
-
-    @invariant
-    def group_fixed(self) -> bool:
-        """The leader knows one group, and only healthy members of it take steps. Holds because the
-        model says so."""
-        return not self.settled or (
-            has_only(self.own(), self.group)
-            and self.leader in self.healthy
-            and all(a in self.group for a in self.healthy)
-            and (self.before is None or self.before.me in self.healthy)
-            and len(self.retried) > 0
-            and all(wire.Execute(c) == self.wanted for c in self.retried)
-            and (not self.has_polled or self.own().leading is None)
-        )
-
+    # -------------------------------------------------------------------------- after the grace
     def is_own(self, b: ballot.Ballot) -> bool:
         return b.leader == self.leader and b.round <= self.own().durable.round
 
@@ -190,23 +164,15 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         if isinstance(m, wire.Prepare | wire.Accept | wire.Heartbeat):
             return sender == self.leader and self.is_own(m.ballot)
         if isinstance(m, wire.Refused):
-            return m.ballot.round <= self.top or m.ballot.round < self.own().durable.round
-        if isinstance(m, wire.Missing):
-            return not m.poll or sender == self.leader
-        if isinstance(m, wire.Chosen):
-            return not m.granted or to == self.leader
+            is_old = m.ballot.round <= self.top or m.ballot.round < self.own().durable.round
+            return is_old or m.ballot.leader != self.leader
         return True
 
     @invariant
-    def messages_sent(self) -> bool:
-        """What is in flight was sent. Holds because the host notes both."""
-        return all((a, m) in self.sent for a, _, m in self.due | self.later)
-
-    @invariant
     def messages_expected(self) -> bool:
-        """Only the leader polls or has ballots, and its last is not refused if it is above `top`.
-        Holds because there is `no_rival`."""
-        return not self.settled or all(
+        """Only the leader has ballots, and its last is not refused if it is above `top`. Holds
+        because there is `no_rival`."""
+        return not self.is_calm() or all(
             a in self.healthy and to in self.healthy and self.is_expected(a, to, m)
             for a, to, m in self.due | self.later
         )
@@ -216,12 +182,12 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
 
     @invariant
     def no_rival(self) -> bool:
-        """The other healthy servers only follow the leader. Holds because they hear of nobody else
-        (`messages_expected`)."""
-        return not self.settled or all(
-            self.is_old_or_own(self.servers[a].durable.promised)
-            and (a == self.leader or yields_to(self.servers[a], self.leader))
-            for a in self.healthy
+        """The other healthy servers have no ballot, and during a poll no other leader. Holds
+        because they hear of nobody else (`messages_expected`)."""
+        return not self.is_calm() or (
+            all(self.is_old_or_own(self.servers[a].durable.promised) for a in self.healthy)
+            and not self.rivals()
+            and not (self.has_polled and self.stragglers())
         )
 
     # -------------------------------------------------------------------- the client's command
@@ -231,7 +197,7 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         proposes (`slots_bounded`)."""
         x = self.own().leading
         return (
-            not self.settled
+            not self.is_calm()
             or x is None
             or (
                 self.inherited <= self.horizon
@@ -247,7 +213,7 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         reported in its way (`later_slots_own`)."""
         x, taken = self.own().leading, max(self.inherited, last_proposed(self.own()))
         return (
-            not self.settled
+            not self.is_calm()
             or x is None
             or all(
                 x.waiting[i] == self.wanted or taken + i < self.horizon
@@ -261,7 +227,7 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         come from its queue (`queue_ends_wanted`, `later_slots_own`)."""
         x = self.own().leading
         return (
-            not self.settled
+            not self.is_calm()
             or x is None
             or all(
                 x.proposals[i].entry == self.wanted or self.last() + i < self.horizon
@@ -282,8 +248,8 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
     def horizon_ends_wait(self) -> bool:
         """A leader that passes the horizon delivers the command. Holds because it can only do so
         by its own proposals (`proposals_end_wanted`, `later_slots_own`)."""
-        is_past = self.settled and self.own().leading is not None and self.last() > self.horizon
-        return not is_past or self.is_executed() or self.is_delivering()
+        is_past = self.is_calm() and self.own().leading is not None and self.last() > self.horizon
+        return not is_past or self.answered_at > 0 or self.is_delivering()
 
     # -------------------------------------------------------------------------- useful messages
     def has_majority(self, servers: Servers) -> bool:
@@ -293,8 +259,10 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
     def quorum_or_missing(self) -> bool:
         """The leader has a quorum, or lacks a healthy server. Holds because those are a majority
         (`majority_healthy`)."""
-        return not self.settled or (
-            self.suffices_or_lacks(self.supporters()) and self.suffices_or_lacks(self.first_votes())
+        return not self.is_calm() or (
+            self.suffices_or_lacks(self.supporters())
+            and self.suffices_or_lacks(self.first_votes())
+            and self.suffices_or_lacks(self.heard())
         )
 
     def suffices_or_lacks(self, servers: Servers) -> bool:
@@ -305,20 +273,20 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         """An open poll lacks a healthy server. Holds because a quorum starts a ballot
         (`majority_healthy`)."""
         backers = self.own().backers
-        return not (self.settled and self.has_polled) or (
+        return not (self.is_calm() and self.has_polled) or (
             self.leader in backers and any(a not in backers for a in self.healthy)
         )
 
     def is_poll_of(self, a: Id, sender: Id, to: Id, m: wire.Message) -> bool:
         if isinstance(m, wire.Missing):
-            return m.poll and to == a
-        return isinstance(m, wire.Chosen) and m.granted and sender == a
+            return m.poll and sender == self.leader and to == a
+        return isinstance(m, wire.Chosen) and m.granted and sender == a and to == self.leader
 
     @invariant
     def grants_coming(self) -> bool:
         """The poll or its grant is in flight for each healthy server that is not counted. Holds
         because each grants it (`poll_open`)."""
-        return not (self.settled and self.has_polled) or all(
+        return not (self.is_calm() and self.has_polled) or all(
             any(self.is_poll_of(a, b, to, m) for b, to, m in self.due | self.later)
             for a in self.healthy
             if a not in self.own().backers
@@ -378,41 +346,129 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
         """The work falls before the countdown ends. Holds because a timer repeats what is missing,
         and each useful message gets a useful answer (`quorum_or_missing`, `poll_open`)."""
         return (
-            not self.settled
+            not self.is_calm()
+            or self.is_spreading()
             or self.countdown >= PERIODS
             or (self.countdown == PERIODS - 1 and self.is_about_to_act())
             or self.has_useful(self.due, self.countdown)
             or self.has_useful(self.later, self.countdown - 1)
         )
 
+    # --------------------------------------------------------------------------- the quorum check
+    def heard(self) -> Servers:
+        x = self.own().leading
+        return frozenset(a for a in Id if x is not None and a in x.promised_by - x.silent)
+
+    def is_renewal(self, a: Id, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
+        if isinstance(m, wire.Prepare):
+            return hops >= 2 and (sender, to) == (self.leader, a) and m.ballot == self.current()
+        is_answer = hops >= 1 and (sender, to) == (a, self.leader)
+        if isinstance(m, wire.Promise):
+            return is_answer and m.ballot == self.current()
+        return isinstance(m, wire.Refused) and is_answer and m.ballot == self.current()
+
+    @invariant
+    def promises_coming(self) -> bool:
+        """Each healthy server promises again before the next quorum check, unless the leader lags.
+        Holds because each heartbeat asks those that have not."""
+        left = self.patience
+        if not self.is_calm() or self.own().leading is None or self.is_catching_up:
+            return True
+        if left >= PATIENCE or (left == PATIENCE - 1 and self.is_timer_due):
+            return True
+        return all(
+            a in self.heard()
+            or any(self.is_renewal(a, b, to, m, left) for b, to, m in self.due)
+            or any(self.is_renewal(a, b, to, m, left - 1) for b, to, m in self.later)
+            for a in self.healthy
+        )
+
+    # ------------------------------------------------------------------------------ the followers
+    def is_spreading(self) -> bool:
+        """Whether the client has its answer, and the leader sends heartbeats."""
+        return self.answered_at > 0 and self.has_ballot() and self.is_elected(self.leader)
+
+    def lag(self) -> int:
+        missing = self.answered_at - self.servers[self.pupil].last_executed_slot
+        return max(0, missing) if self.answered_at > 0 else 0
+
+    @invariant
+    def pupil_lags(self) -> bool:
+        """The proof attends to a laggard, if there is one. Holds because the ghost code then picks
+        the next."""
+        is_chosen = self.pupil in self.healthy and (self.lag() > 0 or not self.laggards())
+        return (
+            not self.settled
+            or self.answered_at == 0
+            or (0 < self.answered_at <= self.last() and is_chosen)
+        )
+
+    def is_news(self, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
+        last = self.servers[self.pupil].last_executed_slot
+        is_told = (sender, to) == (self.leader, self.pupil)
+        is_asked = (sender, to) == (self.pupil, self.leader)
+        if isinstance(m, wire.Heartbeat):
+            return hops >= 3 and is_told and m.ballot == self.current() and m.through > last
+        if isinstance(m, wire.Missing):
+            return hops >= 2 and is_asked and m.start == last + 1
+        if isinstance(m, wire.Refused):
+            return hops >= 1 and is_asked and m.ballot == self.current()
+        if isinstance(m, wire.Chosen):
+            is_next = m.start == last + 1 and len(m.entries) > 0 and not m.granted
+            return hops >= 1 and is_told and is_next
+        return isinstance(m, wire.Install) and hops >= 1 and is_told and m.snapshot.through > last
+
+    @invariant
+    def news_coming(self) -> bool:
+        """That laggard advances before the countdown ends. Holds because a heartbeat makes it ask
+        for what it lacks."""
+        return (
+            not (self.is_calm() and self.is_spreading() and self.lag() > 0)
+            or self.countdown >= PERIODS
+            or (self.countdown == PERIODS - 1 and self.is_timer_due)
+            or any(self.is_news(a, to, m, self.countdown) for a, to, m in self.due)
+            or any(self.is_news(a, to, m, self.countdown - 1) for a, to, m in self.later)
+        )
+
     # ------------------------------------------------------------------------------------ ranking
     def work_left(
         self,
     ) -> tuple[
-        tuple[int, int, bool, bool, bool, bool],
+        tuple[int, Servers],
+        tuple[int, int, bool, bool, bool, bool, Servers],
+        tuple[bool, Servers, int, bool],
         tuple[int, Servers, bool, Servers],
-        tuple[int, int, bool, bool, Packets, bool],
+        tuple[int, int, Servers, bool, bool, Packets, bool],
     ]:
-        """What is left until the last ballot, within a ballot, and until the next piece of work."""
-        old_rounds = max(0, self.top + 1 - self.own().durable.round)
+        """What is left of the grace, until the last ballot, until all have the command, within a
+        ballot, and until the next piece of work."""
+        is_calm = self.grace <= 0
+        is_working = is_calm and not self.is_spreading()
+        old_rounds = max(0, self.top + 1 - self.own().durable.round) if is_calm else 0
+        planned = max(self.inherited, last_proposed(self.own())) + len(queue_of(self.own()))
+        end = self.horizon + 1 if self.answered_at == 0 else planned
         return (
+            (self.grace, self.rivals()),
             (
-                len(self.log) - self.last(),
+                len(self.log) - self.last() if is_calm else 0,
                 old_rounds,
                 self.has_ballot() and old_rounds > 0,
-                not self.has_ballot(),
-                self.own().leading is not None,
+                is_calm and not self.has_ballot(),
+                is_calm and self.own().leading is not None,
                 not self.has_polled,
+                frozenset(a for a in self.stragglers() if is_calm),
+            ),
+            (self.answered_at == 0, self.laggards(), self.lag(), is_working),
+            (
+                end - self.last() if is_working else 0,
+                frozenset(a for a in Id if is_working and a not in self.supporters()),
+                is_working and not self.has_proposal(),
+                frozenset(a for a in Id if is_working and a not in self.first_votes()),
             ),
             (
-                self.horizon + 1 - self.last(),
-                frozenset(Id) - self.supporters(),
-                not self.has_proposal(),
-                frozenset(Id) - self.first_votes(),
-            ),
-            (
-                self.countdown,
+                self.countdown if is_calm else 0,
                 self.spare,
+                self.beating,
                 self.is_timer_due,
                 self.is_retry_due,
                 self.due,
@@ -428,37 +484,54 @@ class SettlingMultiPaxosProof(MultiPaxosCoreProof, SettlingMultiPaxos):
 def _list_hints() -> dict[str, tuple[str, ...]]:
     """Return the lemmas that the solver is given. Untrusted."""
     basic = ("configured", "next_group_kept", "ballots_latest", "group_fixed")
+    early = (*basic, "rivals_outdated", "overtaken_stops")
     quiet = (*basic, "messages_expected", "no_rival", "overtaken_stops")
     bounded = (*quiet, "logs_agree", "logs_agree'", "slots_bounded", "later_slots_own")
-    falls = (*quiet, "logs_agree", "logs_agree'", "horizon_ends_wait", "poll_open")
+    falls = (*quiet, "logs_agree", "logs_agree'", "horizon_ends_wait", "poll_open", "pupil_lags")
+    calms = (*quiet, "others_silenced", "messages_sent", "ballots_issued")
+    checks = ("promises_coming", "quorum_or_missing")
     hints: dict[str, tuple[str, ...]] = {
         "slots_bounded": ("logs_agree", "logs_agree'"),
-        **dict.fromkeys(("group_fixed", "messages_expected", "no_rival"), quiet),
+        "ballots_issued": ("configured", "ballots_latest"),
+        **dict.fromkeys(("group_fixed", "rivals_outdated", "rivals_refused"), early),
+        "others_silenced": (*early, "rivals_refused"),
+        **dict.fromkeys(("messages_expected", "no_rival"), quiet),
+        **dict.fromkeys(("begin_period/messages_expected", "begin_period/no_rival"), calms),
+        "on_election_timeout/no_rival": (*quiet, *checks),
         "later_slots_own": bounded,
+        "on_election_timeout/later_slots_own": (*bounded, *checks),
         "on_promise/later_slots_own": (*bounded, "promises_true"),
-        "settle/later_slots_own": ("slots_bounded", "reports_proposed"),
+        "begin_period/later_slots_own": ("slots_bounded", "reports_proposed"),
         "queue_ends_wanted": bounded,
         "proposals_end_wanted": (*bounded, "queue_ends_wanted"),
-        "horizon_ends_wait": (*bounded, "proposals_end_wanted"),
+        "horizon_ends_wait": (*bounded, "proposals_end_wanted", "pupil_lags"),
         "any state/quorum_or_missing": ("majority_healthy",),
         "poll_open": (*quiet, "majority_healthy"),
         "grants_coming": (*quiet, "poll_open"),
         "help_coming": (*quiet, "poll_open"),
         "on_heartbeat_timeout/help_coming": (*basic, "quorum_or_missing"),
-        "begin_period/help_coming": (*quiet, "poll_open", "grants_coming", "timers_run"),
-        "executes_can_progress": (*basic, "messages_sent", "messages_expected"),
+        "begin_period/help_coming": (
+            *(*quiet, "poll_open", "grants_coming", "timers_run", "pupil_lags"),
+        ),
+        "promises_coming": quiet,
+        "begin_period/promises_coming": (*basic, "timers_run"),
+        "pupil_lags": (*basic, "logs_agree"),
+        "news_coming": (*quiet, "pupil_lags", "logs_agree"),
+        "begin_period/news_coming": (*basic, "timers_run"),
+        "executes_can_progress": (*basic, "messages_sent", "timers_run"),
         "settle/defined": DEFINED,
     }
-    defined = ("next_group_kept", "next_group_kept'")
     for name in methods_of(SettlingMultiPaxos, "action"):
-        used = ("help_coming",) if name == "begin_period" else falls
+        used = {
+            "begin_period": ("group_fixed", "help_coming", "news_coming", "pupil_lags"),
+            "finish": (*falls, "later_slots_own"),
+            "on_election_timeout": (*falls, *checks, "rivals_outdated"),
+        }.get(name, falls)
         hints[f"{name}/executes_rank_never_rises"] = used
-        hints[f"{name}/executes_begin_period_stays_helpful"] = (*used, *defined)
         if name in FAIRNESS[0].actions:
             suffix = "" if name == "begin_period" else f"_by_{name}"
             hints[f"executes_begin_period_lowers_rank{suffix}"] = used
-    few = ("configured", "overtaken_stops", "next_group_kept", "group_fixed")
-    return hints | {"finish/executes_begin_period_stays_helpful": few}
+    return hints
 
 
 _SAFETY = SAFETY_PROOFS[0]
@@ -480,10 +553,11 @@ PROOFS = [
         ],
         lemmas={**_SAFETY.lemmas, **_list_hints()},
         fairness=FAIRNESS,
+        contract_tests=(*_SAFETY.contract_tests, paxos_hosts_are_covered),
         timing=[
-            "in the end delays are bounded, and only one suitable server's timers fire",
-            "its election timer waits for the answers to a poll or a ballot; "
-            "competing leaders, one-way links and changes of the group are left to simulation",
+            "in the end delays are bounded, and only one server begins ballots",
+            "its election timer is slower than the messages and the others' timers; competing "
+            "leaders, one-way links and changes of the group are left to simulation",
         ],
         rankings=[
             Ranking(

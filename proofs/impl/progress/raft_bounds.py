@@ -1,4 +1,12 @@
-"""Test on the real Raft core the lower bounds that ``raft_model.py`` assumes of the contracts."""
+"""The lower bounds that progress needs of Raft's contracts, and their test on the real core.
+
+The safety proof lets a contract return nearly anything, such as an empty batch. Each bound here is
+about what one unread function returns.
+"""
+
+# The core's instance exists only at run time, so type checkers cannot read its classes as types.
+# mypy: disable-error-code="name-defined, no-any-return, valid-type"
+# pyright: reportInvalidTypeForm=false
 
 from __future__ import annotations
 
@@ -6,55 +14,108 @@ from random import Random
 from types import SimpleNamespace
 from typing import Any
 
-from msgspec.structs import replace
-
-from ....impl.raft import elections, replication, server
-from ....impl.raft.progress import Flow
-from ..raft_core.instance import Choices, core
+from ....impl.raft import elections, replication, server, snapshots
+from ....impl.raft.progress import Sending
+from ..raft_core.instance import Choices, Id, core, next_chunks, size_of
 from ..raft_core.storms import Storm
 from ..side_by_side import seeds
-from .raft_model import has_median, has_sound_windows, keeps_bounds, tracks
 
-__all__ = ["lower_bounds"]
+__all__ = [
+    "addresses_voters", "cuts_batches", "has_median", "lets_voter_stand", "lower_bounds",
+    "repeats_chunks",
+]  # fmt: skip
+
+
+def lets_voter_stand(s: core.Server) -> bool:
+    """`may_stand` is true of a voter."""
+    return s.choices.stands or s.configuration.is_empty or not s.configuration.votes(s.me)
+
+
+def addresses_voters(s: core.Server, servers: frozenset[Id]) -> bool:
+    """`members` has each of these servers that votes, and none twice."""
+    members = s.choices.members
+    return all(a in members for a in servers if s.configuration.votes(a)) and all(
+        members[i] != members[j] for i in range(len(members)) for j in range(i)
+    )
+
+
+def cuts_batches(s: core.Server) -> bool:
+    """`next_batches` begins with the next entry if there is one, and no batch is empty."""
+    cuts, base, last = s.choices.cuts, max(0, s.log.base), s.log.last_index
+    return (
+        len(cuts) == last
+        and all(len(cuts[n]) > 0 and cuts[n][0][0] == n for n in range(base, last))
+        and all(n <= start < end <= last for n in range(base, last) for start, end in cuts[n])
+    )
+
+
+def has_median(s: core.Server, quorum: frozenset[Id]) -> bool:
+    """A quorum has reached the median, and not every follower of this quorum is beyond it."""
+    n, backers = s.choices.reached, s.choices.backers
+    return (
+        s.me in backers
+        and n <= s.log.last_index
+        and s.configuration.quorum(backers)
+        and all(s.configuration.votes(a) for a in backers)
+        and all(any(a == b for b, _ in s.progress) for a in backers)
+        and all(p.counts and p.match >= n for a, p in s.progress if a in backers and a != s.me)
+        and any(p.match <= n for a, p in s.progress if a in quorum and a != s.me)
+    )
+
+
+def repeats_chunks(s: core.Server) -> bool:
+    """At a heartbeat, `next_chunks` returns the first bytes that are not acknowledged."""
+    x = s.snapshot
+    return (x is None or _repeats_chunk(s, core.Sending(x))) and all(
+        _repeats_chunk(s, p.sending) for _, p in s.progress
+    )
+
+
+def _repeats_chunk(s: core.Server, sending: core.Sending | None) -> bool:
+    if sending is None:
+        return True
+    parts, at = next_chunks(s, sending, True, False)[0], sending.arrived
+    is_whole = size_of(sending.snapshot.data) <= at
+    return len(parts) > 0 and parts[0][0] == at and (parts[0][1].end > at or is_whole)
 
 
 @seeds(12)
 def lower_bounds(chance: Random) -> None:
-    """Each voter of a storm keeps them until it has a snapshot, for a random quorum."""
+    """Each server of a storm keeps them, for a random quorum."""
     storm = Storm(chance)
     storm.observe = lambda _before, _disk, _given, after, *_: _check_server(after, chance)
     storm.run(250)
 
 
 def _check_server(s: server.Server, chance: Random) -> None:
-    voters = s.configuration.voters
-    if s.snapshot is not None or s.configuration.joint or s.me not in voters or len(voters) < 2:
-        return
-    others = [a for a in voters if a != s.me]
-    healthy: Any = (s.me, *chance.sample(others, len(voters) // 2))
-    stored = {a: replication.stored_by(s, a) for a in voters}
-    median = server.reached_by_quorum(s, stored)
-    batches = [replication.next_batches(s, n, 2) for n in range(s.log.last_index)]
-    assert not replication.next_batches(s, s.log.last_index, 2)
-    assert all(replication.next_entries(s, n) == x[0][1] for n, x in enumerate(batches))
-    results: dict[str, Any] = {
-        "members": server.members(s),
-        "stands": elections.may_stand(s),
-        "reached": median,
-        "backers": frozenset(a for a in voters if stored[a] >= median),
-        "cuts": tuple(tuple((n, n + len(entries)) for n, entries in x) for x in batches),
-    }
-    flows = {x: core.Flow[x.name] for x in Flow}
-    seen = SimpleNamespace(
-        me=s.me,
-        log=s.log,
-        config=s.config,
-        configuration=s.configuration,
-        progress=[(a, replace(p, flow=flows[p.flow])) for a, p in s.progress],
-        choices=Choices(**results),
+    voters, log = s.configuration.voters, s.log
+    members: Any = server.members(s)
+    electorate: Any = frozenset(s.configuration.electorate)
+    assert elections.may_stand(s) or not s.configuration.votes(s.me), "a voter may not stand"
+    seen: Any = SimpleNamespace(
+        me=s.me, log=log, configuration=s.configuration, progress=s.progress
     )
-    assert keeps_bounds(seen, healthy), "a voter is left out, or a batch is empty"
-    if s.role is server.Role.LEADER:
-        assert has_median(seen, healthy), "the median is too low"
-        assert tracks(seen, healthy), "a leader has no record of a voter"
-        assert has_sound_windows(seen), "a window holds an acknowledged entry"
+    seen.choices = Choices(members=members)
+    assert addresses_voters(seen, electorate), "a voter is left out"
+    if s.role is not server.Role.LEADER:
+        return
+    batches = {n: replication.next_batches(s, n, 2) for n in range(log.base, log.last_index)}
+    assert not replication.next_batches(s, log.last_index, 2)
+    assert all(replication.next_entries(s, n) == x[0][1] for n, x in batches.items())
+    cuts = (tuple((i, i + len(x)) for i, x in batches.get(n, ())) for n in range(log.last_index))
+    seen.choices = Choices(cuts=tuple(cuts))
+    assert cuts_batches(seen), "a batch is empty"
+    first = None if s.snapshot is None else Sending(s.snapshot)
+    for sending in (first, *(p.sending for _, p in s.progress)):
+        if sending is not None:
+            parts, _ = snapshots.next_chunks(s, sending, True, True)
+            assert parts, "a heartbeat has no chunk"
+            assert parts[0][0] == sending.arrived, "a heartbeat skips a chunk"
+            assert parts[0][1] or not sending.snapshot.data, "a chunk is empty"
+    if s.me in voters and len(voters) > 1 and not s.configuration.joint:
+        stored = {a: replication.stored_by(s, a) for a in voters}
+        median = server.reached_by_quorum(s, stored)
+        backers: Any = frozenset(a for a in voters if stored[a] >= median)
+        seen.choices = Choices(reached=median, backers=backers)
+        quorum: Any = (s.me, *chance.sample([a for a in voters if a != s.me], len(voters) // 2))
+        assert has_median(seen, quorum), "the median is too low"

@@ -9,56 +9,96 @@ from .raft_model import FAIRNESS
 
 __all__ = ["list_hints"]
 
-BASIC = "well_formed indices_ordered scope_kept messages_expected no_rival"
+BASIC = "well_formed indices_ordered"
+SETTLED = "scope_kept"
+CALM = "scope_kept messages_expected no_rival"
 ASKING = "last_term_won answer_missing answers_coming"
-RECORDS = "progress_true followers_tracked windows_sound"
+RECORDS = "progress_true followers_tracked windows_sound replies_count records_count"
+PASS = "scope_kept pass_kept"
+TABLE = "table_begins table_ends table_mirrors"
 
 BY_LEMMA = {
-    "scope_kept": "",
-    "quorum_healthy": "",
-    "candidate_armed": "",
-    "messages_expected": "leader_current last_known progress_true timers_run",
-    "no_rival": "",
-    "stays_ahead": "last_known",
-    "last_term_won": ASKING,
-    "answer_missing": "quorum_healthy last_term_won",
-    "answers_coming": f"{ASKING} stays_ahead",
+    "timers_run": "",
+    "candidate_armed": "servers_count",
+    "servers_count": "",
+    "replies_count": "servers_count",
     "followers_tracked": "",
-    "windows_sound": "progress_true",
-    "target_appended": "",
-    "earlier_repaired": RECORDS,
-    "someone_behind": f"{RECORDS} target_appended",
-    "help_coming": "",
+    "records_count": "replies_count",
+    "arrivals_sent": "",
+    "scope_kept": "",
+    "quorum_healthy": SETTLED,
+    "stays_ahead": f"{SETTLED} last_known",
+    "rivals_refused": SETTLED,
+    "messages_expected": CALM,
+    "no_rival": CALM,
+    "contact_coming": CALM,
+    "last_term_won": f"{CALM} {ASKING}",
+    "answer_missing": f"{CALM} quorum_healthy last_term_won",
+    "answers_coming": f"{CALM} {ASKING} stays_ahead servers_count",
+    "windows_sound": "progress_true replies_count",
+    "backlog_awaited": RECORDS,
+    "pass_kept": SETTLED,
+    "target_appended": PASS,
+    "target_awaited": f"{PASS} {RECORDS} target_appended",
+    "earlier_repaired": f"{PASS} {RECORDS}",
+    "retry_coming": PASS,
+    "help_coming": f"{PASS} target_appended",
+    "replies_fresh": PASS,
+    "chunks_coming": PASS,
 }
 """What each lemma needs beside BASIC."""
 
+SENDERS = (
+    "propose", "heartbeat_timeout", "read", "confirm", "on_append_reply", "on_snapshot_reply",
+    "quorum_timeout",
+)  # fmt: skip
+"""The actions in which a leader changes its records."""
+
+HEARD = "followers_tracked replies_count records_count"
+CHECKED = f"{HEARD} contact_coming quorum_healthy timers_run"
+AWAITED = "quorum_healthy earlier_repaired backlog_awaited target_awaited target_appended"
+
 MORE = {
-    "on_append_reply/messages_expected": "replies_bounded",
-    "on_append_reply/windows_sound": "replies_bounded",
-    "on_append_entries/stays_ahead": "match_anchored entries_originate conflict_uncommitted",
-    "on_append_entries/help_coming": "match_held progress_true windows_sound",
     **{
-        f"{action}/help_coming": f"{RECORDS} target_appended"
-        for action in ("propose", "heartbeat_timeout", "on_append_reply")
+        f"{action}/{name}": RECORDS
+        for action in SENDERS
+        for name in ("retry_coming", "help_coming", "replies_fresh", "chunks_coming")
     },
-    "propose/someone_behind": "quorum_healthy",
-    "match_held/defined": "indices_ordered progress_true",
-    "match_known/defined": "indices_ordered progress_true",
-    "any state/match_known": "indices_ordered progress_true scope_kept log_backed leader_current",
-    "help_coming/defined": "indices_ordered progress_true",
+    **{f"{action}/contact_coming": HEARD for action in SENDERS},
+    **{f"compact/{x}": TABLE for x in ("candidate_armed", "followers_tracked", "backlog_awaited")},
+    "restart/servers_count": "stored",
+    "heartbeat_timeout/rivals_refused": "followers_tracked progress_true",
+    "heartbeat_timeout/contact_coming": f"{HEARD} progress_true",
+    **{f"quorum_timeout/{x}": CHECKED for x in ASKING.split()},
+    "election_timeout/answers_coming": "quorum_healthy",
+    "on_append_reply/windows_sound": "replies_bounded",
+    "on_append_reply/backlog_awaited": "leader_current",
+    "on_append_reply/target_awaited": "quorum_healthy",
+    "on_append_entries/help_coming": "match_held progress_true windows_sound",
+    "on_install_snapshot/chunks_coming": "windows_sound",
+    "on_snapshot_reply/chunks_coming": f"{RECORDS} replies_fresh",
+    "propose/retry_coming": f"{AWAITED} timers_run",
+    "begin_period/retry_coming": AWAITED,
+    "finish_step/defined": "target_appended",
+    "match_held/defined": "progress_true",
+    "match_known/defined": "progress_true",
+    "help_coming/defined": "progress_true",
+    "any state/match_known": "indices_ordered progress_true log_backed leader_current",
     "any state/match_held": (
         "indices_ordered progress_true acknowledged_held acknowledged_exists log_complete "
         "log_backed leader_current entries_originate match_known last_known"
     ),
-    "executes_can_progress": f"{BASIC} timers_run candidate_armed arrivals_sent",
+    "executes_can_progress": f"{BASIC} {SETTLED} timers_run candidate_armed arrivals_sent "
+    "quorum_healthy pass_kept",
 }
 
 RANK = {
-    "begin_period": "help_coming someone_behind earlier_repaired target_appended progress_true",
-    "election_timeout": ASKING,
-    **dict.fromkeys(
-        ("propose", "heartbeat_timeout", "on_append_reply"), f"{RECORDS} last_term_won"
-    ),
+    "begin_period": f"{AWAITED} followers_tracked retry_coming help_coming chunks_coming "
+    "rivals_refused windows_sound",
+    "election_timeout": f"{ASKING} timers_run quorum_healthy servers_count",
+    **dict.fromkeys(SENDERS, f"{RECORDS} last_term_won target_appended"),
+    "quorum_timeout": CHECKED,
+    "on_append_reply": f"{RECORDS} replies_bounded target_appended",
 }
 """Why the rank falls in an action."""
 
@@ -70,9 +110,8 @@ def list_hints(protocol: type[Protocol]) -> dict[str, tuple[str, ...]]:
         hints[f"{action}/acknowledged_held"] += " acknowledged_exists"
         for name, cited in BY_LEMMA.items():
             hints[f"{action}/{name}"] = f"{BASIC} {cited}"
-        falls = f"{BASIC} {RANK.get(action, 'last_term_won')}"
+        falls = f"{BASIC} {CALM} pass_kept {RANK.get(action, 'last_term_won')}"
         hints[f"{action}/executes_rank_never_rises"] = falls
-        hints[f"{action}/executes_begin_period_stays_helpful"] = falls
         if action in FAIRNESS[0].actions:
             suffix = "" if action == "begin_period" else f"_by_{action}"
             hints[f"executes_begin_period_lowers_rank{suffix}"] = falls
