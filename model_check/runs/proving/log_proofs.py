@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import math
 import re
+import time
 import traceback
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -41,6 +43,7 @@ __all__ = [
 
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
+KEEP_INTERVAL_S = 1.0
 FEW_MESSAGES = 4
 """With more classes of messages than Paxos has, general inference is likely to take minutes."""
 
@@ -149,7 +152,18 @@ def _attempt(
     if (fact := draft.broken) is not None:
         reason = "as it was read, the protocol is outside the theorem of replicated logs"
         return LogAttempt(None, reason, explain_refutation(said, history, fact))
-    selection, failure = None, None
+    selection: Selection | None = None
+    failure: LogReport | None = None
+    kept_s = -math.inf
+
+    def report_and_keep(text: str) -> None:
+        """A process that is killed at its limit has no time to say what was open."""
+        nonlocal kept_s
+        if selection and failure is None and time.monotonic() > kept_s + KEEP_INTERVAL_S:
+            keep(explain_stop(said._replace(lemmas=0), history, selection))
+            kept_s = time.monotonic()
+        report(text)
+
     try:
         for effort in EFFORTS:
             has_more = draft.enumerate_lemmas(selection.dropped if selection else ())
@@ -157,7 +171,12 @@ def _attempt(
                 every = draft.to_source([x.name for x in draft.candidates], {})
                 conditions = generate_obligations(every.proof)
                 selection = Selection(
-                    conditions, draft.candidates, draft.stages, report, selection, cache=cache
+                    conditions,
+                    draft.candidates,
+                    draft.stages,
+                    report_and_keep,
+                    selection,
+                    cache=cache,
                 )
                 if earlier and failure is None:
                     selection.start_from(draft.list_earlier_hints(conditions.goals), settings)
