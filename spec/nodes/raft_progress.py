@@ -18,7 +18,7 @@ server up.
 
 from __future__ import annotations
 
-from ..lang import Holds, Model, always_eventually, faults_end, random_timing
+from ..lang import Holds, Model, always_eventually, constraint, faults_end, random_timing
 from . import progress
 from .progress import UNBOUNDED, RaftProgress
 from .raft import Applied, Command, Id, RaftCluster
@@ -41,6 +41,11 @@ class SnapshotsProgress(SnapshotsCluster, RaftProgress):
 
 class MembersProgress(MembersCluster, RaftProgress):
     """Servers that run Raft with changes of membership, and that they can change it again."""
+
+    @constraint
+    def only_changes(self) -> bool:
+        """A no-op does what a command would, so the past needs no command."""
+        return all(e.command is None for s in Id for e in self.nodes[s].log)
 
     @always_eventually
     def commits_new_change(self) -> bool:
@@ -78,7 +83,7 @@ MODELS = [
         name="the members change again",
         protocol=MembersProgress,
         sizes={Id: 2, Command: 1},
-        constants={**UNBOUNDED, "past_term": 1, "past_log": 2, "absent": set()},
+        constants={**UNBOUNDED, "past_term": 1, "past_log": 3, "absent": set()},
         properties=["commits_new_change"],
         fairness=[TIMING, faults_end(Id, down=0)],
         slow=True,

@@ -87,3 +87,17 @@ def test_three_processes_go_on_after_all_are_killed(base, tmp_path):
         last = ask_until(cluster, submit("c2"), names, lambda x: "c2" in str(x))
     assert last.get("index", last.get("slot")) > 1
     assert_conforms(cluster, tmp_path)
+
+
+TRACKED = Path(__file__).parents[2] / "data" / "base_bugs"
+STALLS = ("empty_log_term", "learner_vote", "removed_leader")
+FOUND = sorted({x.stem.removesuffix("_bug") for x in TRACKED.glob("*_bug.py")} - {"purged_config"})
+"""Plain `check` misses the one that is left out."""
+
+
+@pytest.mark.nightly_cases(*STALLS)
+@pytest.mark.slow
+@pytest.mark.parametrize("name", FOUND)
+def test_a_bug_from_a_tracker_is_found(name, tmp_path):
+    code, said = run_on((TRACKED / f"{name}_bug.py").read_text("utf-8"), tmp_path, "check")
+    assert code == (13 if name in STALLS else 12), said
