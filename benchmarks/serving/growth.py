@@ -18,7 +18,6 @@ import tempfile
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -30,6 +29,7 @@ from ballotproof.impl.host.live.client import Client
 from ballotproof.running import LocalCluster, NoAnswer
 from ballotproof.spec.nodes.raft import Submit
 
+from .load import Writer
 from .servers import Ours, eventually, free_addresses
 
 SERVERS, CLIENTS, SAMPLES = 3, 50, 6
@@ -112,13 +112,21 @@ class Serve(Hosts):
         self.cluster = stack.enter_context(Ours(folder, tables="[limits]\nkeep_revisions = 1000\n"))
 
     def write(self, commands: int) -> None:
-        def work(leader: int) -> None:
-            client = self.cluster.client(leader)
-            for i in range(commands // CLIENTS):
-                client.ask("kv/put", key=b"%d" % (i % 10), value=VALUE.encode())
+        async def work() -> None:
+            writers = [Writer() for _ in range(CLIENTS)]
+            for writer in writers:
+                await writer.connect(at, context)
+            for _ in range(commands // CLIENTS):
+                for writer in writers:
+                    writer.begin(0.0)  # one write, since that time is over
+                for writer in writers:
+                    await writer.over.wait()
+            for writer in writers:
+                writer.transport.abort()
 
-        with ThreadPoolExecutor(CLIENTS) as pool:
-            list(pool.map(work, [self.cluster.leader()] * CLIENTS))
+        cluster = self.cluster
+        at, context = cluster.addresses[cluster.leader()][0], cluster.client(0).context
+        asyncio.run(work())
 
     def restart_and_read(self, n: int) -> None:
         self.cluster.kill(n)
