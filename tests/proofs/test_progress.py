@@ -257,6 +257,7 @@ def test_each_stall_breaks_its_obligation(files, tmp_path, monkeypatch):
     modules = [importlib.import_module(f"ballotproof.proofs.impl.{x}") for x in files.split()]
     conditions = add_ranking_obligations(generate_obligations(instantiate(*modules)[-1].PROOFS[0]))
     prover = Prover(conditions, ProverSettings(thorough=False))
-    expected = dict.fromkeys(bugs, "UNKNOWN") | {"settle/no_rival": "PROVED"}
+    unaffected = "settle/no_rival" if "single_decree" in files else "begin_period/help_coming"
+    expected = dict.fromkeys(bugs, "UNKNOWN") | {unaffected: "PROVED"}
     cells = conditions.select_obligations(list(expected))
     assert {x.name: prover.prove_obligation(x).status.name for x in cells} == expected
