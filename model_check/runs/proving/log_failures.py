@@ -103,8 +103,9 @@ def describe_free_constants(conditions: VerificationConditions) -> Iterator[str]
 
 
 def _list_guesses(history: History, fact: Member) -> str:
-    used = history.list_used(fact.attributes)
-    return ", ".join(x for x in history.meaning.expressions if x in used)
+    """A fact that reads only the history depends on every guess, since they record it."""
+    used, guesses = history.list_used(fact.attributes), history.meaning.expressions
+    return ", ".join([x for x in guesses if x in used] or guesses)
 
 
 def _describe_step(step: Step) -> str:
