@@ -94,7 +94,8 @@ def time_edits(limit_s: int) -> None:
         source = folder / "src" / "bin" / "raft-bugs.rs"
         text = source.read_text(encoding="utf-8")
         for bug in INSTANCES:
-            assert (switch := f"self.bug == Bug::{bug}") in text
+            switch = f"self.bug == Bug::{bug}"
+            assert switch in text
             source.write_text(text.replace(switch, "true"), encoding="utf-8")
             build_s = run(BUILD, folder=folder).cpu_s
             searches = (search_with_stateright(folder, bug, x, limit_s) for x in MODES)

@@ -12,8 +12,9 @@ EVENTS_AND_APPLIED_ENTRIES = [
     (3076, 35), (82, 1), (1462, 26), (1431, 30), (3285, 46), (4252, 87), (120, 1),
 ]  # fmt: skip
 
-CORRECTED = {3: (1595, 31), 4: (1537, 23), 10: (1454, 25), 11: (1705, 38), 12: (4141, 52)}
-"""The runs in which a core now sends other messages, so that it cannot stall."""
+CORRECTED = {3: (1595, 31), 4: (1612, 24), 10: (1454, 25), 11: (1780, 41), 12: (4141, 52)}
+"""The runs in which a core now sends other messages, so that it cannot stall, or so that a
+removed server learns that it may stop."""
 
 
 def test_a_seed_of_each_kind_of_run() -> None:
