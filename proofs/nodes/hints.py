@@ -8,9 +8,29 @@ from typing import Any
 
 from ...spec.lang.protocol import methods_of
 
-__all__ = ["widen_hints"]
+__all__ = ["RAFT_BY_POSITIONS", "RAFT_EXACTLY", "widen_hints"]
 
 Hints = Mapping[str, tuple[str, ...]]
+
+RAFT_IMPLIED = (
+    "appends_decided", "commit_agrees", "decided_led", "log_terms_rise", "logs_match",
+    "progress_recorded", "elected_once", "last_decided_recorded", "leader_commits_decided",
+)  # fmt: skip
+RAFT_BY_POSITIONS = {
+    **{f"any state/{x}": () for x in RAFT_IMPLIED},
+    "any state/election_safety": ("elected_once", "leaders_elected"),
+    "commit_decided": ("leader_commits_decided",),
+}
+"""What a subclass of `RaftLemmas` with ``triggers="positions"`` adds to its hints."""
+
+RAFT_EXACTLY = {
+    "request/led_extends": (
+        "leader_log_recorded", "leader_log_kept", "led_backed", "led_terms", "log_backed",
+    ),
+    "request/commit_decided": ("leader_commits_decided'", "commit_in_log"),
+    "request/applied_decided": ("commit_decided'", "commit_in_log", "commit_in_log'"),
+}  # fmt: skip
+"""In such a subclass, further lemmas only slow these obligations down."""
 
 
 def widen_hints(

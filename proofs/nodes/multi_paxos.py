@@ -31,6 +31,8 @@ from ...spec.nodes.multi_paxos import (
 )
 from .hints import widen_hints
 
+__all__ = ["PROOFS"]
+
 
 class MultiPaxosProof(MultiPaxosCluster):
     """Multi-Paxos, with a record of all proposals, votes and learned commands."""

@@ -27,8 +27,10 @@ from ...spec.lang.protocol import methods_of
 from ...spec.nodes.raft import Command, Id
 from ...spec.nodes.raft_members import MembersCluster
 from . import raft
-from .hints import widen_hints
+from .hints import RAFT_BY_POSITIONS, RAFT_EXACTLY, widen_hints
 from .raft_members_history import Epoch, MembersHistory, View
+
+__all__ = ["PROOFS"]
 
 
 class MembersLemmas(MembersHistory):
@@ -469,7 +471,7 @@ LEMMAS = {
 }
 
 EXACTLY = {
-    **raft.EXACTLY,
+    **RAFT_EXACTLY,
     "created_led": (
         "deposed_blocked", "leader_log_recorded", "leaders_elected", "candidates_behind",
         "log_terms", "commit_in_log",
@@ -493,7 +495,7 @@ PROOFS = [
         protocol=MembersLemmas,
         of=MembersCluster,
         lemmas=widen_hints(
-            MembersLemmas, (raft.LEMMAS, raft.BY_POSITIONS, LEMMAS), IN_STEPS, exact=EXACTLY
+            MembersLemmas, (raft.LEMMAS, RAFT_BY_POSITIONS, LEMMAS), IN_STEPS, exact=EXACTLY
         ),
         last=[x for x in methods_of(MembersLemmas, "invariant") if x not in FIRST],
         triggers="positions",

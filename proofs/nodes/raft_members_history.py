@@ -26,6 +26,8 @@ from ...spec.nodes.raft import AppendEntries, Applied, Command, Entry, Id, Messa
 from ...spec.nodes.raft_members import AddServer, Configuration, MembersCluster, RemoveServer
 from .raft import RaftLemmas
 
+__all__: list[str] = []
+
 
 @record
 class Content:

@@ -23,9 +23,11 @@ from ...spec.nodes.raft_members import Configuration
 from ...spec.nodes.raft_members_snapshots import MembersSnapshotsCluster
 from ...spec.nodes.raft_snapshots import InstallSnapshot, Snapshot
 from . import raft, raft_members, raft_snapshots
-from .hints import widen_hints
+from .hints import RAFT_BY_POSITIONS, widen_hints
 from .raft_members import MembersLemmas
 from .raft_snapshots import SnapshotLemmas
+
+__all__ = ["PROOFS"]
 
 
 class MembersSnapshotsProof(SnapshotLemmas, MembersLemmas, MembersSnapshotsCluster):  # type: ignore[misc]  # as its first base
@@ -80,7 +82,7 @@ LEMMAS = {
     "any state/compacted_agree": ("logs_faithful",),
     "any state/applied_agree": ("logs_faithful", "applied_faithful"),
 }
-TABLES = (raft.LEMMAS, raft.BY_POSITIONS, raft_members.LEMMAS, raft_snapshots.LEMMAS, LEMMAS)
+TABLES = (raft.LEMMAS, RAFT_BY_POSITIONS, raft_members.LEMMAS, raft_snapshots.LEMMAS, LEMMAS)
 EXACTLY = {**raft_members.EXACTLY, **raft_snapshots.EXACTLY}
 FIRST = (*raft_members.FIRST, *raft_snapshots.EVERYWHERE, "placeholders_configured")
 

@@ -21,8 +21,10 @@ from ...spec.lang import Map, Model, Proof, action, fill, invariant
 from ...spec.nodes.raft import AppendEntries, Applied, Command, Entry, Id, Message, Submit
 from ...spec.nodes.raft_snapshots import InstallSnapshot, Snapshot, SnapshotsCluster
 from . import raft
-from .hints import widen_hints
+from .hints import RAFT_BY_POSITIONS, RAFT_EXACTLY, widen_hints
 from .raft import RaftLemmas
+
+__all__ = ["PROOFS"]
 
 
 class Compaction(SnapshotsCluster):
@@ -336,7 +338,7 @@ LEMMAS = {
     "values_right": ("commit_in_log", "leader_log_kept", "replies_in_log"),
 }
 EXACTLY = {
-    **raft.EXACTLY,
+    **RAFT_EXACTLY,
     "request/snapshots_truthful": ("snapshots_committed",),
     "request/values_right": ("commit_in_log",),
     "receive/replies_truthful": (
@@ -352,7 +354,7 @@ PROOFS = [
         protocol=SnapshotsProof,
         of=SnapshotsCluster,
         lemmas=widen_hints(
-            SnapshotsProof, (raft.LEMMAS, raft.BY_POSITIONS, LEMMAS), IN_STEPS, EVERYWHERE, EXACTLY
+            SnapshotsProof, (raft.LEMMAS, RAFT_BY_POSITIONS, LEMMAS), IN_STEPS, EVERYWHERE, EXACTLY
         ),
         triggers="positions",
         slow=True,

@@ -18,6 +18,8 @@ from ..lang import Model, Violated
 from ..lang.cluster import Cluster
 from ..nodes.multi_paxos import Command, Id, MultiPaxos, MultiPaxosCluster
 
+__all__ = ["MODELS"]
+
 
 class BallotReuseNode(MultiPaxos):
     """A node that counts its attempts in memory."""

@@ -18,6 +18,8 @@ from ..lang import Model, Violated, constraint
 from ..lang.cluster import Cluster
 from ..nodes.multi_paxos import Command, Id, MultiPaxos, MultiPaxosCluster, Proposal
 
+__all__ = ["MODELS"]
+
 
 class FirstReportNode(MultiPaxos):
     """A node that does not compare reports."""

@@ -18,6 +18,8 @@ from ..lang import Model, Violated
 from ..lang.cluster import Cluster
 from ..nodes.multi_paxos import Command, Id, MultiPaxos, MultiPaxosCluster
 
+__all__ = ["MODELS"]
+
 
 class NoOpOverReportedNode(MultiPaxos):
     """A node that trusts only what it has learned."""

@@ -21,6 +21,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Id, Submit
 from ..nodes.raft_members import AddServer, MembersCluster, RaftMembers, RemoveServer
 
+__all__ = ["MODELS"]
+
 
 class EarlyChangeNode(RaftMembers):
     """A server that follows the thesis without its correction."""

@@ -20,6 +20,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Id
 from ..nodes.raft_members import MembersCluster, RaftMembers
 
+__all__ = ["MODELS"]
+
 
 class LearnerCountedNode(RaftMembers):
     """A server that counts every answer."""

@@ -18,6 +18,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Id, Submit
 from ..nodes.raft_members import AddServer, Configuration, MembersCluster, RaftMembers, RemoveServer
 
+__all__ = ["MODELS"]
+
 
 class PipelinedNode(RaftMembers):
     """A server that never waits for a change."""

@@ -23,6 +23,8 @@ from ..nodes.raft import Command, Entry, Id, Submit
 from ..nodes.raft_members import AddServer, RemoveServer
 from ..nodes.raft_members_snapshots import MembersSnapshotsCluster, RaftMembersSnapshots
 
+__all__ = ["MODELS"]
+
 
 class ForgetsMembersNode(RaftMembersSnapshots):
     """A server whose snapshots have no configuration."""

@@ -19,6 +19,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Id
 from ..nodes.raft_snapshots import RaftSnapshots, SnapshotsCluster
 
+__all__ = ["MODELS"]
+
 
 class NotLoadedNode(RaftSnapshots):
     """A server that only skips the entries of a snapshot."""

@@ -24,6 +24,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Entry, Id
 from ..nodes.raft_snapshots import RaftSnapshots, Snapshot, SnapshotsCluster
 
+__all__ = ["MODELS"]
+
 
 class ReplacesLogNode(RaftSnapshots):
     """A server that keeps nothing after a snapshot."""

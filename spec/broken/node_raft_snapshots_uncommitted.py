@@ -19,6 +19,8 @@ from ..lang.cluster import Cluster
 from ..nodes.raft import Command, Id
 from ..nodes.raft_snapshots import RaftSnapshots, Snapshot, SnapshotsCluster
 
+__all__ = ["MODELS"]
+
 
 class UncommittedNode(RaftSnapshots):
     """A server that compacts up to the end of its log."""

@@ -19,6 +19,8 @@ from ..lang import Const, Holds, Model, always_eventually, constraint, random_ti
 from ..lang.recovery_goal import RecoveryGoal
 from .multi_paxos import ELECTION_TIMEOUT_MS, Command, Id, MultiPaxos, MultiPaxosCluster, Role
 
+__all__ = ["MODELS"]
+
 
 class MultiPaxosProgress(MultiPaxosCluster):
     """Nodes that run Multi-Paxos, and that they apply commands."""

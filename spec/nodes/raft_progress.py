@@ -26,6 +26,8 @@ from .raft_members import Configuration, MembersCluster
 from .raft_members_snapshots import MembersSnapshotsCluster
 from .raft_snapshots import Restored, SnapshotsCluster
 
+__all__ = ["MODELS"]
+
 
 class SnapshotsProgress(SnapshotsCluster, RaftProgress):
     """Servers that run Raft with snapshots, and that they commit."""
