@@ -20,7 +20,7 @@ from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.nodes.description import is_cluster, is_layer
 from ...spec.lang.proof import Proof, properties_except
-from ...spec.lang.protocol import Protocol
+from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.variant_comparison import ProofReuseResult
 from ..discovery.companions import companions_of, load_companion
 from ..discovery.discover import PROOFS, shipped_modules, shipped_proofs
@@ -125,9 +125,15 @@ def inherit_solver_hints(known: Proof, proof: Proof) -> Proof:
         for cell, used in known.lemmas.items()
         if cell.rpartition("/")[0] in rows and cell.rpartition("/")[2] in names
     }
+    # These triggers follow only hints, which an invariant of the variant's own would lack.
+    is_hinted = (
+        conditions.invariants_by_name.keys() <= methods_of(known.protocol, "invariant").keys()
+    )
+    has_positions = known.triggers == "positions" and proof.triggers == "tags" and is_hinted
     return replace(
         proof,
         lemmas={**hints, **proof.lemmas},
+        triggers="positions" if has_positions else proof.triggers,
         order=known.order,
         last=proof.last or tuple(x for x in known.last if x in conditions.invariants_by_name),
         quorums_intersect=proof.quorums_intersect and known.quorums_intersect,

@@ -266,9 +266,15 @@ class _InferenceRun:
         if self.is_variant_of_log and (self.fits_inferred_proof or self.outgrows_base_lemmas):
             yield "applying the theorem of logs", self.try_log_theorem
         yield "trying the given lemmas", self.try_given_lemmas
+        again = "trying the given lemmas again", self.try_given_lemmas_thoroughly
+        # With these triggers the second try is short, and some obligations always need it.
+        is_short = self.start.proof.triggers == "positions"
+        if is_short:
+            yield again
         if is_cluster(self.start.proof.of) and self.log_failure is None:
             yield "applying the theorem of logs", self.try_log_theorem
-        yield "trying the given lemmas again", self.try_given_lemmas_thoroughly
+        if not is_short:
+            yield again
         yield "looking for a bug", self.look_for_bug_before_inference
         if is_cluster(self.start.proof.of) and self.log_failure is None:
             yield "choosing an argument", self.announce_other_argument
