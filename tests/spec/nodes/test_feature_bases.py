@@ -29,6 +29,11 @@ MODELS = [replace(model, protocol=All, expect=None) for model in KNOWN]
 """
 
 
+@pytest.fixture(autouse=True)
+def the_effort_of_users(monkeypatch):
+    monkeypatch.setenv("BALLOTPROOF_EFFORT", "1")
+
+
 def run_on(text, folder, *command):
     (folder / "mine.py").write_text(text, "utf-8")
     return run_here([*command, "mine.py", "--jobs", "1"], folder)
@@ -41,6 +46,7 @@ def test_the_bug_of_2015_is_found_beyond_the_models(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
 def test_the_bug_of_2015_is_not_proved(tmp_path):
     code, said = run_on(THESIS, tmp_path, "prove")
     assert code == 12, said
