@@ -98,10 +98,11 @@ TOO_LARGE = (
 
 def models() -> list[FoundModel]:
     """One quick model of each protocol, proofs included: they have ghosts. The messages of Raft's
-    node code have too many ints to try all values, and so have the clocks of a lease."""
+    node code have too many ints to try all values, and so have the clocks of a lease. The
+    structure cannot hold the promises of `nodes.multi_paxos`, which contain a dict."""
     chosen: dict[type, FoundModel] = {}
     for f in (x for x in shipped_models() if not x.module.endswith(".progress")):  # no new steps
-        is_large = f.module in ("nodes.raft", "nodes.lease")
+        is_large = f.module.startswith(("nodes.raft", "nodes.lease", "nodes.multi_paxos"))
         if f.model.network is None and not f.model.slow and not is_large:
             chosen.setdefault(f.model.protocol, f)
     for p in shipped_proofs():
