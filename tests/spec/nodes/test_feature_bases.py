@@ -54,10 +54,16 @@ def test_the_bug_of_2015_is_not_proved(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("text", [JOINT, WITH_PRE_VOTE], ids=["joint consensus", "pre-vote"])
-def test_a_variant_of_the_guide_is_safe_and_makes_progress(text, tmp_path):
-    code, said = run_on(text, tmp_path, "check")
+def test_joint_consensus_is_safe_and_makes_progress(tmp_path):
+    code, said = run_on(JOINT, tmp_path, "check")
     assert (code, "progress holds" in said, "no stall" in said) == (0, True, True), said
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_pre_vote_combines_with_both_features_and_can_leave_a_server_behind(tmp_path):
+    code, said = run_on(WITH_PRE_VOTE, tmp_path, "check")
+    assert (code, "fail to all output a new command" in said) == (13, True), said
 
 
 @pytest.mark.nightly_cases(*BASES[1:])
