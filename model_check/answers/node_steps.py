@@ -20,8 +20,12 @@ __all__ = [
     "list_messages",
     "list_nodes",
     "omit_backups",
+    "render_abridged",
     "render_named",
 ]
+
+SHOWN_AT_END = 2
+"""How many items an abridged sequence keeps at each end, so that a log takes about a line."""
 
 HANDLERS = {
     "start": "on_start",
@@ -68,6 +72,20 @@ def render_named(value: Any) -> str:
         return render(value)
     inside = ", ".join(f"{name}={render(x)}" for name, x in record_fields(value))
     return f"{type(value).__name__}({inside})"
+
+
+def render_abridged(node: Any) -> str:
+    """Format a node as :func:`render_named` does, but only the ends of each long sequence."""
+    inside = ", ".join(f"{name}={_render_ends(x)}" for name, x in record_fields(node))
+    return f"{type(node).__name__}({inside})"
+
+
+def _render_ends(value: Any) -> str:
+    if is_record(value) or not isinstance(value, tuple | list) or len(value) <= 3 * SHOWN_AT_END:
+        return render(value)
+    first, last = value[:SHOWN_AT_END], value[-SHOWN_AT_END:]
+    left_out = f"... {len(value) - 2 * SHOWN_AT_END} more ..."
+    return f"({', '.join([*map(render, first), left_out, *map(render, last)])})"
 
 
 def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:

@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError, Unsupported, UsageError
+from ...spec.lang.leniency import is_error_of_translation
 from ...spec.lang.model import Deadlocks, Model
 from ...spec.lang.model import Holds as ExpectHolds
 from ...spec.lang.model import Violated as ExpectViolated
@@ -21,7 +22,6 @@ from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.reflection_cache import caching_reflection
 from ...spec.lang.stack import with_deep_stack
-from ...spec.lang.ties import is_error_of_order
 from ..answers.counterexample import Behaviour, behaviour_from_path
 from ..answers.evidence import Evidence, software_versions
 from ..answers.instance_bounds import InstanceBounds
@@ -212,19 +212,19 @@ def sample_random_behaviours(
 
 # ------------------------------------------------------------------------------------- stages
 def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Exploration]) -> Verdict:
-    """Node code whose result depends on the order of a dict is checked again as plain Python. If
-    that is not possible, or it depends on the order of a set, the first error stands."""
+    """Node code that relies on the order of a dict, or on a negative index, is checked again as
+    plain Python. If that is not possible, or it relies on the order of a set, the error stands."""
     deadline = Deadline(plan.limits.seconds)
     try:
         return _load_and_run_once(model, plan, search)
     except RuntimeErrorWithTrace as error:
-        if not (is_error_of_order(error) and isinstance(model, Model)):
+        if not (is_error_of_translation(error) and isinstance(model, Model)):
             raise
         if not is_cluster(model.protocol):
             raise
         limits = replace(plan.limits, seconds=deadline.left_s)
         try:
-            plain = replace(plan, limits=limits, error_of_order=error)
+            plain = replace(plan, limits=limits, error_of_translation=error)
             return _load_and_run_once(model, plain, search)
         except SpecError as second:
             if second.code == Diagnostic.NODE_CLASS.code:

@@ -51,7 +51,7 @@ class Plan:
     """Whether large node code gets the reduced search whatever the engine and the state limit."""
     most_work: float | None = None
     """Node code is reduced at once, and gets this much work, in units of about a microsecond."""
-    error_of_order: SpecError | None = None
+    error_of_translation: SpecError | None = None
     """An error of translated node code, because of which its handlers now run as plain Python."""
     is_engine_implied: bool = False
     """Whether ``engine`` follows from the resources, and was not asked for."""

@@ -14,11 +14,12 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.early_domains import find_early_domain, rebinds_name
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import find_super_method
-from ...spec.lang.node import HANDLERS
-from ...spec.lang.nodes.description import is_cluster, is_node_class
+from ...spec.lang.node import HANDLERS, received_types
+from ...spec.lang.nodes.description import is_cluster, is_model_method, is_node_class
 from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.resolution import is_private_name
 from ...spec.lang.source import method_ast, span_of, statements_in, valid_hints_and_errors
+from ...spec.lang.stored_types import union_of
 from ...spec.lang.ties import tie_choices
 from ..ir import nodes as n
 from ..ir import sorts as ir
@@ -210,8 +211,22 @@ def note_argument_sorts_for_inference(
         hint = valid_hints_and_errors(function)[0].get(names[-1])
         if hint is not None and ir.record_alternatives(sort):
             declared = m.declared.annotations.translate_value_type(hint, m.error_factory(node))
-            if _is_handler(m, m.callee) and not is_subsort(sort, declared):
+            if not is_subsort(sort, declared) and (
+                _is_handler(m, m.callee) or _passes_on_messages(m, callee, sort, node)
+            ):
                 record_possible_sort(m.declared.annotations, function, names[-1], sort)
+
+
+def _passes_on_messages(m: MethodContext, callee: Callee, sort: ir.Sort, call: ast.Call) -> bool:
+    """In ``class Both(First, Second)``, the ``on_message`` of ``First`` also gets the messages that
+    only ``Second`` declares. Return whether the cluster model makes such a call."""
+    if callee.receiver is None or callee.function.__name__ != "on_message":
+        return False
+    annotations = m.declared.annotations
+    cls: Any = annotations.python_class_of_sort(callee.receiver)
+    if (taken := union_of(received_types(cls))) is None or not is_model_method(m.method):
+        return False
+    return is_subsort(sort, annotations.translate_value_type(taken, m.error_factory(call)))
 
 
 def _is_handler(m: MethodContext, callee: Callee) -> bool:

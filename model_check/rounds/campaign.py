@@ -26,7 +26,7 @@ from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
 from ..support.stage_status import report_stage
 from .compiled_steps import compile_steps
-from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_order
+from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_translation
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
 from .scripts import Cue, PlainStep
 from .search import RoundSearch, WholeStateSearch, raise_to_maximum
@@ -276,7 +276,7 @@ class Campaign:
         shard, result = self._failing
         if result.is_error and self._follows_dict_order:
             model, script = self.instance_of(shard), result.script or []
-            if error := find_harmless_error_of_order(model, self.reading, script):
+            if error := find_harmless_error_of_translation(model, self.reading, script):
                 self._restart_in_plain_python(describe_limit(error))
                 return self._search_shards(effort, spread, most_shards)
         return True

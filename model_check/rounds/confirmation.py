@@ -10,11 +10,11 @@ from typing import Any, NamedTuple
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import InternalError, SpecError
 from ...spec.lang.execute import action_parameters
+from ...spec.lang.leniency import is_error_of_translation
 from ...spec.lang.model import Model
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.protocol import methods_of
-from ...spec.lang.ties import is_error_of_order
 from ...spec.lang.values import Sort, current_universe
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
 from ..answers.node_steps import format_node_step
@@ -34,7 +34,7 @@ from .shrinking import split_into_rounds
 from .simulator import ERROR, Reading, Simulator, Tick, simulating
 from .whole_states import WholeStatePlayer
 
-__all__ = ["ConfirmedRun", "confirm", "find_harmless_error_of_order"]
+__all__ = ["ConfirmedRun", "confirm", "find_harmless_error_of_translation"]
 
 
 class ConfirmedRun(NamedTuple):
@@ -87,14 +87,14 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
         return ConfirmedRun(model, behaviour, violation, error, exceeded, format_script(script))
 
 
-def find_harmless_error_of_order(
+def find_harmless_error_of_translation(
     model: Model, reading: Reading, script: Sequence[Cue]
 ) -> SpecError | None:
-    """Return the error at the end of a run of translated code, if the order that Python gives its
-    dicts resolves it."""
+    """Return the error at the end of a run of translated code, if plain Python need not have it:
+    Python gives its dicts an order, and accepts a negative index."""
     if not reading.is_translated or needs_whole_states(model):
         return None
-    if not is_error_of_order(error := confirm(model, reading, script).error):
+    if not is_error_of_translation(error := confirm(model, reading, script).error):
         return None
     try:
         plain = confirm(model, reading._replace(is_translated=False), script).error

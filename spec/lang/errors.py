@@ -96,6 +96,8 @@ class SpecError(BallotproofError):
     again: tuple[Span, ...] = ()
     is_mistake = True
     """False for Python that may be correct, but is outside the specification language."""
+    counts_from_end = False
+    """True for a computed negative index or bound of a slice, if Python itself accepts it."""
 
     def __init__(self, code: str, message: str, advice: str, span: Span | None) -> None:
         super().__init__(message)

@@ -25,6 +25,7 @@ from .bytecode import compiled_functions, find_replacement
 from .callees import reachable_functions
 from .diagnostics import Diagnostic
 from .errors import SpecError
+from .leniency import is_strict
 from .logging_calls import LEVELS, silence_in_model
 from .mistakes import NegativeBound
 from .nodes.draws import count_options, draws_in, is_draw, prepare_draw
@@ -80,7 +81,7 @@ _prepared: WeakSet[FunctionType] = WeakSet()
 
 def checked_index(of: Any, index: Any) -> Any:
     """Return ``of[index]``, refusing a negative index into a sequence."""
-    if type(index) is int and index < 0 and isinstance(of, tuple | list | deque):
+    if type(index) is int and index < 0 and isinstance(of, tuple | list | deque) and is_strict():
         raise IndexError(index)
     return of[index]
 
@@ -88,7 +89,7 @@ def checked_index(of: Any, index: Any) -> Any:
 def checked_slice(of: Any, low: int | None, high: int | None, computed: tuple[bool, bool]) -> Any:
     """Return ``of[low:high]``, refusing a negative bound that is ``computed``."""
     for bound, checked in zip((low, high), computed, strict=True):
-        if checked and bound is not None and bound < 0:
+        if checked and bound is not None and bound < 0 and is_strict():
             raise NegativeBound(bound)
     return of[low:high]
 

@@ -49,13 +49,17 @@ def index_outside(
     """Build error BP504: the index of ``sequence[position]``, at ``whole``, is out of range."""
     least = "" if text_of(position).isdigit() else "0 <= "
     guard = f"{least}{text_of(position)} < len({text_of(sequence)})"
-    return Diagnostic.INDEX_OUT_OF_RANGE.error(whole, index=index, length=length, guard=guard)
+    error = Diagnostic.INDEX_OUT_OF_RANGE.error(whole, index=index, length=length, guard=guard)
+    error.counts_from_end = -length <= index < 0
+    return error
 
 
 def negative_bound(position: Span, *, bound: int) -> SpecError:
     """Build error BP509: a bound of a slice is negative."""
     guard = f"0 <= {text_of(position)}"
-    return Diagnostic.NEGATIVE_BOUND.error(position, bound=bound, guard=guard)
+    error = Diagnostic.NEGATIVE_BOUND.error(position, bound=bound, guard=guard)
+    error.counts_from_end = True
+    return error
 
 
 def divided_by_zero(whole: Span, divisor: Span) -> SpecError:

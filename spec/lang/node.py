@@ -49,6 +49,7 @@ __all__ = [
     "hosted_by",
     "node_types",
     "operation_types",
+    "received_types",
     "recovered",
 ]
 
@@ -289,7 +290,7 @@ def node_types(cls: type[Any]) -> NodeTypes:
             raise _error(cls, f"has the wrong parameters for {name}()", advice, name)
     _refuse_uncalled_handlers(cls)
     timer, request = _input_type(cls, "on_timeout"), _input_type(cls, "on_request")
-    message = _with_records(message, _received_types(cls))
+    message = _with_records(message, received_types(cls))
     output = None if output is Any else _with_records(output, _added_outputs(cls))
     return NodeTypes(ids, message, timer, request, output)
 
@@ -306,7 +307,7 @@ def _variants_in(cls: type[Any]) -> list[type[Any]]:
     return list(cls.__mro__[: cls.__mro__.index(first)])
 
 
-def _received_types(cls: type[Any]) -> Iterator[Any]:
+def received_types(cls: type[Any]) -> Iterator[Any]:
     """Yield the messages in the annotations of a variant's ``on_message``."""
     for method in filter(None, (vars(x).get("on_message") for x in _variants_in(cls))):
         hints, _ = valid_hints_and_errors(method)

@@ -15,8 +15,7 @@ from __future__ import annotations
 import ast
 import dataclasses
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
@@ -25,6 +24,7 @@ from typing import Any, NamedTuple, cast, get_args, get_origin
 
 from .diagnostics import Diagnostic
 from .errors import SpecError
+from .leniency import is_strict
 from .nodes.description import is_node_class
 from .protocol import Disabled, Protocol, persistence
 from .resolution import local_names, resolve_expression
@@ -34,10 +34,8 @@ from .values import Bag, Map, Set, Sort, SubsetOf, TotalOrder
 __all__ = [
     "CHOSEN",
     "TieChoice",
-    "allowing_ties",
     "best_elements",
     "chosen_first",
-    "is_error_of_order",
     "is_keyed_call",
     "mark_tied_counts",
     "match_first_of_set",
@@ -57,23 +55,6 @@ CHOSEN: ContextVar[Mapping[Position, Callable[[Any], bool]] | None] = ContextVar
     "chosen", default=None
 )
 """For the position of each call in the running action, a test for its chosen element."""
-_refuses_ties = ContextVar("refuses_ties", default=True)
-
-
-@contextmanager
-def allowing_ties() -> Iterator[None]:
-    """Inside the block, a node takes the first of several values, as it does in a real host."""
-    token = _refuses_ties.set(False)
-    try:
-        yield
-    finally:
-        _refuses_ties.reset(token)
-
-
-def is_error_of_order(error: SpecError | None) -> bool:
-    """Whether translated node code may have an error only because its dicts have no order."""
-    codes = Diagnostic.TIE.code, Diagnostic.ERROR_IN_SOME_ORDER.code
-    return error is not None and error.code in codes
 
 
 class TieChoice(NamedTuple):
@@ -186,7 +167,7 @@ def _is_unordered_in_node(owner: object, source: object) -> bool:
 
 
 def _refuses_ties_in(owner: object) -> bool:
-    return is_node_class(type(owner)) and _refuses_ties.get()
+    return is_node_class(type(owner)) and is_strict()
 
 
 def _refuse_different(choice: str, values: Iterable[Any], advice: str) -> None:

@@ -21,12 +21,12 @@ from typing import Any, NamedTuple
 
 from ....model_check.answers.cost_table import RETRY_MS, CommandCost, Costs
 from ....spec.lang.errors import BallotproofError, UsageError
+from ....spec.lang.leniency import as_in_host
 from ....spec.lang.mistakes import explained
 from ....spec.lang.model import Model
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.stored_types import alternatives
-from ....spec.lang.ties import allowing_ties
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, Send, SetTimer
 from .node_code import Clients, NodeCluster, list_atoms, make_value
@@ -267,7 +267,7 @@ def measure_costs(model: Model, effort: float = 1) -> Costs:
     model = replace(model, sizes={**model.sizes, **dict.fromkeys(data, VALUES)})
     state = random.getstate()  # a cluster seeds it for its handlers
     try:
-        with model.universe(), redirect_stdout(StringIO()), allowing_ties():
+        with model.universe(), redirect_stdout(StringIO()), as_in_host():
             _run_experiments(model, costs)
     except TimeoutError:
         raise

@@ -16,17 +16,17 @@ from itertools import combinations, count
 from random import Random
 from typing import Any, NamedTuple, Self
 
-from ....model_check.answers.node_steps import render_named
+from ....model_check.answers.node_steps import render_abridged
 from ....model_check.answers.value_formatting import render, sort_key
 from ....model_check.rounds.scripts import PlainStep
 from ....spec.lang.errors import UsageError
+from ....spec.lang.leniency import as_in_host
 from ....spec.lang.model import Model
 from ....spec.lang.node import durable_fields, node_types
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.nodes.roles import split_nodes
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.stored_types import alternatives
-from ....spec.lang.ties import allowing_ties
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, SetTimer, TimerExpired
 from .node_code import Clients, NodeCluster, list_atoms
@@ -284,7 +284,7 @@ def find_stall(
     """
     make = partial(_VariantCluster, model, goal, client_request)
     stalls: list[tuple[list[PlainStep], _Recovery, list[str]]] = []
-    with model.universe(), _keeping_random_state(), allowing_ties():
+    with model.universe(), _keeping_random_state(), as_in_host():
         for done, (cluster, recovery) in enumerate(_list_recoveries(make, seed)):
             if done >= recoveries:
                 break
@@ -344,5 +344,5 @@ def _describe(cluster: _VariantCluster, missed: str) -> list[str]:
         "Only these steps repeat:" if kinds else "No timer is set, so nothing happens any more.",
         *(f"  {x}" for x in kinds),
         "The nodes wait in these states:",
-        *(f"  {render_named(cluster.servers[n])}" for n in sorted(cluster.healthy)),
+        *(f"  {render_abridged(cluster.servers[n])}" for n in sorted(cluster.healthy)),
     ]

@@ -99,7 +99,7 @@ class LoadedCluster(LoadedProtocol):
         return self._has_choice_of_engine() and not why_not_tabulated(self.model)
 
     def compile(self) -> None:
-        if (error := self.plan.error_of_order) is not None:
+        if (error := self.plan.error_of_translation) is not None:
             if not (self._may_run_plain_python and self._load_plain_python(error)):
                 raise error
             return

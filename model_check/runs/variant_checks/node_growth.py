@@ -23,7 +23,7 @@ from ...explore.search import Limits
 from ...explore.system import UnusedCodeWarning
 from ...frontend.read import read
 from ...rounds.campaign import Campaign, Spread, is_translated
-from ...rounds.confirmation import confirm, find_harmless_error_of_order
+from ...rounds.confirmation import confirm, find_harmless_error_of_translation
 from ...rounds.instances import Growth, overrides_between, safety_names, why_not_sampled
 from ...rounds.scripts import parse_script
 from ...rounds.simulator import LIMITS, Reading, describe_limit
@@ -301,7 +301,7 @@ def replay_run(model: AnyModel, text: str) -> Verdict:
         raise UsageError(
             f"--run has a tick of {unknown[0]} ms, which is not in ticks_ms; copy the whole command"
         )
-    is_read &= not find_harmless_error_of_order(model, Reading(is_read), script)
+    is_read &= not find_harmless_error_of_translation(model, Reading(is_read), script)
     run = confirm(model, Reading(is_read), script)
     verdict = verdict_of_run(run, time.monotonic() - start_s, is_translated=is_read)
     if run.violation is None:

@@ -36,12 +36,12 @@ from ..spec.lang.cluster import cluster_of
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.errors import SpecError, Unsupported
 from ..spec.lang.instrumentation import iteration_limit
+from ..spec.lang.leniency import as_in_host
 from ..spec.lang.model import constants_of
 from ..spec.lang.node import node_types
 from ..spec.lang.nodes.description import description_of, roles_of
 from ..spec.lang.source import class_span, show_type
 from ..spec.lang.stored_types import alternatives
-from ..spec.lang.ties import allowing_ties
 from ..spec.nodes import paxos, raft
 from .adversary import Adversary
 from .clients import Broken, Clients, Decree, Elections, Registers, Replication
@@ -210,7 +210,7 @@ class _Grader:
         draws = bool(description_of(model.protocol).draws) or not self._is_translated
         for size, share in zip(SIZES, SHARES, strict=True):
             instance = replace(model, sizes={self._id: size, task.clients.data: VALUES})
-            with instance.universe(), allowing_ties():
+            with instance.universe(), as_in_host():
                 solution = Solution(self._cls, tuple(self._id), draws)
                 for number in range(int(share * numbers.start), int(share * numbers.stop)):
                     report_stage("faults and recoveries", number / max(1, share * numbers.stop))

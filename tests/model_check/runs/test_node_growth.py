@@ -106,6 +106,23 @@ def test_a_tie_in_a_set_is_an_error(run, option):
     assert "error[BP522]" in out
 
 
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("option", ["", "--no-grow"])
+@pytest.mark.parametrize(
+    ("read", "code", "said"),
+    [
+        ("self.costs[min(len(self.votes) - 2, 0)]", 0, "(BP504)"),
+        ("len(self.costs[: len(self.votes) - 2])", 0, "(BP509)"),
+        ("self.costs[len(self.votes) - 5]", 65, "error[BP504]"),
+    ],
+)
+def test_a_negative_index_has_its_meaning_in_python(run, option, read, code, said):
+    fields = "# node", "costs: tuple[int, ...] = (1, 2, 3)\n    cost: int = 0"
+    edits = SAFE, ("Id: 3", "Id: 2"), fields, ("# counted", f"self.cost = min({read}, 3)")
+    exit_code, out = run(f"check FILE {option}", *edits)
+    assert (exit_code, said in out, "plain Python" in out) == (code, True, code == 0), out
+
+
 @pytest.mark.sampled(1, "plain")
 @pytest.mark.parametrize(
     "edits",

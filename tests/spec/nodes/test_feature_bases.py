@@ -15,18 +15,14 @@ GUIDES = Path(__file__).parents[3] / "docs" / "how_to"
 BASES = ["multi_paxos", "raft_members", "raft_snapshots", "raft_members_snapshots"]
 
 
-def python_blocks(page):
-    return re.findall(r"```python\n(.*?)```", (GUIDES / page).read_text("utf-8"), re.DOTALL)
+def blocks(page, language="python"):
+    return re.findall(rf"```{language}\n(.*?)```", (GUIDES / page).read_text("utf-8"), re.DOTALL)
 
 
-THESIS, COMBINED, JOINT = python_blocks("bases.md")
-WITH_PRE_VOTE = f"""{python_blocks("extend.md")[0].partition("MODELS = [")[0]}
-from ballotproof.spec.nodes.raft_members_snapshots import MODELS as KNOWN
-from ballotproof.spec.nodes.raft_members_snapshots import MembersSnapshotsCluster
-from ballotproof.spec.nodes.raft_members_snapshots import RaftMembersSnapshots
-{COMBINED}
-MODELS = [replace(model, protocol=All, expect=None) for model in KNOWN]
-"""
+THESIS, JOINT = blocks("bases.md")
+PRE_VOTE = blocks("extend.md")[0]
+ADDED = re.sub(r"(?m)^\+", "", blocks("bases.md", "diff")[0])
+WITH_PRE_VOTE = PRE_VOTE.partition("MODELS = [")[0] + ADDED
 
 
 @pytest.fixture(autouse=True)
@@ -61,9 +57,23 @@ def test_joint_consensus_is_safe_and_makes_progress(tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.nightly
-def test_pre_vote_combines_with_both_features_and_can_leave_a_server_behind(tmp_path):
-    code, said = run_on(WITH_PRE_VOTE, tmp_path, "check")
-    assert (code, "fail to all output a new command" in said) == (13, True), said
+@pytest.mark.parametrize("text", [PRE_VOTE, WITH_PRE_VOTE], ids=["alone", "with both features"])
+def test_the_pre_vote_of_the_manual_is_safe_and_makes_progress(text, tmp_path):
+    code, said = run_on(text, tmp_path, "check")
+    assert (code, "no stall" in said, "plain Python" in said) == (0, True, False), said
+
+
+@pytest.mark.costly
+def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
+    text = PRE_VOTE.replace("request.term - 1 > self.current_term", "False")
+    code, said = run_on(text, tmp_path, "check")
+    assert (code, " more ..., Entry(" in said) == (13, True), said
+
+
+@pytest.mark.costly
+def test_a_variant_passes_on_the_messages_of_a_feature_in_translated_code(tmp_path):
+    _, said = run_on(WITH_PRE_VOTE, tmp_path, "check", "--no-grow", "--size", "Id=2")
+    assert ("reduced" in said, "plain Python" in said) == (True, False), said
 
 
 @pytest.mark.nightly_cases(*BASES[1:])
