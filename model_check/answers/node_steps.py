@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ...spec.lang.network import Network
@@ -12,6 +12,7 @@ from ...spec.lang.values import Map
 from .value_formatting import element_multiplicities, is_record, record_fields, render
 
 __all__ = [
+    "append_prints",
     "find_handler",
     "format_cluster_element",
     "format_node_step",
@@ -86,6 +87,11 @@ def _render_ends(value: Any) -> str:
     first, last = value[:SHOWN_AT_END], value[-SHOWN_AT_END:]
     left_out = f"... {len(value) - 2 * SHOWN_AT_END} more ..."
     return f"({', '.join([*map(render, first), left_out, *map(render, last)])})"
+
+
+def append_prints(step: str | None, printed: Iterable[str]) -> str | None:
+    """Add the lines that a handler has printed below the text of a step that raises an error."""
+    return step and step + "".join(f"\n    | {x}" for x in printed)
 
 
 def format_node_step(action: str, arguments: Mapping[str, Any]) -> str | None:

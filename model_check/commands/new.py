@@ -10,7 +10,7 @@ import re
 import sys
 import textwrap
 from collections.abc import Iterable, Iterator
-from importlib import resources
+from importlib import import_module, resources
 from pathlib import Path
 from typing import Any
 
@@ -273,7 +273,8 @@ def run_new(
 def _write_skeleton(lab: str, file: Path) -> int:
     skeleton = resources.files("ballotproof.lab") / "skeletons" / f"{lab}.py"
     write_new_files({file: skeleton.read_text("utf-8")})
-    click.echo(f"{file} is written. docs/lab/{lab}.md has the task. To grade a stage:\n")
+    page = import_module("ballotproof.lab.manual").locate_page(lab)
+    click.echo(f"{file} is written. The task and its hints are in {page}\nTo grade a stage:\n")
     for stage in find_models(str(file)):
         click.echo(f"  ballotproof check {quote_word(f'{file}/{stage.slug}')}")
     return 0

@@ -356,7 +356,11 @@ class ModelCommandRunner:
         if self.options.json and is_supervised():
             unchecked = (ModelResult(x, None, UsageError("unchecked")) for x in found)
             tell_supervisor(unfinished=[*map(_to_json_entry, unchecked)])
+        ungraded: list[str] = []
         for number, one in enumerate(found, start=1):
+            if self.follows_failed_stage(one):
+                ungraded.append(one.model.name)
+                continue
             self.progress.start_phase(f"{number}/{len(found)} " * (not alone) + one.identity)
             result = self.check_model(one)
             self.progress.clear()
@@ -393,8 +397,24 @@ class ModelCommandRunner:
             self.print_result(self.models.results[-1], alone=True)
             print_count_of_skipped_slow(left_out, "model")
         else:
+            if ungraded:
+                echo_lines(f"not graded until that stage passes: {', '.join(ungraded)}")
             self.print_summary(code, left_out)
         return int(code)
+
+    def follows_failed_stage(self, found: FoundModel | DiscoveredTlaModel) -> bool:
+        """Whether this is a stage of the lab, and an earlier one of the same solution has failed.
+        Its failure would most likely be the same. Reports for programs have every stage."""
+        options = self.options
+        if self.command != "check" or options.json or options.details or options.keep_going:
+            return False
+        file = found.identity.partition(".py")[0]
+        return isinstance(found.model, GradedModel) and any(
+            isinstance(x.found.model, GradedModel)
+            and x.found.identity.partition(".py")[0] == file
+            and x.code is not ExitCode.HOLDS
+            for x in self.models.results
+        )
 
     def show_stage(self, text: str) -> None:
         self.progress.report_lazy_text_if_due(lambda: text)

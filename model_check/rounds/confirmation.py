@@ -17,7 +17,7 @@ from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.protocol import methods_of
 from ...spec.lang.values import Sort, current_universe
 from ..answers.counterexample import Behaviour, Counterexample, behaviour_from_path
-from ..answers.node_steps import format_node_step
+from ..answers.node_steps import append_prints, format_node_step
 from ..answers.verdict import Violation
 from ..answers.violation_explanation import describe_violated_property
 from ..backends.plain_python import PlainPythonSystem
@@ -80,6 +80,7 @@ def confirm(model: Model, reading: Reading, script: Sequence[Cue]) -> ConfirmedR
         behaviour = _show_in_rounds(system, replayed, script, tables.graph.ids)
         if failing is not None and len(replayed.steps) == len(path.steps):
             said = format_node_step(failing.action, tables.arguments_by_name(failing))
+            said = append_prints(said, tables.list_prints(path.last, failing))
             behaviour = replace(behaviour, _failing=said)
         violation = None if error else _describe_violation(model, name, behaviour)
         wholes = [*map(tables.whole, played.states[:-1])]

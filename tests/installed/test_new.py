@@ -1,6 +1,7 @@
 """Each kind of file that `new` writes, with its test, under the installed package and pytest."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -46,7 +47,8 @@ def test_pytest_refutes_figure_8(shell):
 
 @pytest.mark.parametrize("lab", ["paxos", "raft"])
 def test_the_skeleton_of_a_lab_is_graded(lab, shell):
-    shell.run(f"ballotproof new solution --lab {lab}")
+    page = re.search(r"hints are in (.*)", shell.run(f"ballotproof new solution --lab {lab}"))[1]
+    assert Path(page).read_text("utf-8") == (DOCS / "lab" / f"{lab}.md").read_text("utf-8")
     for line, code in (("ballotproof check solution.py", 13), ("pytest -x solution.py", 1)):
         assert "the goal of progress is out of reach" in shell.run(line, code)
 

@@ -86,11 +86,32 @@ def test_a_skeleton_fails_with_a_run_and_a_chapter(tmp_path):
     assert graded.returncode == 13
     assert "They fail to elect" in graded.stdout
     assert "The cluster of s1, s2 and s3 stalls." in graded.stdout
-    assert "docs/book/03_elections.md" in graded.stdout
+    assert "explains this stage in chapter 3" in graded.stdout
     assert "They fail to elect" in (tmp_path / "run.html").read_text("utf-8")
     assert command(tmp_path, "check", "mine.py", "--size", "Id=1").returncode == 64
     document = json.loads(command(tmp_path, "check", "mine.py/elections", "--json").stdout)
     assert document["models"][0]["violations"][0]["name"] == "progress"
+
+
+@pytest.mark.costly
+def test_check_stops_at_the_first_stage_that_fails(tmp_path):
+    command(tmp_path, "new", "mine", "--lab", "raft")
+    said = command(tmp_path, "check", "mine.py").stdout
+    assert said.count("They fail to") == 1
+    assert "not graded until that stage passes: replication, restarts, register" in said
+    assert "0 passed, 4 failed" in command(tmp_path, "check", "mine.py", "--keep-going").stdout
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(("then", "code"), [("pass", 13), ("1 // 0", 65)])
+def test_a_failing_run_shows_what_the_handlers_print(then, code, tmp_path):
+    command(tmp_path, "new", "mine", "--lab", "raft")
+    file, head = tmp_path / "mine.py", "    def on_start(self) -> None:\n"
+    body = f"        print('hello from', self.me)\n        {then}\n"
+    file.write_text(file.read_text("utf-8").replace(head, head + body), "utf-8")
+    graded = command(tmp_path, "check", "mine.py/elections")
+    assert graded.returncode == code
+    assert "| hello from s" in graded.stdout + graded.stderr
 
 
 def test_the_chapters_exist():

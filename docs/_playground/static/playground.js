@@ -17,6 +17,7 @@ class Playground extends Edit {
     this.models.onchange = () => this.chooseModel();
     this.examples.onchange = () => this.loadExample();
     const { is_lab } = this.source;
+    this.classList.toggle("lab", Boolean(is_lab));
     const example = element("label", {}, WORDS.example), model = element("label", {}, is_lab ? WORDS.stage : WORDS.model);
     example.append(this.examples);
     model.append(this.models);

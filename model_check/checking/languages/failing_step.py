@@ -7,7 +7,7 @@ from functools import partial
 
 from ....spec.lang.errors import SpecError
 from ....spec.lang.execute import Execution, Snapshot, action_parameters
-from ...answers.node_steps import format_node_step
+from ...answers.node_steps import append_prints, format_node_step
 from ...nodes.system import ClusterState, Move, TabulatedSystem
 
 
@@ -19,9 +19,10 @@ def find_in_tables(tables: TabulatedSystem, state: ClusterState, error: SpecErro
             steps = [(x, y) for x, edges in tables.steps_of(local, inbox) for y in edges]
         for label, edge in steps:
             raised = graph.error_of(edge[0])
-            if raised and raised.span == error.span and tables.after(state, node, edge):
-                step = tables.transition(Move(node, label), state)
-                return format_node_step(step.action, tables.arguments_by_name(step))
+            if raised and raised.span == error.span and (after := tables.after(state, node, edge)):
+                step = tables.transition(Move(node, label), after)
+                said = format_node_step(step.action, tables.arguments_by_name(step))
+                return append_prints(said, tables.list_prints(state, step))
     return None
 
 

@@ -46,6 +46,7 @@ from ..spec.nodes import paxos, raft
 from .adversary import Adversary
 from .clients import Broken, Clients, Decree, Elections, Registers, Replication
 from .host import Solution
+from .manual import locate_page
 from .paxos_rules import PaxosRules
 from .raft_rules import Applied, Leads, RaftRules
 from .trials import PATIENCE, Failure, Past, Trial
@@ -274,8 +275,12 @@ class _Grader:
 
     def _describe_failure(self, behaviour: Behaviour) -> Evidence:
         pages = tuple(f"book/{x}" for x in self._task.chapters)
-        note = f"the book explains this stage in {' and '.join(f'docs/{x}.md' for x in pages)}"
-        remarks = ReportOnlyDetails(qualifier="one run", notes=(note,), pages=pages)
+        numbers = [str(int(x.partition("_")[0])) for x in self._task.chapters]
+        notes = (
+            f"task and hints: {locate_page('paxos' if self._task.clients is Decree else 'raft')}",
+            f"the manual's book explains this stage in chapter {' and chapter '.join(numbers)}",
+        )
+        remarks = ReportOnlyDetails(qualifier="one run", notes=notes, pages=pages)
         return self._describe(len(list_nodes(behaviour.initial)), len(behaviour.steps), remarks)
 
 

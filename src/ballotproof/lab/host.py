@@ -5,13 +5,15 @@ from __future__ import annotations
 import random
 from abc import abstractmethod
 from collections.abc import Iterable
+from contextlib import redirect_stdout
 from enum import Enum
+from io import StringIO
 from typing import Any, NamedTuple
 
 from ..impl.core import Receive, Send, SetTimer, TimerExpired
 from ..impl.refine.recovery.timed_cluster import TimedCluster
 from ..model_check.answers.counterexample import Behaviour, Step
-from ..model_check.answers.node_steps import format_node_step
+from ..model_check.answers.node_steps import append_prints, format_node_step
 from ..model_check.nodes.handlers import as_spec_error
 from ..spec.lang.diagnostics import Diagnostic
 from ..spec.lang.mistakes import innermost_span
@@ -64,6 +66,7 @@ class Host(TimedCluster):
         self._set: dict[Any, SetTimer[Any]] = {}
         self._replies: list[Any] = []
         self._shown: list[Step] | None = None
+        self._printed = StringIO()  # by the latest handler, while steps are recorded
         self._initial: dict[str, Any] = {}
         super().__init__(random.Random(seed), len(self.ids))
 
@@ -92,7 +95,12 @@ class Host(TimedCluster):
             random.seed(seed)
         token = current_host.set(self)
         try:
-            self._call_handler(n, given)
+            if self._shown is None:
+                self._call_handler(n, given)
+            else:
+                self._printed = StringIO()
+                with redirect_stdout(self._printed):
+                    self._call_handler(n, given)
         except Disabled as error:
             raise Diagnostic.NODE_CLASS.error(
                 innermost_span(error),
@@ -108,7 +116,9 @@ class Host(TimedCluster):
             self.observe(n, given, [x for _, x in self.outputs[known:]], self._replies)
         finally:
             if self._shown is not None:
-                self._shown.append(Step(*self._describe_step(n, given), self.describe_state()))
+                action, arguments = self._describe_step(n, given)
+                printed = tuple(self._printed.getvalue().splitlines())
+                self._shown.append(Step(action, arguments, self.describe_state(), printed=printed))
         # A loop over a set of nodes has another order in each process.
         self._sends.sort(key=lambda x: x.to)
         return self.servers[n], [*self._sends, *(self._set[x] for x in sorted(self._set, key=repr))]
@@ -200,9 +210,11 @@ class Host(TimedCluster):
     def behaviour(self) -> Behaviour:
         """The steps since :meth:`begin_recording`."""
         shown = tuple(self._shown or ())
-        unfinished = self.history[len(shown) :]
-        failing = (format_node_step(*self._describe_step(x.node, x.given)) for x in unfinished)
-        return Behaviour(self._initial, shown, _failing=next(failing, None))
+        if not (unfinished := self.history[len(shown) :]):
+            return Behaviour(self._initial, shown)
+        failing = format_node_step(*self._describe_step(unfinished[0].node, unfinished[0].given))
+        failing = append_prints(failing, self._printed.getvalue().splitlines())
+        return Behaviour(self._initial, shown, _failing=failing)
 
     def describe_state(self) -> dict[str, Any]:
         """Return the fields of the cluster model that a report shows."""
