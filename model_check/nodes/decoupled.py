@@ -1,14 +1,13 @@
 """The driver of the decoupled search (:mod:`..native.kernels.decoupled`).
 
-It owns the kernel's memories, and copies an entry of the tables into them when the kernel first
-needs it. The kernel has its own dense numbers for local states.
+It owns the kernel's memories, and supplies what the kernel cannot copy from the table of local
+steps (:mod:`..native.kernels.edge_loading`): the bits of messages, and the meaning of zones.
 """
 
 from __future__ import annotations
 
 import itertools
-from array import array
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from ..native.kernels import decoupled_layout as at
@@ -16,18 +15,30 @@ from .kernel import Heap, Words
 from .local_graph import NotLocal
 from .quotient import Quotient
 from .step_table import StepTable
-from .tables import MessageClasses, ViewsChanged
+from .tables import ViewsChanged
 
-__all__ = ["Combination", "DecoupledSearch", "Phase", "TooNarrow"]
+__all__ = ["Combination", "DecoupledSearch", "Phase", "Prices", "TooNarrow"]
 
 BITS = 63
 """The messages in one word of a mask."""
 CACHE_WORDS = 1 << 22
 """Memoised results are dropped above this size, plus half that of the search's own heap."""
+WORK_UNITS = 1000
+"""The kernel has no fractions, so it counts this many for a unit of work."""
 
 
 class TooNarrow(Exception):
     """A node has more messages than the masks have bits. The search has to start again."""
+
+
+class Prices(NamedTuple):
+    """The work that is counted for a unit of the search's effort, for an edge that it loads, for a
+    run of its kernel, and for a unit of the table's cost."""
+
+    effort: float
+    edge: float
+    run: float
+    cost: float
 
 
 class Phase(NamedTuple):
@@ -62,30 +73,33 @@ class DecoupledSearch:
     """
 
     def __init__(
-        self, table: StepTable, quotient: Quotient | None = None, *, forgets: bool = False
+        self,
+        table: StepTable,
+        prices: Prices,
+        quotient: Quotient | None = None,
+        *,
+        forgets: bool = False,
     ) -> None:
         code, tables = table.code, table.tables
-        self.tables, self.graph, self.source = tables, tables.graph, quotient or table
+        self.tables, self.graph, self._quotient = tables, tables.graph, quotient
         self._table, self._code, self._call, self._version = table, code, table.call, tables.version
         self._nodes, self._group = len(self.graph.ids), len(self.graph.permutations)
         self._width = (max(map(len, tables.inboxes)) * (4 if quotient else 5) // 4) // BITS + 1
         self._words = self._nodes * self._width
         self._views = len(tables.predicates) + 2
         self._stride = at.FILLED + self._width + self._views + self._group
-        self.locals: list[int] = []
-        self._numbers: dict[int, int] = {}
-        self._batches: dict[int, int] = {}
-        self._classes: dict[MessageClasses, int] = {}
         self._placed: set[int] = set()
         self._h, self._d = Heap(code), Words(code, 1)
         self._c = Heap(code)
-        self._rows = Words(code, 1 << 10)
+        self._rows, self._t = Words(code, 4 << 8), Words(code, 1)
         self._capacity, self._loud = 0, 1 << 12
         self._make_room(1 << 10)
         self._write_settings(forgets=forgets)
+        self._h.write(at.EFFORT_PRICE, [round(WORK_UNITS * x) for x in prices])
         self._is_started = self._needs_service = False
-        self.loaded = 0
-        """How many entries of the tables the kernel has needed."""
+        for inbox in tables.inboxes if quotient else ():  # its groups of messages name them all
+            for message in inbox[1:]:
+                self._place(message)
 
     # -------------------------------------------------------------------------------- memories
     def _make_room(self, capacity: int) -> None:
@@ -100,13 +114,18 @@ class DecoupledSearch:
             at.WORK: capacity,
             at.GROUPS: 3 * at.MOST_GROUPS,
             at.MISSES: (at.MOST_MISSES + 1) * (self._width + 1),
+            at.MASKS: (self._width + 2) * (32 * self._width + 2) if self._quotient else 0,
             at.LOUD: self._loud,
         }
+        first = self.count(at.MISSES)
+        misses = slice(first, first + self.count(at.MISSED) * (self._width + 1))
         header, end = self._h.words, 1
         for slot, size in sizes.items():
             header[slot], end = end, end + size
         header[at.SUMMARY_WORDS], header[at.LOUD_END] = capacity // 1024, end
-        self._t = Words(self._code, end)
+        header[at.LOCALS_ROOM], header[at.LACKS_ROOM] = capacity, 0
+        old, self._t = self._t, Words(self._code, end)
+        self._t.write(header[at.MISSES], old.words[misses].tolist())
 
     def _write_settings(self, *, forgets: bool) -> None:
         nodes, width, words = self._nodes, self._width, self._words
@@ -127,6 +146,9 @@ class DecoupledSearch:
             at.GROUP: self._group,
             at.ZONED: self.tables.bounds.is_zoned,
             at.FORGETS: forgets,
+            at.MERGES: self._quotient is not None,
+            at.ROWS_ROOM: self._rows.size // 4,
+            at.NEXT_ROW: -1,
             at.CHECKS: self._h.store([len(checks), *itertools.chain(*checks)]),
             at.RELEVANT: self._h.store(inboxes),
             at.MOVES: self._h.store(moves),
@@ -136,6 +158,12 @@ class DecoupledSearch:
 
     def _memories(self) -> tuple[Any, ...]:
         return self._h.memory, self._c.memory, self._d.memory, self._t.memory
+
+    def _memories_of_table(self) -> tuple[Any, ...]:
+        """Without a quotient, its two memories are not read."""
+        quotient = self._quotient
+        own = (quotient.classes, quotient.groups) if quotient else (self._rows, self._rows)
+        return *self._table.memories, own[0].memory, own[1].memory
 
     def count(self, slot: int) -> int:
         """Return a word of the heap's header."""
@@ -168,62 +196,37 @@ class DecoupledSearch:
                     h[h[at.MOVES] + turn * (nodes + 64 * words) + nodes + bit] = self._bit(image)
         return self._bit(message)
 
-    def _batch(self, batch: int) -> int:
-        if batch not in self._batches:
-            mask = [0] * self._words
-            for bit in map(self._place, self.graph.batches[batch]):
-                mask[bit >> 6] |= 1 << (bit & 63)
-            self._batches[batch] = self._h.store([0, 0, *mask])
-        return self._batches[batch]
+    def _store_batch(self, entry: int) -> None:
+        mask = [0] * self._words
+        for bit in map(self._place, self.graph.batches[self._h.words[entry + 2] >> 4]):
+            mask[bit >> 6] |= 1 << (bit & 63)
+        stored = self._h.store([0, 0, *mask])
+        self._h.words[entry + 1], self._h.words[at.UNBATCHED] = stored, 0
 
-    def _store_classes(self, node: int, classes: MessageClasses | None) -> int:
-        if classes is None:
-            return 0
-        for message in self.tables.inboxes[node][1 : len(classes)]:
-            if message not in self._placed:
-                self._place(message)
-        if classes not in self._classes:
-            masks: dict[int, int] = {}
-            for column, first in enumerate(classes):
-                masks[first] = masks.get(first, 0) | 1 << column
-            kept = [x for first, x in masks.items() if first == 0 or x & x - 1]
-            words = [x >> BITS * k & (1 << BITS) - 1 for x in kept for k in range(self._width)]
-            self._classes[classes] = self._h.store([0, len(kept) - 1, *words])
-        return self._classes[classes]
+    def _serve_loader(self) -> None:
+        """Do what the loading of edges has asked for."""
+        if self.count(at.UNBATCHED):
+            self._store_batch(self.count(at.UNBATCHED))
+        elif self.count(at.LACKS_ROOM):
+            self._make_room(2 * self._capacity)
+        else:
+            self._table.serve_kernel()
+        if self.count(at.ROWS) > self.count(at.ROWS_ROOM):
+            self._h.words[at.ROWS_ROOM] = 2 * self.count(at.ROWS)
+            self._rows.grow(4 * self.count(at.ROWS_ROOM))
+        self._h.grow_if_full()
+
+    def _load(self, function: str, given: Callable[[], Any]) -> int:
+        """Call a function of the loader until it has all that it needs."""
+        while True:
+            own = self._h.memory, self._d.memory, self._t.memory
+            if result := self._call[function](*own, *self._memories_of_table(), given()):
+                return result
+            self._serve_loader()
 
     def _number(self, local: int) -> int:
-        """Return the kernel's number of a local state. A new one gets it with its images."""
-        if local not in self._numbers:
-            source, numbers = self.source, self._numbers
-            orbit = list(dict.fromkeys(source.images(local)))
-            numbers.update({x: len(self.locals) + i for i, x in enumerate(orbit)})
-            self.locals += orbit
-            for each in orbit:
-                node, zone, views = self._table.describe(each)
-                while max(len(self.locals), *views) >= self._capacity:
-                    self._make_room(2 * self._capacity)
-                classes = self._store_classes(node, source.message_classes(each))
-                images = [numbers[x] for x in source.images(each)]
-                record = [zone, classes, *[0] * self._width, *views, *images]
-                self._d.write(numbers[each] * self._stride + at.ZONE, record)
-        return self._numbers[local]
-
-    def _load_missing_edges(self) -> None:
-        size, first, rows = self._width + 1, self.count(at.MISSES), self._rows
-        misses = self._t.words[first : first + size * self.count(at.MISSED)].tolist()
-        wanted: list[int] = []
-        for i in range(0, len(misses), size):
-            wanted += self.locals[misses[i]], *misses[i : i + size]
-        end = self._table.list_edges(wanted, self._width, rows, self.source.classes)
-        for place, known, add in (2, self._numbers, self._number), (3, self._batches, self._batch):
-            numbers = [known[x] if x in known else add(x) for x in rows.words[place:end:4].tolist()]
-            rows.words[place:end:4] = memoryview(array("q", numbers))
-        self.loaded += end // 4
-        self._t.write(self.count(at.MISSES), misses)  # this memory may be a new one
-        while not self._call["add_edges"](
-            self._h.memory, self._d.memory, self._t.memory, rows.memory, end // 4
-        ):
-            self._h.grow_if_full()
+        """Return the kernel's number of one of the table's local states."""
+        return self._load("number_local", lambda: local) - 1
 
     def _classify_zones(self, block: int) -> None:
         bounds, h = self.tables.bounds, self._h.words
@@ -235,7 +238,8 @@ class DecoupledSearch:
     def _serve_kernel(self) -> None:
         """Do what the kernel has asked for."""
         if self.count(at.MISSED):
-            self._load_missing_edges()
+            self._serve_loader()
+            self._load("load_missing_edges", lambda: self._rows.memory)
         if self.count(at.UNZONED):
             self._classify_zones(self.count(at.UNZONED))
         if crowded := self.count(at.CROWDED):
@@ -258,17 +262,19 @@ class DecoupledSearch:
             until = self.count(at.EFFORT) + effort
             self._needs_service = not self._call["explore"](*self._memories(), until)
 
-    def advance(self, effort: int) -> list[Combination]:
-        """Let the kernel run once, for at most this effort. Return the new combinations of views,
-        in the order of their predicates."""
+    def advance(self, effort: int, work: float) -> list[Combination]:
+        """Let the kernel run for at most this effort at a time, until it needs Python or has done
+        this much work. Return the new combinations of views, in the order of their predicates."""
         if self._c.used > CACHE_WORDS + self._h.used // 2:
             self._c = Heap(self._code, self._c.size)
         if not self._is_started:
-            self._rows.write(0, [self._number(x) for x in self.source.initial])
+            self._rows.write(0, [self._number(x) for x in (self._quotient or self._table).initial])
             added = self._call["add_initial_state"](*self._memories(), self._rows.memory)
             self._is_started, self._needs_service = bool(added), not added
-        else:
-            self.run_kernel(effort)
+        elif not self._needs_service:
+            memories = *self._memories(), *self._memories_of_table(), self._rows.memory
+            limits = effort, int(WORK_UNITS * work)
+            self._needs_service = not self._call["explore_and_load"](*memories, *limits)
         if self._needs_service:
             self._needs_service = False
             self._serve_kernel()
@@ -291,7 +297,8 @@ class DecoupledSearch:
         h = self._h.words
         new, targets = h[step + at.ITEMS], h[step + at.ITEMS + 1]
         chunk, members = divmod(h[targets + at.ITEMS], 1 << 32)
-        target = self._table.real(self.locals[32 * chunk + next(_list_bits([members]))])
+        record = (32 * chunk + next(_list_bits([members]))) * self._stride
+        target = self._table.real(self._d.words[record + at.IN_TABLE])
         sent = self._messages(new + at.ITEMS) if new > 0 else frozenset[int]()
         return Phase(node, sent, target, self._messages(state + at.NETWORK))
 

@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 __all__ = ["FUNCTIONS", "Heap", "Words", "assemble_kernel", "load_kernel"]
 
 FUNCTIONS = (
-    "add_edges", "add_initial_state", "explore", "find_steps",
-    "add_answers", "complete_rows", "describe_orbit", "list_coming_questions", "number_vector",
-    "group_messages", "list_edges", "refine", "spread_groups",
+    "add_initial_state", "explore", "find_steps", "explore_and_load", "load_missing_edges",
+    "number_local", "add_answers", "complete_rows", "list_coming_questions", "number_vector",
+    "group_messages", "refine", "spread_groups",
 )  # fmt: skip
 
 
@@ -33,7 +33,7 @@ def assemble_kernel() -> str:
     assert first.keys().isdisjoint(second), "the layouts share one namespace"
     constants = "".join(f"{k} = {x}\n" for k, x in (first | second).items())
     return constants + join_kernel_sources(
-        "interned_sets", "decoupled", "local_steps", "bisimulation"
+        "interned_sets", "decoupled", "local_steps", "bisimulation", "edge_loading"
     )
 
 
@@ -46,7 +46,7 @@ def load_kernel(*, native: bool = True, cached: bool = True) -> Code:
             from ..native.machine.runtime import CompiledProgram  # noqa: PLC0415  # needs LLVM
 
             return CompiledProgram(source, exported=FUNCTIONS, cache=cached)
-    return InterpretedProgram(re.sub(r"\bat\.(?=[A-Z])", "", source))
+    return InterpretedProgram(re.sub(r"\b(?:at|of)\.(?=[A-Z])", "", source))
 
 
 class Words:

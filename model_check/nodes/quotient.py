@@ -8,13 +8,12 @@ work.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from typing import Any
+import itertools
+from collections.abc import Callable
 
 from ..native.kernels import local_steps_layout as at
 from .kernel import Heap, Words
 from .step_table import StepTable
-from .tables import MessageClasses
 
 __all__ = ["Completion", "Quotient"]
 
@@ -68,29 +67,31 @@ class Quotient:
         words = table.r.words[at.LOCALS] // 2 + 1
         old, new = Words(table.code, words), Words(table.code, words)
         self.size = 0
-        while (size := self._run("refine", old.memory, new.memory, int(not self.size))) > self.size:
+        while (size := self._refine(old, new)) > self.size:
             self.size, old, new = size, new, old
             poll()
-        self.classes, width = old, max(completion.widths)
-        self._groups = Words(table.code, self.size * width // 2 + 2)
-        self._run("group_messages", old.memory, self._groups.memory, width)
-        sweep = 1
-        while table.call["spread_groups"](*table.memories, old.memory, self._groups.memory, sweep):
-            sweep += 1
+        self.classes, self.groups = old, Heap(table.code)
+        self._run("group_messages", Heap(table.code), old, self.groups)
+        for sweep in itertools.count(1):
+            table.r.words[at.HAS_SPLIT] = 0
+            self._run("spread_groups", self.groups, old, sweep)
+            if not table.r.words[at.HAS_SPLIT]:
+                break
             poll()
         self.initial = [old.halves[x] for x in table.initial]
 
-    def _run(self, function: str, *arguments: Any) -> int:
-        """Run a pass over all local states with a new heap, and return the number of its blocks."""
-        table, heap = self._table, Heap(self._table.code)
-        table.r.words[at.LISTED] = 0
-        while not table.call[function](*table.memories, heap.memory, *arguments):
-            heap.grow_if_full()
+    def _refine(self, old: Words, new: Words) -> int:
+        """Split the classes once, and return their number."""
+        self._run("refine", heap := Heap(self._table.code), old, new, int(not self.size))
         return heap.blocks
 
-    def images(self, local: int) -> Sequence[int]:
-        return [self.classes.halves[x] for x in self._table.images(local)]
-
-    def message_classes(self, local: int) -> MessageClasses | None:
-        place, width = (self._table.read(local, x) for x in (at.PLACE, at.COLUMNS))
-        return tuple(self._groups.halves[place : place + width]) if place else None
+    def _run(self, function: str, *arguments: Words | int) -> None:
+        """Run a pass over all local states, and give it the memory that it lacks."""
+        table = self._table
+        table.r.words[at.LISTED] = 0
+        while not table.call[function](
+            *table.memories, *(x.memory if isinstance(x, Words) else x for x in arguments)
+        ):
+            for heap in arguments:
+                if isinstance(heap, Heap):
+                    heap.grow_if_full()

@@ -25,7 +25,7 @@ from ..native.kernels import decoupled_layout as at
 from ..native.kernels.local_steps_layout import COST
 from ..native.machine.interpreted import InterpretedProgram
 from .counterexample import Goal, find_behaviour
-from .decoupled import Combination, DecoupledSearch, TooNarrow
+from .decoupled import Combination, DecoupledSearch, Prices, TooNarrow
 from .predicates import Predicate
 from .quotient import Completion, Quotient
 from .step_table import StepTable
@@ -148,6 +148,7 @@ class ReducedSearch(Search):
         is_interpreted = isinstance(code, InterpretedProgram)
         self._effort = EFFORT * (INTERPRETED if is_interpreted else 1)
         self._table_effort = TABLE_EFFORT * (TABLE_INTERPRETED if is_interpreted else 1)
+        self._prices = Prices(self._effort, LOAD, SERVICE, self._table_effort)
         self._counted = 0.0
         self._contexts = ExitStack()
         self._pool: Executor | None = None
@@ -190,7 +191,7 @@ class ReducedSearch(Search):
 
     def _take_turns(self) -> None:
         self._table.renew_descriptions()
-        start = partial(DecoupledSearch, self._table)
+        start = partial(DecoupledSearch, self._table, self._prices)
         self._plain = _PlainTask(start, -self.head_start)
         self._small = _SmallTask(partial(start, forgets=True)) if self.tries_small_network else None
         self._completion, self._completing = None, 0.0
@@ -264,7 +265,7 @@ class ReducedSearch(Search):
             quotient = Quotient(completion, self.report_progress)
             cost = self._work() - before
             self._completing += cost
-            start = partial(DecoupledSearch, self._table, quotient)
+            start = partial(DecoupledSearch, self._table, self._prices, quotient)
             self._merged = _MergedTask(start, self._completing, cost)
             self._alphabet_is_closed = lambda: completion.is_current
 
@@ -284,17 +285,17 @@ class ReducedSearch(Search):
     def _advance(self, task: _Task) -> bool:
         """Give a search one turn, and return whether it has finished."""
         before, in_kernel = self._work(), 0.0
-        while not task.search.is_finished and self._work() < before + TURN:
+        while not task.search.is_finished and (left := before + TURN - self._work()) > 0:
             search = task.search
-            effort, loaded = search.count(at.EFFORT), search.loaded
+            effort, loaded, resumed = map(search.count, (at.EFFORT, at.LOADED, at.RESUMED))
             try:
-                found = search.advance(int(TURN / self._effort))
+                found = search.advance(int(TURN / self._effort), left)
             except TooNarrow:
                 task.search = task.start()
                 continue
             in_kernel += (spent := self._effort * (search.count(at.EFFORT) - effort))
-            self._counted += spent + SERVICE
-            self._counted += LOAD * (search.loaded - loaded) + EVALUATION * len(found)
+            self._counted += spent + SERVICE * (1 + search.count(at.RESUMED) - resumed)
+            self._counted += LOAD * (search.count(at.LOADED) - loaded) + EVALUATION * len(found)
             for i, combination in enumerate(found):
                 self._check(search, combination)
                 if i % 1024 == 1023:

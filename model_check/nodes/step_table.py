@@ -16,7 +16,7 @@ from ..native.kernels import local_steps_layout as at
 from .dependencies import find_steps
 from .kernel import FUNCTIONS, Heap, Words
 from .local_graph import NotLocal
-from .tables import Description, MessageClasses, Tables, ViewsChanged
+from .tables import Description, Tables, ViewsChanged
 
 if TYPE_CHECKING:
     from ..native.machine.runtime import Code
@@ -30,8 +30,6 @@ class StepTable:
     **Errors** ViewsChanged, NotLocal, SpecError.
     """
 
-    classes: Words | None = None
-
     def __init__(self, code: Code, tables: Tables) -> None:
         self.code, self.tables, self.graph = code, tables, tables.graph
         graph = self.graph
@@ -41,7 +39,7 @@ class StepTable:
         self._record, padded = at.IMAGES + self._turns, self._slots + self._slots % 2
         self.r, self._g = Heap(code), Heap(code)
         self._s, self._t = Words(code, 256 * self._record), Words(code, 1)
-        self._given, self._wanted = Words(code, 256), Words(code, 256)
+        self._given = Words(code, 256)
         settings = {
             at.MEMBERS: self._nodes,
             at.TURNS: self._turns,
@@ -57,7 +55,6 @@ class StepTable:
         self._row_words = self._turns + 1
         self._answers: dict[tuple[int, ...], int] = {}
         self._description_numbers: dict[Description, int] = {}
-        self._descriptions: list[Description] = []
         self._real: dict[int, int] = {}
         self._version: object = None
         self._open: set[str] = set()
@@ -85,8 +82,8 @@ class StepTable:
                 raise MemoryError
             r[at.CAPACITY] *= 2
             self._s.grow(r[at.CAPACITY] * self._record)
-        if self._t.size < (size := r[at.ROW] + 2 * self._row_words + at.MOST_COLUMNS):
-            self._t.grow(size + 2 * self._row_words)
+        if self._t.size < (size := r[at.ROW] + 5 * self._row_words + 2 * at.MOST_COLUMNS):
+            self._t.grow(size + 5 * self._row_words)
 
     def run(self, function: str, *arguments: Any) -> int:
         """Call a function of the kernel until it has all that it needs."""
@@ -127,31 +124,6 @@ class StepTable:
         if (self._version, self._open) != (self.tables.version, self.tables.open):
             self._version, self._open = self.tables.version, set(self.tables.open)
             self.r.words[at.EPOCH] += 1
-
-    def images(self, local: int) -> Sequence[int]:
-        """Return the image under each permutation. Afterwards all of them are described."""
-        if self._turns == 1 and self.read(local, at.DESCRIBED) == self.r.words[at.EPOCH]:
-            return (local,)
-        first = self.run("describe_orbit", local)
-        return [x - 1 for x in self._s.words[first : first + self._turns]]
-
-    def describe(self, local: int) -> Description:
-        return self._descriptions[self.r.words[self.read(local, at.DESCRIPTION)]]
-
-    def message_classes(self, local: int) -> MessageClasses | None:
-        """None, since nothing is known of the futures of a local state."""
-        return None
-
-    def list_edges(self, wanted: list[int], width: int, rows: Words, classes: Words | None) -> int:
-        """Fill ``rows`` as the kernel's function of this name does, and return their words."""
-        while True:
-            self._wanted.fill([4 + len(wanted), width, classes is not None, rows.size, *wanted])
-            self.run(
-                "list_edges", self._wanted.memory, rows.memory, (classes or self._wanted).memory
-            )
-            if (listed := self.r.words[at.LISTED]) <= rows.size:
-                return listed
-            rows.grow(2 * listed)
 
     # ------------------------------------------------------------------------------- questions
     def serve_kernel(self) -> None:
@@ -209,12 +181,10 @@ class StepTable:
         graph, found = self.graph, self.tables.describe(real)
         if self._version != self.tables.version:
             raise ViewsChanged
-        if found not in self._description_numbers:
-            self._description_numbers[found] = len(self._descriptions)
-            self._descriptions.append(found)
-        words = [self._description_numbers[found], found.node, found.zone & 1]
+        number = self._description_numbers.setdefault(found, len(self._description_numbers))
+        words = [number, found.node, found.zone & 1, graph.can_receive(graph.states[real])]
         slots = graph.handlers.expand([*self.tables.described_slots, graph.started])
-        return [*words, graph.can_receive(graph.states[real])], slots
+        return [*words, found.zone, *found.views], slots
 
     # ------------------------------------------------------------------------------ validation
     def compare_with_graph(self, count: int) -> None:

@@ -15,11 +15,7 @@ from .local_graph import LocalGraph, NotLocal
 from .predicates import Constraint, Predicate
 from .ticks import is_next
 
-__all__ = ["Bounds", "Description", "Locality", "MessageClasses", "Tables", "ViewsChanged"]
-
-MessageClasses = tuple[int, ...]
-"""For each column, the first one whose message has the same effects in every future of a local
-state. Those of the class 0 have none."""
+__all__ = ["Bounds", "Description", "Locality", "Tables", "ViewsChanged"]
 
 
 class ViewsChanged(Exception):

@@ -117,9 +117,9 @@ def keep_implied(h: Memory, c: Memory, t: Memory, classes: int, inbox: int, impl
     width = ld(h, at.WIDTH)
     key = ld(h, at.KEY)
     for k in range(width):
-        sto(t, key + k, ld(h, classes + 2 + k))
-    for i in range(ld(h, classes + 1)):
-        mask = classes + 2 + (i + 1) * width
+        sto(t, key + k, ld(h, classes + 3 + k))
+    for i in range(ld(h, classes + 2)):
+        mask = classes + 3 + (i + 1) * width
         if intersects(h, mask, t, inbox):
             for k in range(width):
                 sto(t, key + k, ld(t, key + k) | ld(h, mask + k))

@@ -62,15 +62,34 @@ UNCHECKED = 40  # a list of combinations: next, predicate, state, node, step, th
 UNZONED = 41  # a block of zones whose value the driver has to set
 CROWDED = 42  # `t[LOUD:]` is too small
 BEYOND = 43  # steps that left the constraints
-HEADER = 44
+
+# The loading of edges (:mod:`.edge_loading`), in `h`.
+MERGES = 44  # whether the search runs on a quotient
+MASKS = 45  # a place in `t`
+NUMBERED = 46  # the local states that have a number
+RECORDED = 47  # those whose record in `d` is complete
+LOCALS_ROOM = 48  # the memories take this many local states, and views
+LACKS_ROOM = 49
+ROWS = 50  # the number of edges that are being loaded
+ROWS_ROOM = 51
+NEXT_ROW = 52  # the first whose numbers are still those of the table; -1 before they are listed
+UNBATCHED = 53  # the entry of a batch whose value the driver has to set
+LOADED = 54  # edges so far
+RESUMED = 55  # how often the search has gone on after a load without the driver
+EFFORT_PRICE = 56  # these four weigh the counters, when they are added up as work
+EDGE_PRICE = 57
+RUN_PRICE = 58
+COST_PRICE = 59
+HEADER = 60
 
 # A local state, in `d`. The views and the images under each permutation follow its inbox.
 EDGES = 0
 DEGREE = 1
 ROOM = 2
 ZONE = 3  # twice the number of its zone, plus one if it is outside the constraints by itself
-CLASSES = 4  # stamp, count, the dead messages, and each class of equivalent messages
-FILLED = 5  # the messages whose edges are known
+CLASSES = 4  # stamp, kind, count, the dead messages, and each class of equivalent messages
+IN_TABLE = 5  # its number in the table of local steps
+FILLED = 6  # the messages whose edges are known
 
 # An edge is its target, its batch, and the messages that trigger it. A batch is a stamp, the result
 # that is memoised under this stamp, and the mask of the messages that the edge sends.
@@ -100,6 +119,10 @@ A_VIEW = 8
 A_PRODUCT = 9
 A_COMBINATION = 10
 A_CHECK = 11
+A_LOCAL = 12
+A_BATCH = 13
+A_GROUPING = 14
+A_PARTITION = 15
 ITEMS = 3  # where the list of a block goes on after its kind
 
 IN_TICK = 2  # a bit of a zone: its states are at the barrier of a tick, and are not checked

@@ -212,8 +212,9 @@ def store_segment(g: Memory, s: Memory, t: Memory, record: int, first: int, end:
     return 1
 
 
-def permute_row(r: Memory, g: Memory, s: Memory, t: Memory, node: int, end: int, turn: int) -> int:
-    """Write the images of a node's edges in ``t[ROW:end]`` behind them."""
+def look_up_images(r: Memory, g: Memory, s: Memory, t: Memory, node: int, end: int) -> int:
+    """Write behind a node's edges in ``t[ROW:end]`` where the images of the three parts of each
+    are."""
     for i in range(end - ld(r, at.ROW)):
         edge = ld(t, ld(r, at.ROW) + i)
         subject = (edge >> at.COLUMN_SHIFT) * ld(r, at.MEMBERS) + node
@@ -223,10 +224,21 @@ def permute_row(r: Memory, g: Memory, s: Memory, t: Memory, node: int, end: int,
         targets = permute_local(r, g, s, t, edge & at.TARGET_MASK)
         if columns == 0 or batches == 0 or targets == 0:
             return 0
-        image = ld(r, columns + turn) << at.COLUMN_SHIFT | ld(r, batches + turn) << at.TARGET_BITS
-        sto(t, end + i, image | ld(s, targets + turn) - 1)
-        sto(r, at.COST, ld(r, at.COST) + 3)
+        sto(t, end + 3 * i, columns)
+        sto(t, end + 3 * i + 1, batches)
+        sto(t, end + 3 * i + 2, targets)
     return 1
+
+
+def permute_row(r: Memory, s: Memory, t: Memory, images: int, count: int, turn: int) -> int:
+    """Write one image of each edge behind those places, and return where they begin."""
+    for i in range(count):
+        column = ld(r, ld(t, images + 3 * i) + turn)
+        batch = ld(r, ld(t, images + 3 * i + 1) + turn)
+        target = ld(s, ld(t, images + 3 * i + 2) + turn) - 1
+        sto(t, images + 3 * count + i, column << at.COLUMN_SHIFT | batch << at.TARGET_BITS | target)
+    sto(r, at.COST, ld(r, at.COST) + 3 * count)
+    return images + 3 * count
 
 
 def complete_row(r: Memory, g: Memory, s: Memory, t: Memory, local: int, node: int) -> int:
@@ -246,12 +258,15 @@ def complete_row(r: Memory, g: Memory, s: Memory, t: Memory, local: int, node: i
         end = after if after else end
     if lacks:
         return 0
+    has_images = 0
     for turn in range(1, ld(r, at.TURNS)):
         image = (ld(s, record + at.IMAGES + turn) - 1) * ld(r, at.RECORD)
         if image != record and ld(s, image + at.COLUMNS) == known:
-            if permute_row(r, g, s, t, node, end, turn) == 0:
+            if has_images == 0 and look_up_images(r, g, s, t, node, end) == 0:
                 return 0
-            if store_segment(g, s, t, image, end, 2 * end - row) == 0:
+            has_images = 1
+            first = permute_row(r, s, t, end, end - row, turn)
+            if store_segment(g, s, t, image, first, first + end - row) == 0:
                 return 0
             sto(s, image + at.COLUMNS, width)
     if store_segment(g, s, t, record, row, end) == 0:

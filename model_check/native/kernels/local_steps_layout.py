@@ -19,7 +19,7 @@ VECTOR_SLOTS = 8
 RECORD = 9
 EPOCH = 10  # grows when descriptions change
 WIDTHS = 11  # where the number of columns to complete is, for each node
-ROW = 12  # a place in `t`: room for the edges of one local state, twice
+ROW = 12  # a place in `t`: room for the edges of one local state, five times, or two groupings
 
 # The progress, in `r`.
 LOCALS = 14
@@ -30,6 +30,7 @@ REACHED = 18
 COMPLETED = 19
 LISTED = 20
 COST = 21  # a measure of time that is the same on every machine
+HAS_SPLIT = 22  # whether the present sweep has split a group of messages
 
 # The fixed places in `t`.
 QUESTIONS = 1
@@ -38,14 +39,17 @@ VECTOR = QUESTIONS + 2 * MOST_QUESTIONS
 
 # The kinds of questions, in their three lowest bits. The other bits have the subject.
 OF_STEPS = 0  # of a column and a node: a count, and for each a batch, a count and the writes
-OF_DESCRIPTION = 1  # in an epoch: its number, and the three words below
+OF_DESCRIPTION = 1  # in an epoch: the words below
 OF_VALUE = 2  # its image under each permutation
 OF_BATCH = 3  # likewise
 OF_COLUMN = 4  # likewise
 
+ITS_NUMBER = 0
 OWNER = 1
 IS_OUTSIDE = 2
 RECEIVES = 3
+ITS_ZONE = 4
+ITS_VIEWS = 5
 
 # A local state, in `s`.
 ITS_VECTOR = 0
@@ -55,7 +59,7 @@ SEGMENTS = 3  # a list: the next, a count, and sorted edges
 COLUMNS = 4  # how many of them these cover
 SEEN = 5  # the latest completion that has reached it
 IN_ORDER = 6  # the n-th record has the n-th local state that the completion has reached
-PLACE = 7  # of the classes of its messages
+PLACE = 7  # of the grouping of its messages, in half words
 SPLIT_AT = 8  # when they last changed
 READ_AT = 9  # when a predecessor last read them
 IMAGES = 10  # one more than each

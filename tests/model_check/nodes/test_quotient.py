@@ -74,7 +74,9 @@ def require_quotient(completion):
         for x in futures:
             futures += {y for entry in effects[x] for y, _ in entry if rows[y]}.difference(futures)
         columns = zip(*([frozenset({(x, 0)}), *effects[x][1:]] for x in futures), strict=True)
-        assert quotient.message_classes(local) == (*name_by_first(enumerate(columns)).values(),)
+        place, width = (table.read(local, x) for x in (at.PLACE, at.COLUMNS))
+        grouping = quotient.groups.halves[place : place + width].tolist()
+        assert grouping == [*name_by_first(enumerate(columns)).values()]
     return quotient.size < len(ours)
 
 
