@@ -7,23 +7,23 @@ interpreting it. A stall or an error is left to an ordinary check, which explain
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import NamedTuple, cast
 
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.fault_assumptions import Kind
 from ...spec.lang.model import Model, evaluate_assumptions
 from ...spec.lang.nodes.description import is_cluster
-from ...spec.lang.values import Universe
-from ..explore.breadth_first import breadth_first
 from ..explore.environment import Environment
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import RuntimeErrorFound, SearchContext, StopReason
 from ..explore.system import State
 from ..nodes.loading import tabulate, why_not_tabulated
-from ..nodes.local_graph import LocalGraph
-from ..nodes.system import TabulatedSystem
+from ..nodes.packed_search import PackedSearch
+from ..nodes.system import ClusterState, TabulatedSystem
 from ..nodes.validation import validate_tables
+from ..support.collector import pausing_collector
 from .languages.python_liveness import PythonLiveness
 
 __all__ = ["NoStall", "look_for_stall_on_tables"]
@@ -37,21 +37,16 @@ class NoStall(NamedTuple):
 
 
 class _PastGraph(TabulatedSystem):
-    """Keeps one step to each successor of a state, since the faulty past is searched twice."""
+    """Remembers the states of the faulty past, since the search for dead ends follows them again.
+    It asks only for their targets, and only within that past."""
 
-    def __init__(self, graph: LocalGraph, universe: Universe) -> None:
-        super().__init__(graph, universe)
-        self._steps: dict[State, list[tuple[str, Any, State]]] = {}
-        self._states: dict[State, State] = {}
+    past: Mapping[ClusterState, Sequence[ClusterState]] = {}
 
-    def successor_tuples(self, state: State) -> list[tuple[str, Any, State]]:
-        if (steps := self._steps.get(state)) is None:
-            distinct = {x[2]: x for x in super().successor_tuples(state)}.values()
-            share = self._states.setdefault
-            steps = self._steps[state] = [(name, given, share(x, x)) for name, given, x in distinct]
-        return steps
+    def list_targets(self, state: State) -> Sequence[State]:
+        return self.past[cast("ClusterState", state)]
 
 
+@pausing_collector()
 def look_for_stall_on_tables(model: Model, context: SearchContext) -> NoStall | None:
     """Check a model with ``random_timing``, whose node classes the front end has accepted. Return
     None if it needs an ordinary check."""
@@ -69,12 +64,16 @@ def look_for_stall_on_tables(model: Model, context: SearchContext) -> NoStall | 
         return None
 
 
-def _search(model: Model, tables: TabulatedSystem, context: SearchContext) -> NoStall | None:
+def _search(model: Model, tables: _PastGraph, context: SearchContext) -> NoStall | None:
     claims = PropertyChecker(tables, model.properties, deadlock=model.deadlock)
-    past = breadth_first(tables, claims, context).raise_if_interrupted()
+    if claims.of_steps or claims.deadlock:
+        return None
+    search = PackedSearch(tables, claims, context)
+    past = search.run().raise_if_interrupted()
     if past.findings or not past.states:
         return None
-    found = replace(past, stopped=None)
+    tables.past = search.map_successors()
+    found = replace(past, stopped=None, expanded=[*tables.past])
     PythonLiveness(model, tables.universe, tables, claims.liveness).check(found, context)
     stopped = found.raise_if_interrupted().stopped or past.stopped
     if found.findings or stopped not in (None, StopReason.STATES, StopReason.TIME):

@@ -23,6 +23,7 @@ from .system import System
 __all__ = [
     "FIRST_LOOK_STEPS",
     "WORTH_STEPS",
+    "BudgetedSearch",
     "FinishedByFasterEngine",
     "TakeoverResult",
     "estimate_steps_left",
@@ -152,13 +153,9 @@ def search_within_budget(
     This suits a faster engine that starts so quickly that no estimate is needed.
     **Errors** RuntimeErrorFound.
     """
-    search = _BudgetedSearch(system, claims, context)
-    search.most_states, search.until_cpu_s = most_states, _thread_cpu_s() + most_cpu_s
-    search.most_steps = most_steps
-    try:
-        return search.run()
-    except _SearchBudgetExceeded:
-        return None
+    search = BudgetedSearch(system, claims, context)
+    search.until_cpu_s = _thread_cpu_s() + most_cpu_s
+    return search.run_within(most_states, most_steps)
 
 
 def _thread_cpu_s() -> float:
@@ -169,11 +166,18 @@ class _SearchBudgetExceeded(Exception):
     pass
 
 
-class _BudgetedSearch(BreadthFirstSearch):
-    most_states: int
-    most_steps: float
-    until_cpu_s: float
+class BudgetedSearch(BreadthFirstSearch):
+    """The search of :func:`search_within_budget`."""
+
+    most_states = most_steps = until_cpu_s = math.inf
     _depth = 0
+
+    def run_within(self, most_states: int, most_steps: float) -> Exploration | None:
+        self.most_states, self.most_steps = most_states, most_steps
+        try:
+            return self.run()
+        except _SearchBudgetExceeded:
+            return None
 
     def report_progress(self) -> None:
         found = self.result

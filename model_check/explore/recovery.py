@@ -20,7 +20,8 @@ import random
 from collections import deque
 from collections.abc import Callable, Container, Iterator
 from functools import cache, partial
-from itertools import islice, pairwise
+from itertools import pairwise
+from operator import itemgetter
 from typing import Any, NamedTuple, Protocol
 
 from ...spec.lang.diagnostics import Diagnostic
@@ -49,6 +50,7 @@ STATES_ASIDE = 1_000
 """The recoveries of one property are searched for dead ends in this many further states."""
 WALKS, WALK_STEPS = 40, 200
 POLL_EVERY_STATES = 256
+TARGET = itemgetter(2)
 BOUNDS_OF_MODEL = (Diagnostic.SEQUENCE_BOUND.code, Diagnostic.INTEGER_BOUND.code)
 
 
@@ -124,12 +126,20 @@ class DeadEndSearch:
         make_steps = make_steps or partial(SelectedSteps, events)
         self._system, self._claim = system, claim
         self._drops_nothing = not (events.environment.networks or events.environment.is_cluster)
-        self._truth = truth = cache(partial(system.evaluate_premise_and_conclusion, claim))
-        traffic, within = events.traffic, events.environment.given(Kind.RANDOM_TIMING).methods
+        evaluate, satisfies = system.evaluate_premise_and_conclusion, events.traffic.satisfies
+        self._truth = cache(partial(evaluate, claim))
+        within = events.environment.given(Kind.RANDOM_TIMING).methods
+
+        def is_within(state: State) -> bool:
+            for name in within:  # noqa: SIM110  # a generator takes as long as the test
+                if not satisfies(state, name):
+                    return False
+            return True
+
         facts = _Facts(
-            lambda state: truth(state)[1],
-            cache(lambda state: all(traffic.satisfies(state, x) for x in within)),
-            cache(lambda state: traffic.drop(state, _always)),
+            cache(lambda state: evaluate(claim, state)[1]),
+            cache(is_within),
+            cache(lambda state: events.traffic.drop(state, _always)),
         )
         self._recoveries = [
             _Recovery(events, x, make_steps(x), facts) for x in events.all_choices_of_down()
@@ -197,6 +207,7 @@ class DeadEndSearch:
         """Yield the states breadth first, each with whether the property waits for its goal."""
         system, is_once = self._system, self._claim.form is TemporalOperator.EVENTUALLY
         successors = getattr(system, "successor_tuples", system.successors)
+        list_targets = getattr(system, "list_targets", lambda x: map(TARGET, successors(x)))
         waiting = deque[tuple[State, bool]]()
 
         def visit(state: State, source: tuple[State, bool] | None) -> None:
@@ -214,7 +225,7 @@ class DeadEndSearch:
                 visit(state, None)
         while waiting:
             yield (pair := waiting.popleft())
-            for _, _, target in successors(pair[0]):
+            for target in list_targets(pair[0]):
                 if target in states:
                     visit(target, pair)
 
@@ -323,16 +334,21 @@ class _Recovery:
         Walks that deliver messages in order meet each other sooner."""
         state, seen, weights = start, {start}, self._weights
         for _ in range(WALK_STEPS):
-            steps = [x for x in self._expand(state).items() if x[0] not in seen]
+            targets, steps = self._expand(state), list[tuple[State, str]]()
             if start in self._recovers:
                 return True
-            within = (x for x in steps if self._is_within(x[0]))
-            if not (steps := [*islice(within, 1 if is_orderly and state in self._busy else None)]):
+            takes_first = is_orderly and state in self._busy
+            for step in targets.items():
+                if step[0] not in seen and self._is_within(step[0]):
+                    steps.append(step)
+                    if takes_first:
+                        break
+            if not steps:
                 break
             for _, action in steps:
                 if action not in weights:
                     weights[action] = 1000 ** self._random.random()
-            if steps[1:]:
+            if len(steps) > 1:
                 steps = self._random.choices(steps, [weights[x] for _, x in steps])
             state = steps[0][0]
             seen.add(state)
@@ -370,7 +386,7 @@ class _Recovery:
                 self._busy.add(state)
             for target in targets:
                 self._predecessors.setdefault(target, []).append(state)
-            if any(x in self._recovers or self._is_goal(x) for x in targets):
+            if not self._recovers.isdisjoint(targets) or any(map(self._is_goal, targets)):
                 _mark_backwards([state], self._predecessors, self._recovers)
         return targets
 

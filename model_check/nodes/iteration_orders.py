@@ -17,7 +17,7 @@ from collections import Counter, deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from copy import deepcopy
 from functools import cache
-from types import FunctionType, MethodType
+from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from ...spec.lang.errors import Span
@@ -176,7 +176,7 @@ class Orders:
         if id(called) in self._blind:
             return function
         if (use := use_of_sets(function)) is Use.NONE:
-            if type(called) in (FunctionType, type) and len(self._blind) < MOST_REMEMBERED:
+            if _is_lasting(called) and len(self._blind) < MOST_REMEMBERED:
                 self._blind[id(called)] = called
             return function
 
@@ -210,6 +210,13 @@ class Orders:
             collection.remove(items[-1])
             return items[-1]
         return items[-1], collection.pop(items[-1])
+
+
+def _is_lasting(called: Any) -> bool:
+    """A bound method of a built-in value is a new object each time, and not worth remembering."""
+    if type(called) is BuiltinFunctionType:
+        return type(called.__self__) is ModuleType
+    return type(called) is FunctionType or isinstance(called, type)
 
 
 def _is_between(module: str) -> bool:

@@ -13,7 +13,7 @@ from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.execute import parameter_names
 from ...spec.lang.instrumentation import instrument_class
 from ...spec.lang.model import Model
-from ...spec.lang.mutable_values import freeze_value
+from ...spec.lang.mutable_values import make_freezer
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import description_of, is_in_cluster_model, roles_of
 from ...spec.lang.none_check import make_none_check
@@ -134,21 +134,23 @@ def _make_type_check(graph: LocalGraph, cls: type[Any]) -> Callable[[Effects], S
     kinds = [persistence(hints.get(name))[0] for name in graph.nodes.names[1:]]
     kinds = [node_types(cls).id, *kinds, types.timer, types.output, types.message]
     tests = [make_none_check(stored_type(x)) for x in kinds]
+    freezers = [*map(make_freezer, kinds)]
     error = Diagnostic.NONE_USED.error(
         class_span(cls), expression="a value", advice="add `| None` to its type"
     )
 
     @cache
     def is_wrong(place: int, number: int) -> bool:
-        return tests[place](freeze_value(graph.values.copy(number), kinds[place]))
+        return tests[place](freezers[place](graph.values.copy(number)))
 
     def check(effects: Effects) -> SpecError | None:
-        stored = itertools.chain(
-            effects.writes,
-            ((-3, x) for x, is_set in effects.timers if is_set),
-            ((-2, x) for x in effects.outputs),
-            ((-1, x) for _, _to, x in effects.sends),
-        )
+        stored = [*effects.writes]
+        if effects.timers:
+            stored += [(-3, x) for x, is_set in effects.timers if is_set]
+        if effects.outputs:
+            stored += [(-2, x) for x in effects.outputs]
+        if effects.sends:
+            stored += {(-1, x) for _, _to, x in effects.sends}
         return error if any(itertools.starmap(is_wrong, stored)) else None
 
     return check

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from operator import itemgetter
 from typing import Any
 
@@ -72,7 +72,7 @@ class _Reader:
         self._views: dict[Any, int] = {}
         self.examples: list[int] = []
         """A local state for each view."""
-        self._view_of: dict[int, int] = {}
+        self._view_of = cache(self.view)
         self._results: dict[Any, Any] = {}
         self._copies: dict[int, Any] = {}
 
@@ -84,11 +84,7 @@ class _Reader:
         return view
 
     def views(self, locals_: Sequence[int]) -> tuple[int, ...]:
-        try:
-            return tuple(map(self._view_of.__getitem__, locals_))
-        except KeyError:
-            self._view_of.update({x: self.view(x) for x in locals_})
-            return self.views(locals_)
+        return tuple(map(self._view_of, locals_))
 
     def _node(self, local: int) -> Any:
         """The front end has shown that no property changes a node, so its copies can be kept."""
@@ -172,18 +168,18 @@ class Predicate(_Reader):
 
     def holds(self, locals_: Sequence[int]) -> bool:
         """The same, evaluated once for each combination of views."""
-        if (result := self._results.get(self.views(locals_))) is None:
+        if (result := self._results.get(tuple(map(self._view_of, locals_)))) is None:
             result = self.evaluate(locals_)
             self._results[self.views(locals_)] = result
         return bool(result)
 
     def apply(self, locals_: Sequence[int], arguments: tuple[Any, ...]) -> Any:
         """The same for one method, which may have parameters and return a pair."""
-        if (result := self._results.get((arguments, self.views(locals_)))) is None:
+        if (result := self._results.get((arguments, *map(self._view_of, locals_)))) is None:
             (method,), run = self.methods, self.graph.checks.run_predicate
             call = partial(self.call, method, locals_, *arguments)
             result = self._tracking(partial(run, call, method))
-            self._results[arguments, self.views(locals_)] = result
+            self._results[arguments, *self.views(locals_)] = result
         return result
 
 

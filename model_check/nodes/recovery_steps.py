@@ -6,6 +6,7 @@ a node is prepared once, and the steps that a recovery does not take are never b
 
 from __future__ import annotations
 
+from functools import partial
 from typing import cast
 
 from ...spec.lang.fault_assumptions import Kind
@@ -18,6 +19,9 @@ __all__ = ["TabulatedRecoverySteps"]
 
 Outcome = tuple[str, int, frozenset[int]]
 """An action, the next local state, and the messages that it sends to nodes that are up."""
+
+_make_state = partial(tuple.__new__, ClusterState)
+"""The constructor of a named tuple is written in Python, and takes three times as long."""
 
 
 class TabulatedRecoverySteps:
@@ -83,4 +87,4 @@ class TabulatedRecoverySteps:
             if graph.max_calls is None or graph.admits(locals_[node], node, changed):
                 if graph.errors and (error := graph.error_of(changed[node])) is not None:
                     raise error
-                targets[ClusterState(tuple(changed), sent | added)] = action
+                targets[_make_state((tuple(changed), sent | added if added else sent))] = action

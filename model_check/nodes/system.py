@@ -18,7 +18,7 @@ from .history import HISTORY_FIELDS
 from .local_graph import BARRIER, Edge, Label, LocalGraph, Message, NotLocal
 from .predicates import Constraint, Predicate
 
-__all__ = ["ClusterState", "Move", "TabulatedSystem"]
+__all__ = ["SPONTANEOUS", "ClusterState", "Move", "TabulatedSystem"]
 
 HANDLED = ("start", "restart", "receive", "timeout", "request")
 PARAMETERS = {
@@ -143,7 +143,7 @@ class TabulatedSystem:
             known = self._prepared.setdefault(local, {})
             for message in inboxes[node]:
                 if (steps := known.get(message)) is None:
-                    steps = known[message] = self._prepare_steps(local, message)
+                    steps = known[message] = self.prepare_steps(local, message)
                 for action, arguments, edge in steps:
                     is_idle = edge[0] == local and sent.issuperset(graph.batches[edge[1]])
                     if (target := now if is_idle else self.after(now, node, edge)) is not None:
@@ -152,7 +152,8 @@ class TabulatedSystem:
                         found.append((action, arguments, target))
         return [*found, *self.list_ticks(now)] if graph.ticks_ms else found
 
-    def _prepare_steps(self, local: int, message: int) -> list[_PreparedStep]:
+    def prepare_steps(self, local: int, message: int) -> list[_PreparedStep]:
+        """Return the steps of a node on a message or ``SPONTANEOUS``, except for ticks."""
         if message == SPONTANEOUS:
             labelled = [x for x in self.steps_of(local, ()) if x[0].action != "tick"]
         else:
@@ -226,6 +227,11 @@ class TabulatedSystem:
         return steps
 
     # -------------------------------------------------------------------------- properties
+    @property
+    def reads_network(self) -> bool:
+        """Whether some property has needed more than the local states so far."""
+        return bool(self._reading_sent)
+
     def _holds(self, predicate: Predicate, state: State) -> bool:
         now = cast("ClusterState", state)
         if predicate not in self._reading_sent:

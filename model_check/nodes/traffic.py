@@ -58,7 +58,8 @@ class TabulatedTraffic:
 
     def drop(self, state: State, is_lost: Callable[[Any], bool]) -> State:
         now = cast("ClusterState", state)
-        return now._replace(sent=frozenset(x for x in now.sent if not is_lost(self._message(x))))
+        kept = [x for x in now.sent if not is_lost(self._message(x))]
+        return ClusterState(now.locals, frozenset(kept))
 
     def satisfies(self, state: State, constraint: str) -> bool:
         return self._system.satisfies(state, constraint)

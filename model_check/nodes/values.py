@@ -47,6 +47,11 @@ class Packed(NamedTuple):
 
 
 @cache
+def _is_atom(cls: type) -> bool:
+    return issubclass(cls, ATOMS)
+
+
+@cache
 def record_field_names(cls: Any) -> tuple[str, ...] | None:
     """Return the fields of a class whose instances are nothing but those; None for any other."""
     if is_struct(cls):
@@ -126,14 +131,15 @@ class Values:
 
     def pack(self, value: Any) -> Any:
         cls: Any = type(value)
-        if cls in _PLAIN or isinstance(value, ATOMS):
+        if cls in _PLAIN or _is_atom(cls):
             return value
         if cls is tuple or cls is frozenset:
             parts = [x if type(x) in _PLAIN else self.pack(x) for x in value]
             return Packed(cls, cls(parts)) if Packed in map(type, parts) else value
         names = record_field_names(cls)
         if names is not None and len(getattr(value, "__dict__", ())) <= len(names):
-            parts = [self.pack(getattr(value, x)) for x in names]
+            parts = [getattr(value, x) for x in names]
+            parts = [x if type(x) in _PLAIN else self.pack(x) for x in parts]
             if is_immutable_record(cls) and Packed not in map(type, parts):
                 return value
             return Packed(cls, tuple(parts))

@@ -7,7 +7,6 @@ order that fails gives the result, so it depends only on the seed and the effort
 
 from __future__ import annotations
 
-import gc
 import math
 from collections import defaultdict
 from collections.abc import Callable, Generator, Mapping, Sequence
@@ -24,6 +23,7 @@ from ..explore.search import Limits
 from ..frontend.read import read
 from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
+from ..support.collector import pausing_collector
 from ..support.stage_status import report_stage
 from .compiled_steps import compile_steps
 from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_translation
@@ -221,9 +221,8 @@ class Campaign:
             with closing(search):
                 yield search
 
+    @pausing_collector()
     def search_shard(self, shard: Shard) -> ShardResult:
-        was_collecting = gc.isenabled()
-        gc.disable()  # the tables only grow, so each collection would visit them in vain
         try:
             with self._searching(shard) as search:
                 search.first_steps = self._first_steps
@@ -245,9 +244,6 @@ class Campaign:
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error}")
         except SpecError as error:  # outside a step, as in an init() for the written size
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error.message}")
-        finally:
-            if was_collecting:
-                gc.enable()
 
     def list_branches_within(self, model: Model, origin: int) -> set[int]:
         """Return the branches that a short search takes within all constraints of an instance."""

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
 
-from ...spec.lang.mutable_values import freeze_field, freeze_value
+from ...spec.lang.mutable_values import freeze_field, make_freezer
 from ..backends.codec import Value
 from ..ir import sorts as ir
 from ..native.step import layout as at
@@ -33,12 +33,16 @@ class Comparison:
 
     def __init__(self, sampler: CompiledSteps, simulator: Simulator) -> None:
         self._sampler = sampler
-        self._program, self._codec, self._values = sampler.program, sampler.codec, sampler.values
+        self._program, self._codec = sampler.program, sampler.codec
         self._machine, self._words = sampler.machine, sampler.words
         self._simulator, self._graph = simulator, simulator.graph
         self._records: dict[int, tuple[ir.RecordSort, Value]] = {}
         self._fields: dict[Hashable, Value] = {}
         self._payloads: dict[int, Value] = {}
+        types = self._graph.description.types
+        kinds = {"receive": types.message, "timeout": types.timer, "request": types.request}
+        self._freeze_payload = {action: make_freezer(x) for action, x in kinds.items()}
+        self._freeze_node = {x: make_freezer(x) for x in self._graph.classes}
         self._locals: list[int] = []
         self._sent: dict[int, int] = {}  # the simulator's number of each message of the kernel
         self.steps = 0
@@ -52,7 +56,8 @@ class Comparison:
         if local not in self._records:
             node = self._graph.nodes.copy(self._graph.states[local])
             sort = self._program.roles[self._graph.classes.index(type(node))].record
-            self._records[local] = sort, self._codec.encode(sort, freeze_value(node, type(node)))
+            stored = self._freeze_node[type(node)](node)
+            self._records[local] = sort, self._codec.encode(sort, stored)
         return self._records[local]
 
     def field_of(self, name: str, locals_: Sequence[int]) -> Value:
@@ -72,9 +77,7 @@ class Comparison:
         if event not in self._payloads:
             graph, (action, number) = self._graph, self._simulator.label_of(event)
             number = graph.messages[event].value if event >= 0 else number
-            types = graph.description.types
-            kind = {"receive": types.message, "timeout": types.timer, "request": types.request}
-            stored = freeze_value(graph.values.copy(number), kind[action])
+            stored = self._freeze_payload[action](graph.values.copy(number))
             sort = self._program.payload_sorts[ACTIONS[action]]
             self._payloads[event] = self._codec.encode(sort, stored)
         return self._payloads[event]
@@ -88,12 +91,18 @@ class Comparison:
             (x.node, self._sampler.read_payload(at.RECEIVE, x.payload)): word for word, x in events
         }
 
+    def _read_row(self, row: int) -> Value:
+        """A row changes in place, but its fields are interned, and most are as before."""
+        tag, *words = self._machine.items(row)
+        fields = enumerate(zip(self._codec.records[tag].fields, words, strict=True))
+        return tag, *[self._sampler.decode((tag, i), x[1], word) for i, (x, word) in fields]
+
     def _is_state(self, locals_: Sequence[int], nodes: Sequence[int]) -> bool:
         """Whether the machine has these local states. Only some nodes can have changed."""
         program = self._program
         for node in nodes:
-            sort, record = self.record_of(locals_[node])
-            if self._values.decode(sort, program.first_row + node * program.row_width) != record:
+            _, record = self.record_of(locals_[node])
+            if self._read_row(program.first_row + node * program.row_width) != record:
                 return False
         return all(
             self._sampler.decode(x, program.spec.field(x).sort, self._words[address])

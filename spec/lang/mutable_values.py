@@ -27,6 +27,7 @@ __all__ = [
     "freeze_field",
     "freeze_value",
     "has_mutable_fields",
+    "make_freezer",
     "thaw_value",
     "to_stored",
 ]
@@ -79,7 +80,12 @@ def to_stored(method: Callable[..., Any], parameter: str, value: Any) -> Any:
 
 def freeze_value(value: Any, annotation: Any) -> Any:
     """Convert a value of this type to its stored form."""
-    return (_make_copier(annotation, thaw=False) or _unchanged)(value)
+    return make_freezer(annotation)(value)
+
+
+def make_freezer(annotation: Any) -> Copy:
+    """Return :func:`freeze_value` for one type, which is then examined only once."""
+    return _make_copier(annotation, thaw=False) or _unchanged
 
 
 def thaw_value(value: Any, annotation: Any) -> Any:

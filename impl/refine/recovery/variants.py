@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from itertools import combinations, count
+from itertools import combinations, count, product
 from random import Random
 from typing import Any, NamedTuple, Self
 
@@ -73,9 +73,17 @@ class _Recovery(NamedTuple):
 
 
 class _VariantCluster(NodeCluster):
-    """``steps`` records each input of a node. ``client_request`` is the type of the base's."""
+    """``steps`` records each input of a node. ``client_request`` is the type of the base's, and
+    ``base_roles`` are its node classes, or none to mean all."""
 
-    def __init__(self, model: Model, goal: RecoveryGoal, client_request: Any, rng: Random) -> None:
+    def __init__(
+        self,
+        model: Model,
+        goal: RecoveryGoal,
+        client_request: Any,
+        base_roles: tuple[type, ...],
+        rng: Random,
+    ) -> None:
         self.model, self.goal, self.client_request = model, goal, client_request
         self.steps: list[PlainStep] = []
         self.allowed: dict[int, list[Any]] = {}
@@ -85,6 +93,8 @@ class _VariantCluster(NodeCluster):
         self.actions, self.lists_requests = description.actions, "requests" in description.overrides
         roles: Any = [Role(model, x) for x in description.roles]
         each = tuple(role for role in roles for _ in role.types.id)
+        self.of_base = {n for n, x in enumerate(each) if issubclass(x.cls, base_roles or object)}
+        """The nodes that the goal's functions can read. A variant may add other roles."""
         super().__init__(each, Clients(goal.goal, goal.timeout_ms, None), rng)
 
     # -------------------------------------------------------------------------------------- steps
@@ -188,7 +198,8 @@ class _VariantCluster(NodeCluster):
     def has_healthy_quorum(self) -> bool:
         """Whether the healthy nodes may decide in the view of each, or are all nodes."""
         is_everyone = len(self.healthy) == len(self.nodes)
-        return is_everyone or all(self._is_quorum_for(n, self.healthy) for n in self.healthy)
+        viewers = self.healthy & self.of_base
+        return is_everyone or all(self._is_quorum_for(n, self.healthy) for n in viewers)
 
     def list_members(self) -> set[int]:
         """Return the healthy nodes on which some quorum depends, in the view of each of them."""
@@ -199,12 +210,13 @@ class _VariantCluster(NodeCluster):
             quorums = (x for x in groups if self._is_quorum_for(viewer, x))
             return any(not self._is_quorum_for(viewer, x - {n}) for x in quorums)
 
-        return {n for n in self.healthy if all(is_member(n, x) for x in self.healthy)}
+        viewers = self.healthy & self.of_base
+        return {n for n in self.healthy if all(is_member(n, x) for x in viewers)}
 
     def _has_caught_up(self) -> bool:
         is_behind, servers = self.goal.is_behind, self.servers
         assert is_behind is not None
-        pairs = [(a, b) for a in self.healthy for b in self.healthy]
+        pairs = product(self.healthy & self.of_base, repeat=2)
         behind = {a for a, b in pairs if is_behind(servers[a], servers[b])}
         return not behind or behind.isdisjoint(self.list_members())
 
@@ -277,12 +289,13 @@ def find_stall(
     recoveries: int,
     seed: int,
     report: Callable[[float], object],
+    base_roles: tuple[type, ...] = (),
 ) -> Stall | None:
     """Run so many recoveries, and report the share that is done.
 
     **Errors** UsageError if the code does not fit the test; whatever a handler raises.
     """
-    make = partial(_VariantCluster, model, goal, client_request)
+    make = partial(_VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], _Recovery, list[str]]] = []
     with model.universe(), _keeping_random_state(), as_in_host():
         for done, (cluster, recovery) in enumerate(_list_recoveries(make, seed)):

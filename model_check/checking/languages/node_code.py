@@ -38,6 +38,7 @@ from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ...nodes.effects import WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
+from ...nodes.packed_search import PackedSearch
 from ...nodes.replay import replay_in_cluster_model, replay_on_live_nodes, take_snapshot
 from ...nodes.system import ClusterState, TabulatedSystem
 from ...nodes.validation import validate_tables
@@ -262,6 +263,7 @@ class LoadedCluster(LoadedProtocol):
                 if probe.stopped is not None and not probe.findings:
                     return replace(probe, expanded=(), actions={}, samples=Exploration().samples)
                 if probe.stopped is None and not is_as_planned:
+                    self.is_known_to_be_small = probe.complete
                     return self._search_all_states()
         claims = self.claims.fresh_copy()
         if (small := self._search_within_budget(self.system, claims)) is None:
@@ -278,7 +280,8 @@ class LoadedCluster(LoadedProtocol):
             tables = tabulate(self.model, self.universe, is_translated=True, order_dependent=places)
             with tables.graph.checks.applying():
                 claims = PropertyChecker(tables, self.model.properties)
-                return self._search_within_budget(tables, claims)
+                search = PackedSearch(tables, claims, self.context)
+                return search.run_within(SMALL_STATES, SMALL_STEPS)
 
     def _search_all_states(self) -> Exploration:
         if self._refusal is None:

@@ -48,6 +48,9 @@ class SearchableProtocolModel(LoadedModel[PythonSystem]):
     universe: Universe
     permutations: int | None = None
     """The order of the symmetry group, if the search explores one state of each orbit."""
+    is_known_to_be_small = False
+    """Native code then does not take over. The interpreter would list the states again for the
+    coverage, and that costs as much as its search."""
 
     def search(self) -> Exploration:
         return _search_protocol(self)
@@ -98,6 +101,7 @@ def _search_protocol(loaded: SearchableProtocolModel) -> Exploration:
     if (
         plan.engine is Engine.AUTO
         and plan.is_breadth_first
+        and not loaded.is_known_to_be_small
         and not expects_lasso_of_given_length(model)
     ):
         return _interpret_until_native_takes_over(loaded, symmetry)

@@ -89,6 +89,7 @@ def _interpreted_runtime() -> str:
     return _join((_runtime() | _read_functions((interpreted_heap, linearization), ())).values())
 
 
+@cache
 def program_of_kernel(kernel: Kernel) -> Program:
     """An exported function is never inlined, so those of the runtime are exported as copies."""
     from ..machine.compiler import Program  # noqa: PLC0415  # needs LLVM
@@ -99,6 +100,7 @@ def program_of_kernel(kernel: Kernel) -> Program:
     return Program(source, exported, ("M", *STEP_FUNCTIONS), apart=_list_long_functions(source))
 
 
+@lru_cache(maxsize=16)
 def program_of_step(source: str) -> Program:
     from ..machine.compiler import Program  # noqa: PLC0415  # needs LLVM
 
@@ -181,7 +183,7 @@ class Machine:
         from ..machine.object_code import load_object  # noqa: PLC0415  # needs LLVM
         from ..machine.runtime import NativeMemory, bind_function  # noqa: PLC0415
 
-        programs = program_of_kernel(kernel), program_of_step(step_source)
+        programs = program_of_kernel(kernel._replace(end=0)), program_of_step(step_source)
         cells = {name: ctypes.c_int64() for x in programs for name in x.parameters}
         imports = {name: ctypes.addressof(x) for name, x in cells.items()}
         own = load_object(_compile(programs[0], is_kernel=True), imports)

@@ -28,7 +28,7 @@ from .extent import measure_nodes
 from .features import OF_COPIES, OF_LEASES, add_features_of_step
 from .instant_replies import count_replies, summarise_calls
 from .late_messages import MOST_RECALLED, list_inbox
-from .outlines import outline_leases, outline_state
+from .outlines import measure_stored_data, outline_leases, outline_state
 from .schedule import play_round, resume
 from .state import describe_all_nodes, restore, restore_logs, save
 from .steps import (
@@ -180,9 +180,8 @@ def count_round() -> int:
 def continue_run() -> int:
     M[mem.RUNS] += 1
     resume(choose_start())
-    outline_state(0)
     most = M[mem.FIRST_LENGTH] + digit(MOST_GROWTH, GROWTH_TURNS)
-    most = max(most, M[mem.OUTLINE_LENGTHS] + (M[mem.RUNS] & 1))
+    most = max(most, measure_stored_data() + (M[mem.RUNS] & 1))
     left = digit(RUN_ROUNDS, RUN_ROUND_TURNS)
     while left and not M[at.STATUS]:
         steps = M[mem.STEPS]

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from ...native.step import layout as at
+from ...native.step.heap import count, mix
 from ...native.step.layout import M
 from . import memory as mem
 from .choices import below, chance, pick_digit, shuffle
-from .containers import append, append_once, reverse
+from .containers import append, reverse
 from .features import sender_of
 from .steps import CHANGES, attempt, commit, deliver, describe_step, undo, undo_described
 from .stimuli import hold
@@ -21,16 +22,23 @@ EVEN_IF_UNCHANGED = 20
 """In percent, how often a node gets an old message that it only answers."""
 END_OF_FLOOD = 20
 """In percent, how often the flood of a node that is not the actor ends after a message."""
+FILTER_SHIFT = 58
+"""Leaves five bits of a hash."""
 
 
 def list_inbox(node: int, most: int, inbox: int) -> int:
     """List the latest different messages to a node, the latest first."""
     M[inbox] = 0
+    listed = 0  # a Bloom filter, which saves most searches of the list
     i = M[at.SENT_COUNT]
     while i and M[inbox] < most:
         i -= 1
-        if M[at.SENT + i] & at.NODE_MASK == node:
-            append_once(inbox, M[at.SENT + i])
+        message = M[at.SENT + i]
+        if message & at.NODE_MASK == node:
+            bit = 1 << (mix(0, message) >> FILTER_SHIFT)
+            if not (listed & bit and count(inbox, message)):
+                listed |= bit
+                append(inbox, message)
     return 0
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ...native.kernels.intrinsics import popcount
 from ...native.step import layout as at
 from ...native.step.heap import insert, mix
 from ...native.step.layout import M
@@ -19,6 +20,9 @@ from .state import clock_of, columns_of, parts_of
 
 if TYPE_CHECKING:
     from ...native.step.generated import query
+
+SMALL_NUMBERS = 32
+"""A power of two below the bits of a word."""
 
 
 def list_outlined(node: int, detail: int) -> int:
@@ -49,6 +53,16 @@ def list_outlined(node: int, detail: int) -> int:
             else:
                 shape = mix(shape, number > now)
     return shape
+
+
+def measure_stored_data() -> int:
+    """Return what :func:`outline_state` would find as the longest sequence of the first outline."""
+    longest = 0
+    for node in range(M[at.NODE_COUNT]):
+        for i in range(M[columns_of(node)]):
+            part = M[parts_of(node) + i]
+            longest = max(longest, 0 if M[part + mem.PART_DETAIL] else M[part + mem.PART_LENGTH])
+    return longest
 
 
 def outline_leases(is_detailed: int) -> int:
@@ -90,6 +104,33 @@ def find_conflict(ends: int) -> int:
     return 0
 
 
+def rank_numbers() -> int:
+    """Replace each of ``NUMBERS`` by how many different ones are less. Terms and indices are small,
+    so a mask mostly serves as their set."""
+    first = mem.NUMBERS + 1
+    end = first + M[mem.NUMBERS]
+    bits = 0
+    for i in range(first, end):
+        bits |= M[i]
+    if not bits & ~(SMALL_NUMBERS - 1 << mem.NUMBER_SHIFT):
+        mask = 0
+        for i in range(first, end):
+            mask |= 1 << (M[i] >> mem.NUMBER_SHIFT)
+        for i in range(first, end):
+            M[i] = popcount(mask & (1 << (M[i] >> mem.NUMBER_SHIFT)) - 1)
+        return 0
+    distinct = M[at.TOP]
+    for i in range(first, end):
+        insert(distinct, M[i], 0)
+    for i in range(first, end):
+        rank = 0
+        for j in range(distinct, M[at.TOP]):
+            rank += M[j] < M[i]
+        M[i] = rank
+    M[at.TOP] = distinct
+    return 0
+
+
 def outline_state(detail: int) -> int:
     """Set ``OUTLINES`` and ``OUTLINE_LENGTHS`` for one detail, and for the first
     ``HAS_CONFLICT``."""
@@ -102,22 +143,16 @@ def outline_state(detail: int) -> int:
     for node in range(M[at.NODE_COUNT]):
         append(shapes, list_outlined(node, detail))
         append(ends, M[mem.NUMBERS])
-    distinct = M[at.TOP]
-    for i in range(M[mem.NUMBERS]):
-        insert(distinct, M[mem.NUMBERS + 1 + i], 0)
+    if detail == 0:
+        M[mem.HAS_CONFLICT] = find_conflict(ends)
+    rank_numbers()
     outline = 0
     start = 0
     for node in range(M[at.NODE_COUNT]):
         code = M[shapes + 1 + node]
         for i in range(start, M[ends + 1 + node]):
-            rank = 0
-            for j in range(distinct, M[at.TOP]):
-                rank += M[j] < M[mem.NUMBERS + 1 + i]
-            code = mix(code, rank)
+            code = mix(code, M[mem.NUMBERS + 1 + i])
         outline = outline + mix(code, 0) & at.HASH_MASK  # a sum ignores the order of the nodes
         start = M[ends + 1 + node]
-    M[at.TOP] = distinct
     M[mem.OUTLINES + detail] = outline
-    if detail == 0:
-        M[mem.HAS_CONFLICT] = find_conflict(ends)
     return 0

@@ -16,8 +16,8 @@ from ....spec.lang.errors import BallotproofError
 from ....spec.lang.model import Model
 from ...answers.verdict import Holds, Violated
 from ...checking.check import check, raise_if_interrupted
-from ...support.resources import Resources, count_processors
-from ...support.worker_pool import can_fork, is_one_of_several_jobs, run_in_parallel
+from ...support.resources import Resources
+from ...support.worker_pool import run_in_parallel
 from ..options import Options
 
 __all__ = ["BriefSearches", "Ending", "identify_instance"]
@@ -38,10 +38,8 @@ def identify_instance(model: Model) -> tuple[object, ...]:
 class BriefSearches:
     """``work`` is that of each search; see :func:`~...checking.check.check`."""
 
-    def __init__(self, options: Options, work: float) -> None:
-        self._options, self._work = options, work
-        is_alone = options.memory_bytes or is_one_of_several_jobs() or not can_fork()
-        self._jobs = 1 if is_alone else options.threads or count_processors()
+    def __init__(self, options: Options, work: float, jobs: int) -> None:
+        self._options, self._work, self._jobs = options, work, jobs
         self._known: list[tuple[Model, Ending | None]] = []
 
     def search(self, model: Model, likely: Sequence[Model], most: int) -> Ending | Violated:

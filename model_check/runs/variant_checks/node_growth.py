@@ -70,7 +70,7 @@ class NodeGrowth:
 
     def __init__(self, subject: Subject) -> None:
         self._models, self._options = subject.models, subject.options
-        self._effort = effort_from_options(subject.options)
+        self._effort, self._jobs = effort_from_options(subject.options), subject.jobs
         others = [x for x in subject.listed if x.model not in (y.model for y in self._models)]
         self._origins = choose_origins([*self._models, *others])
         written = [x.model for x in self._origins]
@@ -184,7 +184,7 @@ class NodeGrowth:
         waiting = [(x, y, z) for x, y in pairs if x in self._models for z in y.next_larger(y.model)]
         tried, scale = [*map(identify_instance, self._complete)], math.sqrt(self._effort)
         most = int(COMPLETE_SEARCHES * scale)
-        searches = BriefSearches(self._options, COMPLETE_WORK * scale)
+        searches = BriefSearches(self._options, COMPLETE_WORK * scale, self._jobs)
         for done in range(most):
             waiting = [x for x in waiting if identify_instance(x[2]) not in tried]
             if not waiting:

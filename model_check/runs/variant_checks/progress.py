@@ -36,9 +36,8 @@ from ...explore.cpu_limit import CpuLimit
 from ...explore.search import Limits, SearchContext, StopReason
 from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
-from ...support.resources import count_processors
 from ...support.stage_status import report_stage
-from ...support.worker_pool import can_fork, is_one_of_several_jobs, run_in_parallel
+from ...support.worker_pool import run_in_parallel
 from .subject import Findings, Subject
 
 __all__ = ["ProgressCheck", "progress_models_of"]
@@ -215,8 +214,8 @@ class ProgressCheck:
         may_roll_back = subject.is_node_code and description_of(own[0].protocol).faulty_role
         return "nodes may roll back for ever" if may_roll_back else ""
 
-    def _choose_recovery(self, setting: object) -> tuple[RecoveryGoal, Any] | None:
-        """Return the goal of the test on a clock, and the type of the requests to be served."""
+    def _choose_recovery(self, setting: object) -> tuple[RecoveryGoal, type[Any] | None] | None:
+        """Return the goal of the test on a clock, and the base that declares it, if one does."""
         variant = self._found[0].model.protocol
         if isinstance(setting, str):
             if setting not in GOALS:
@@ -229,7 +228,7 @@ class ProgressCheck:
         goal = getattr(load_companion(base, module), "RECOVERY", {}).get(base)
         if goal is None or _adds_history(variant, base):
             return None
-        return goal, description_of(base).types.request
+        return goal, base
 
     def _check_models(self, own: Sequence[Model]) -> ModelResult | None:
         """Return the result of the first progress model that fails, if there is one."""
@@ -294,10 +293,7 @@ class ProgressCheck:
     def _pass_quickly(self, models: Sequence[Model]) -> list[NoStall]:
         """Return the results of the first models that do not fail, if there is a faster way to get
         them: the tables of node code, or several processes. The others get an ordinary check."""
-        options, attempt = self._subject.options, self._try_ordinary_check
-        jobs = min(options.threads or count_processors(), len(models))
-        if options.memory_bytes or is_one_of_several_jobs() or not can_fork():
-            jobs = 1
+        jobs, attempt = min(self._subject.jobs, len(models)), self._try_ordinary_check
         if self._is_translated_node_code():
             attempt = self._try_on_tables
         elif jobs < 2:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import time
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Callable, Sequence
+from contextlib import closing, suppress
 from dataclasses import replace
+from functools import partial
+from itertools import takewhile
 from typing import Any
 
 from ....impl.refine.recovery.variants import Stall, find_stall, instance_for_recovery
@@ -27,14 +30,17 @@ from ...rounds.scripts import PlainStep
 from ...rounds.verdicts import evidence_of_sampling
 from ...support.stage_status import report_stage
 from ...support.time_limit import poll_deadline
+from ...support.worker_pool import run_in_parallel
 from ..settings import effort_from_options
 from .subject import Findings, Subject
 
-__all__ = ["check_recovery_on_a_clock"]
+__all__ = ["check_recovery_on_a_clock", "find_first_stall"]
 
 NAME = "recovers"
 RECOVERIES, LEAST_RECOVERIES = 240, 6
 """With the default effort, the first takes about a second for Raft."""
+SEED_BITS = 32
+"""The seed of a shard has its number above these bits."""
 NODES = 3
 """The least number of nodes among which one can lag behind a quorum."""
 
@@ -52,21 +58,20 @@ def _choose_instance(models: Sequence[Model]) -> Model:
 
 
 def check_recovery_on_a_clock(
-    subject: Subject, found: Findings, goal: RecoveryGoal, client_request: Any, opt_out: str
+    subject: Subject, found: Findings, goal: RecoveryGoal, base: type[Any] | None, opt_out: str
 ) -> None:
-    """``client_request`` is the type of the requests that must be served, or None for any."""
+    """``base`` is the cluster that declares the goal. Only its requests must be served."""
     options, start_s = subject.options, time.monotonic()
     count = max(LEAST_RECOVERIES, round(RECOVERIES * effort_from_options(options)))
-
-    def report(share: float) -> None:
-        poll_deadline()
-        report_stage("progress on a clock", share)
 
     try:
         model = _choose_instance([x.model for x in subject.models])
         if "request" not in description_of(model.protocol).actions:
             raise UsageError("the cluster takes no request")
-        stall = find_stall(model, goal, client_request, count, options.seed or 0, report)
+        request = None if base is None else description_of(base).types.request
+        roles = () if base is None else description_of(base).roles
+        search = partial(find_stall, model, goal, request, base_roles=roles)
+        stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
     except TimeoutError:
         raise
     except Exception as error:  # the simulator runs less code than the checker does
@@ -81,6 +86,36 @@ def check_recovery_on_a_clock(
     model = replace(model, name="progress on a clock", properties=())
     verdict = _verdict_of_stall(model, stall, opt_out, time.monotonic() - start_s)
     found.failure = ModelResult(replace(subject.models[0], model=model), outcome_of(verdict, None))
+
+
+def find_first_stall(
+    search: Callable[[int, int, Callable[[float], object]], Stall | None],
+    count: int,
+    seed: int,
+    jobs: int,
+) -> Stall | None:
+    """Run the recoveries in shards of at most ``RECOVERIES``, so that the result does not depend on
+    the number of processes. A stall or an error cannot leave its process, and is found again."""
+    shards = math.ceil(count / RECOVERIES)
+
+    def run(shard: int, report: Callable[[float], object]) -> Stall | None:
+        return search((count + shard) // shards, seed + (shard << SEED_BITS), report)
+
+    def report(shard: int, share: float) -> None:
+        poll_deadline()
+        report_stage("progress on a clock", (shard + share) / shards)
+
+    def passes(shard: int) -> bool:
+        with suppress(Exception):
+            return run(shard, lambda _: poll_deadline()) is None
+        return False
+
+    passed = 0
+    if min(jobs, shards) > 1:
+        with closing(run_in_parallel([partial(passes, x) for x in range(shards)], jobs)) as results:
+            for passed, _ in enumerate(takewhile(bool, results), 1):
+                report(passed, 0)
+    return next(filter(None, (run(x, partial(report, x)) for x in range(passed, shards))), None)
 
 
 def _verdict_of_stall(model: Model, stall: Stall, opt_out: str, seconds: float) -> Violated:

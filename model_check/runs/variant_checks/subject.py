@@ -18,7 +18,9 @@ from ...answers.verdict import Holds, Verdict, violations_of
 from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
 from ...explore.property_checks import PropertyKind
 from ...explore.system import UnusedCodeWarning
+from ...support.resources import count_processors
 from ...support.time_limit import Deadline
+from ...support.worker_pool import can_fork, is_one_of_several_jobs
 from ..options import Options
 from ..settings import apply_options_to_model
 from .unaltered_variants import is_same_variant
@@ -142,6 +144,12 @@ class Subject:
             return f"they belong to the check of {self._quick[0].identity}"
         is_whole = all(x.model in models for x in self._quick)
         return "" if is_whole else "only some of the file's models are named"
+
+    @property
+    def jobs(self) -> int:
+        """The number of processes for the searches of a stage. A limit on memory covers one."""
+        is_alone = self.options.memory_bytes or is_one_of_several_jobs() or not can_fork()
+        return 1 if is_alone else self.options.threads or count_processors()
 
     @property
     def verdicts(self) -> list[Verdict]:
