@@ -109,6 +109,7 @@ class DecoupledSearch:
         sizes = {
             at.KEY: capacity // 32 + state,
             **dict.fromkeys((at.NOW, at.NEXT, at.BEST, at.TRIED, at.DIGITS), state),
+            at.ANALYSES: self._nodes,
             at.CHUNKS: capacity // 32,
             at.SUMMARY: capacity // 1024,
             at.WORK: capacity,
@@ -307,7 +308,7 @@ class DecoupledSearch:
             while not (steps := self._call["find_steps"](*self._memories(), state, node)):
                 self._serve_kernel()
             count, saturates = self._c.words[steps : steps + 2].tolist()
-            for step in self._c.words[steps + 2 : steps + 2 + count * saturates].tolist():
+            for step in self._c.words[steps + 2 : steps + 2 + 2 * count * saturates : 2].tolist():
                 yield self._phase(state, node, step)
 
     def list_phases(self, found: Combination) -> list[Phase]:

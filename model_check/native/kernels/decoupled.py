@@ -246,8 +246,9 @@ def analyse(
     h: Memory, c: Memory, d: Memory, t: Memory, node: int, closed: int, network: int
 ) -> int:
     """Return a record in ``c`` of the loud steps of a closed set: their number, whether they
-    saturate, and the steps. A step *saturates* if the node can afterwards be in all its present
-    states again. If any step does, the record has only those."""
+    saturate, and the steps, each with the closure of its targets or 0. A step *saturates* if the
+    node can afterwards be in all its present states again. If any does, the record has only
+    those."""
     memo = find_memo(h, c, t, at.AN_ANALYSIS, node, closed, network)
     if memo == 0:
         return 0
@@ -258,7 +259,7 @@ def analyse(
     if ld(h, at.MISSED):
         return 0
     count = group_loud_steps(h, d, t, node, closed, network)
-    result = reserve(c, 2 + count) if count >= 0 else 0
+    result = reserve(c, 2 + 2 * count) if count >= 0 else 0
     if result == 0:
         return 0
     key = ld(h, at.KEY)
@@ -278,6 +279,7 @@ def analyse(
         if step == 0:
             return 0
         saturates = is_subset(h, closed, targets)
+        after = 0
         if saturates == 0 and ld(t, group + 1) == zone:
             extend_network(h, t, network, step, ld(h, at.TRIED))
             after = close(h, c, d, t, node, targets, ld(h, at.TRIED))
@@ -285,7 +287,8 @@ def analyse(
                 return 0
             saturates = is_subset(h, closed, ld(c, after))
         if saturates or saturating == 0:
-            sto(c, result + 2 + (saturating if saturates else i), step)
+            sto(c, result + 2 + 2 * (saturating if saturates else i), step)
+            sto(c, result + 3 + 2 * (saturating if saturates else i), after)
         saturating += saturates
     sto(c, result, saturating if saturating else count)
     sto(c, result + 1, saturating > 0)
@@ -365,11 +368,12 @@ def find_concerned_nodes(h: Memory, word: int, messages: int, recipient: int) ->
     return concerned | 1 << recipient if own else concerned
 
 
-def settle(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, actor: int) -> int:
+def settle(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, actor: int, known: int) -> int:
     """Close the sets of the state in ``t[NEXT:]``, and add the messages that change nothing. With
     all of them, states that differ only in such messages are equal, and sending one is silent.
 
-    A set of the parent stays closed while the messages that concern its node are the same."""
+    A set of the parent stays closed while the messages that concern its node are the same.
+    ``known`` is the closure of the actor's set, or 0."""
     sets = ld(h, at.NEXT)
     network = sets + ld(h, at.NODES)
     width = ld(h, at.WIDTH)
@@ -379,10 +383,11 @@ def settle(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, actor: int) 
         for k in range(ld(h, at.WORDS)):
             changed = ld(t, network + k) ^ ld(h, parent + at.NETWORK + k)
             unsettled |= find_concerned_nodes(h, k, changed, -1)
-    node = actor if actor >= 0 else 0  # whose closure `analyse` has memoised
+    node = actor if actor >= 0 else 0
     while unsettled:
         if unsettled >> node & 1:
-            result = close(h, c, d, t, node, ld(t, sets + node), network)
+            result = known if known else close(h, c, d, t, node, ld(t, sets + node), network)
+            known = 0
             if result == 0:
                 return 0
             sto(t, sets + node, ld(c, result))
@@ -420,9 +425,11 @@ def is_covered(h: Memory, t: Memory, sets: int, network: int) -> int:
     return 0
 
 
-def add_state(h: Memory, c: Memory, d: Memory, t: Memory, parent: int, node: int, step: int) -> int:
+def add_state(
+    h: Memory, c: Memory, d: Memory, t: Memory, parent: int, node: int, step: int, closure: int
+) -> int:
     """Store and enqueue the state in ``t[NEXT:]``, unless a stored one covers it."""
-    turn = find_least_image(h, d, t) if settle(h, c, d, t, parent, node) else -1
+    turn = find_least_image(h, d, t) if settle(h, c, d, t, parent, node, closure) else -1
     if turn < 0:
         return 0
     nodes = ld(h, at.NODES)
@@ -598,23 +605,27 @@ def find_steps(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int
     return analyse(h, c, d, t, node, ld(t, now + node), now + ld(h, at.NODES))
 
 
-def take_step(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int, step: int) -> int:
+def take_step(h: Memory, c: Memory, d: Memory, t: Memory, state: int, node: int, place: int) -> int:
+    """Take the step at ``c[place]``, in a record of :func:`analyse`."""
+    step = ld(c, place)
+    closure = ld(c, place + 1)
     sets = ld(h, at.NEXT)
     network = sets + ld(h, at.NODES)
     load_state(h, t, state, sets)
     left = ld(t, sets + node)
     sto(t, sets + node, ld(h, step + at.ITEMS + 1))
-    place = classify(h, d, t, node, left)
-    if place == at.OUTSIDE:
+    zone = classify(h, d, t, node, left)
+    if zone == at.OUTSIDE:
         sto(h, at.BEYOND, 1)
         return check_sets(h, c, d, t, state, node, step)
-    if place != at.INSIDE:
-        return place
+    if zone != at.INSIDE:
+        return zone
     if ld(h, at.FORGETS):
+        closure = 0
         for k in range(ld(h, at.WORDS)):
             sto(t, network + k, mod(k, ld(h, at.WIDTH)) == 0)
     extend_network(h, t, network, step, network)
-    return add_state(h, c, d, t, state, node, step)
+    return add_state(h, c, d, t, state, node, step, closure)
 
 
 def expand(h: Memory, c: Memory, d: Memory, t: Memory, state: int) -> int:
@@ -627,23 +638,22 @@ def expand(h: Memory, c: Memory, d: Memory, t: Memory, state: int) -> int:
         steps = find_steps(h, c, d, t, state, node)
         if steps == 0:
             return 0
+        sto(t, ld(h, at.ANALYSES) + node, steps)
         if ld(c, steps + 1):
             saturates = 1
             for i in range(ld(c, steps)):
-                extend_network(h, t, network, ld(c, steps + 2 + i), network)
+                extend_network(h, t, network, ld(c, steps + 2 + 2 * i), network)
     if saturates:
         sto(h, at.STEPS, ld(h, at.STEPS) + 1)
-        return add_state(h, c, d, t, state, -1, 0)
+        return add_state(h, c, d, t, state, -1, 0, 0)
     if check_sets(h, c, d, t, state, -1, 0) == 0:
         return 0
     taken = 0
     for node in range(nodes):
-        steps = find_steps(h, c, d, t, state, node)
-        if steps == 0:
-            return 0
+        steps = ld(t, ld(h, at.ANALYSES) + node)
         taken += ld(c, steps)
         for i in range(ld(c, steps)):
-            if take_step(h, c, d, t, state, node, ld(c, steps + 2 + i)) == 0:
+            if take_step(h, c, d, t, state, node, steps + 2 + 2 * i) == 0:
                 return 0
     sto(h, at.STEPS, ld(h, at.STEPS) + taken)
     sto(h, at.EFFORT, ld(h, at.EFFORT) + 100 * taken)
@@ -660,7 +670,7 @@ def add_initial_state(h: Memory, c: Memory, d: Memory, t: Memory, locals_: Memor
             return 0
     for k in range(ld(h, at.WORDS)):
         sto(t, sets + ld(h, at.NODES) + k, mod(k, ld(h, at.WIDTH)) == 0)
-    return add_state(h, c, d, t, 0, -1, 0)
+    return add_state(h, c, d, t, 0, -1, 0, 0)
 
 
 def explore(h: Memory, c: Memory, d: Memory, t: Memory, effort: int) -> int:

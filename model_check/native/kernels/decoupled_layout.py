@@ -80,7 +80,9 @@ EFFORT_PRICE = 56  # these four weigh the counters, when they are added up as wo
 EDGE_PRICE = 57
 RUN_PRICE = 58
 COST_PRICE = 59
-HEADER = 60
+
+ANALYSES = 60  # a place in `t`: the loud steps of each node in the state that is being expanded
+HEADER = 61
 
 # A local state, in `d`. The views and the images under each permutation follow its inbox.
 EDGES = 0
