@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import statistics
 import sys
 import tempfile
@@ -28,6 +29,8 @@ FOUR_BALLOTS = "nodes.paxos/3-nodes-2-ballots --const max_ballots=4"
 WORK = 1_000_000
 MOST_S = 60
 """A bug that is not reported within this time counts as not found."""
+TIMES = re.compile(r"(?m)^\d+/\d+ .*\n|, [\d.]+ s$|/\S+/")
+"""What may differ between two reports: lines of progress, durations and temporary folders."""
 
 Measure = Callable[[str, str], float | None]
 """Takes an interpreter and an input."""
@@ -46,10 +49,10 @@ print(steps / (time.process_time() - start_s))
 
 
 @contextmanager
-def on_one_core() -> Iterator[None]:
+def on_cores(count: int) -> Iterator[None]:
     """Confine the commands of the block. ``--threads 1`` would also choose another engine."""
     allowed = os.sched_getaffinity(0)
-    os.sched_setaffinity(0, {min(allowed)})
+    os.sched_setaffinity(0, sorted(allowed)[:count])
     try:
         yield
     finally:
@@ -107,9 +110,16 @@ def compare(names: Sequence[str], measure: Measure, peer: str, *, is_time: bool)
 
 
 def compare_cores(effort: float) -> None:
-    options = "--effort", f"{effort:g}", "--threads"
-    one, two = (check(sys.executable, LOGS / f"{CORRECT[1]}.py", *options, x).wall_s for x in "12")
-    print(f"two cores: {two:.1f} s, beside {one:.1f} s on one; {one / two:.2f} times as fast")
+    measure = partial(check, sys.executable, LOGS / f"{CORRECT[1]}.py", "--effort", f"{effort:g}")
+    with on_cores(1):
+        one = measure()
+    with on_cores(2):
+        two = measure()
+    if TIMES.sub("", one.output) != TIMES.sub("", two.output):
+        raise Failed(f"the reports differ:\n{one.output}\n{two.output}")
+    print(f"one core: {one.wall_s:.1f} s, with {one.cpu_s:.1f} CPU seconds")
+    print(f"two cores: {two.wall_s:.1f} s, with {two.cpu_s:.1f} CPU seconds")
+    print(f"{one.wall_s / two.wall_s:.2f} times as fast")
 
 
 def main() -> None:
@@ -135,7 +145,7 @@ def main() -> None:
             compare_cores(given.effort)
         else:
             names, measure, is_time = rows[row]
-            with on_one_core():
+            with on_cores(1):
                 compare(names[:: given.every][: given.first], measure, given.peer, is_time=is_time)
 
 

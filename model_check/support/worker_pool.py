@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Generator, Iterator, Sequence
 from concurrent.futures import BrokenExecutor, Executor, Future, wait
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from queue import Empty, SimpleQueue
 from threading import Thread, main_thread
 from types import FrameType, TracebackType
@@ -28,8 +29,10 @@ else:  # its module can no longer be imported, and `can_fork` is false
     ProcessPoolExecutor = Executor
 
 __all__ = [
+    "POLL_S",
     "can_fork",
     "create_forked_process_pool",
+    "forked_pool_calling",
     "forked_pool_running_tasks",
     "is_one_of_several_jobs",
     "note_several_jobs",
@@ -236,9 +239,24 @@ def forked_pool_running_tasks(
             raise
 
 
-_tasks: list[Callable[[], Any]] = []
+@contextmanager
+def forked_pool_calling(
+    function: Callable[[R], T], jobs: int
+) -> Generator[Callable[[R], Future[T]]]:
+    """Yield what submits a call of a function, for work that is not known in advance. Its argument
+    must be picklable too. Calls that have not returned by the end of the block are killed."""
+    outer, pool = _tasks[:], create_forked_process_pool(jobs)
+    _tasks[:] = [function]
+    try:
+        yield partial(pool.submit, _run_task_by_index, 0)
+    finally:
+        _tasks[:] = outer
+        pool.__exit__(_Abandoned, None, None)
+
+
+_tasks: list[Callable[..., Any]] = []
 """The tasks, which the workers inherit when they are forked."""
 
 
-def _run_task_by_index(number: int) -> Any:
-    return _tasks[number]()
+def _run_task_by_index(number: int, *arguments: Any) -> Any:
+    return _tasks[number](*arguments)

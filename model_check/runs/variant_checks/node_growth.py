@@ -33,7 +33,7 @@ from ...support.shell import join_words
 from ...support.stage_status import report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
 from ..settings import effort_from_options
-from .brief_searches import BriefSearches, Ending, identify_instance
+from .brief_searches import BriefSearches, Candidate, Ending, identify_instance
 from .sampled_coverage import BranchCoverage, describe_extent
 from .subject import Findings, Subject
 from .unaltered_variants import LARGER_INSTANCE
@@ -172,31 +172,46 @@ class NodeGrowth:
             return
         coverage = BranchCoverage(self._campaign)
         coverage.add_complete_searches([Growth(x).model for x in self._complete])
+        work = COMPLETE_WORK * math.sqrt(self._effort)
         try:
-            found.failure = self._grow(found, coverage)
+            with BriefSearches(self._options, work, self._jobs, self._follow) as searches:
+                found.failure = self._grow(found, coverage, searches)
         finally:
             if found.failure is None:
                 found.covered += [self._describe_complete(), *coverage.describe()]
 
-    def _grow(self, found: Findings, coverage: BranchCoverage) -> ModelResult | None:
+    def _follow(self, path: Sequence[int]) -> Model:
+        """Return the instance that grows from an origin by the choices that follow its number."""
+        growth = self._campaign.growths[path[0]]
+        model = growth.model
+        for choice in path[1:]:
+            model = growth.next_larger(model)[choice]
+        return replace(model, name=LARGER_INSTANCE)
+
+    def _list_larger(self, path: tuple[int, ...], model: Model) -> list[Candidate]:
+        larger = enumerate(self._campaign.growths[path[0]].next_larger(model))
+        return [Candidate((*path, i), replace(x, name=LARGER_INSTANCE)) for i, x in larger]
+
+    def _grow(
+        self, found: Findings, coverage: BranchCoverage, searches: BriefSearches
+    ) -> ModelResult | None:
         """The search is breadth first, but prefers an instance that lets more branches run."""
-        pairs = zip(self._origins, self._campaign.growths, strict=True)
-        waiting = [(x, y, z) for x, y in pairs if x in self._models for z in y.next_larger(y.model)]
-        tried, scale = [*map(identify_instance, self._complete)], math.sqrt(self._effort)
-        most = int(COMPLETE_SEARCHES * scale)
-        searches = BriefSearches(self._options, COMPLETE_WORK * scale, self._jobs)
+        roots = [(i,) for i, x in enumerate(self._origins) if x in self._models]
+        waiting = [x for root in roots for x in self._list_larger(root, self._follow(root))]
+        tried = [*map(identify_instance, self._complete)]
+        most = int(COMPLETE_SEARCHES * math.sqrt(self._effort))
         for done in range(most):
-            waiting = [x for x in waiting if identify_instance(x[2]) not in tried]
+            waiting = [x for x in waiting if identify_instance(x.model) not in tried]
             if not waiting:
                 break
             report_stage("larger searches", done / most)
-            origin, growth, model = max(
-                waiting[:MOST_COMPARED], key=lambda x: bool(coverage.list_new_branches(x[2]))
+            chosen = max(
+                waiting[:MOST_COMPARED], key=lambda x: bool(coverage.list_new_branches(x.model))
             )
+            origin, model = self._origins[chosen.path[0]], chosen.model
             tried.append(identify_instance(model))
-            model = replace(model, name=LARGER_INSTANCE)
             try:
-                result = searches.search(model, [x[2] for x in waiting], most - done)
+                result = searches.search(chosen, waiting, most - done)
             except RuntimeErrorWithTrace as error:
                 if error.code not in LIMITS and error.behaviour is not None:
                     return self._report(origin, model, [], [], error)
@@ -212,7 +227,7 @@ class NodeGrowth:
             if result is Ending.COMPLETE:
                 self._complete.append(model)
                 coverage.add_complete_searches([model])
-                waiting += [(origin, growth, x) for x in growth.next_larger(model)]
+                waiting += self._list_larger(chosen.path, model)
         return None
 
     def _describe_complete(self) -> str:

@@ -273,8 +273,9 @@ def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monke
     ahead, search_ahead = [], BriefSearches._search_ahead
 
     def count(searches, *given):
-        search_ahead(searches, *given)
-        ahead.append(len(searches._known))
+        ending = search_ahead(searches, *given)
+        ahead.append(len(searches._started))
+        return ending
 
     monkeypatch.setattr(BriefSearches, "_search_ahead", count)
     few = FEW.replace("< 3", "<= self.max_votes")
@@ -286,4 +287,4 @@ def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monke
     lines = [re.findall(r"searched completely.*|outside the written.*", out) for _, out in results]
     assert [code for code, _ in results] == [0 if edits else 12] * 2
     assert lines[0] == lines[1] != []
-    assert (ahead[0], ahead[-1]) == (0, 2)
+    assert {*ahead} == {2}
