@@ -57,6 +57,7 @@ class PackedSearch(BudgetedSearch):
         self._ticks: dict[int, list[int]] = {}
         self._is_inside: dict[int, bool] = {}
         """By the local states, if those are all that the properties have read."""
+        self._networks: dict[int, frozenset[int]] = {}
         self._states: list[int] = []
         self._seen: set[int] = set()
         self._expanded = self._met_outside = 0
@@ -68,14 +69,11 @@ class PackedSearch(BudgetedSearch):
     def _unpack_locals(self, state: int) -> tuple[int, ...]:
         return tuple([state >> x & LOCAL_MASK for x in self._shifts])
 
-    def _list_messages(self, state: int) -> Iterator[int]:
-        bits = state >> self._first_message
-        while bits:
-            yield (bits & -bits).bit_length() - 1
-            bits &= bits - 1
-
     def _unpack(self, state: int) -> ClusterState:
-        return ClusterState(self._unpack_locals(state), frozenset(self._list_messages(state)))
+        bits = state >> self._first_message
+        if (network := self._networks.get(bits)) is None:
+            network = self._networks[bits] = frozenset(_list_bits(bits))
+        return ClusterState(self._unpack_locals(state), network)
 
     def map_successors(self) -> dict[ClusterState, list[ClusterState]]:
         """Return the states that the search has expanded, each with its successors among them."""
@@ -100,7 +98,7 @@ class PackedSearch(BudgetedSearch):
     def _prepare_part(self, node: int, part: int) -> tuple[int, Counter[Change]]:
         """Return the number of a node's steps, and how many make each change."""
         local, changes = part >> self._shifts[node] & LOCAL_MASK, list[Change]()
-        for message in (SPONTANEOUS, *self._list_messages(part)):
+        for message in (SPONTANEOUS, *_list_bits(part >> self._first_message)):
             known = self._of_input.get((local, message))
             changes += self._prepare_input(node, local, message) if known is None else known
         found = self._of_part[node][part] = len(changes), Counter(changes)
@@ -192,3 +190,9 @@ class PackedSearch(BudgetedSearch):
         result = self.result
         result.depth, result.outside = len(result.levels), self._met_outside
         result.frontier = result.states - self._expanded
+
+
+def _list_bits(bits: int) -> Iterator[int]:
+    while bits:
+        yield (bits & -bits).bit_length() - 1
+        bits &= bits - 1

@@ -173,7 +173,7 @@ class Machine:
     ) -> tuple[memoryview, Mapping[str, Callable[..., int]]]:
         memory = array("q", bytes(8)) * size
         source = _join([_interpreted_runtime(), kernel.source, step_source])
-        given: dict[str, Any] = {"M": memory, "ask_python": self._callback}
+        given: dict[str, Any] = {"M": memory, "interned": {}, "ask_python": self._callback}
         program = InterpretedProgram(source, given)
         return memoryview(memory), {x: program.function(x) for x in (*kernel.exported, "intern")}
 
