@@ -29,7 +29,7 @@ from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
-from ballotproof.spec.lang import Model
+from ballotproof.spec.lang import Holds, Model
 
 from .command import UPDATE, run_here
 from .pages import DOCS, GENERATED, ROOT, Session, agrees, blocks, included, links, pages, sessions
@@ -102,6 +102,8 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
     module = imported(module_file(written, page))
     models: list[Model] = getattr(module, "MODELS", [])
     for model in models:
+        if page.name == "variant.md":  # it shows what `new` writes; see test_node_pages.py
+            model = replace(model, expect=Holds())  # noqa: PLW2901
         assert model.expect is not None, f"{model.name}: the page does not say what to expect"
         verdict = check(model)
         verdicts = [verdict]

@@ -9,6 +9,7 @@ import pytest
 from ballotproof.model_check.discovery.companions import companions_of
 from ballotproof.model_check.discovery.discover import shipped_models, shipped_modules
 from ballotproof.running import LocalCluster
+from ballotproof.spec.lang.nodes.description import LOG_METHODS
 
 from .command import run, run_here
 from .pages import DOCS, blocks
@@ -20,6 +21,22 @@ def test_the_table_of_progress_models_has_every_base():
     models = shipped_models(x for x in shipped_modules() if not x.startswith("broken."))
     bases = {x.module for x in models if companions_of(x.model.protocol).progress}
     assert set(re.findall(r"`([\w.]+)`", table)) == bases
+
+
+def test_no_method_that_corrects_a_guess_is_reported_as_unused(tmp_path):
+    page = (DOCS / "how_to" / "logs.md").read_text(encoding="utf-8")
+    section = page.partition("## Correct a guess")[2].partition("\n## ")[0]
+    names = set(re.findall(r"`(\w+)\(", "".join(re.findall(r"(?m)^\| `[^|]*", section))))
+    assert names == LOG_METHODS
+    first = next(x.text for x in blocks(DOCS / "how_to" / "nodes.md") if x.language == "python")
+    methods = "".join(
+        f"    def {name}(self, s: Replica) -> int:\n        return {value}\n"
+        for name, value in {"term_of": "self.view_of(s)", "view_of": 0, "term_off": 0}.items()
+    )
+    text = first.replace("    @constraint", f"{methods}    @constraint")
+    (tmp_path / "guessed.py").write_text(text, encoding="utf-8")
+    _, said = run_here(["check", "guessed.py", "--no-grow"], tmp_path)
+    assert re.findall(r"(\w+)\(\) is never called", said) == ["term_off"]
 
 
 def test_a_constant_picks_one_node(tmp_path):
@@ -137,6 +154,30 @@ def test_the_report_of_the_stages_has_the_lines_that_the_guide_shows(tmp_path):
     assert code == 0, said
     for line in shown.splitlines():
         assert re.search(re.sub(r"\d[\d,]*\d|\d", r"[\\d,]+", re.escape(line)), said), said
+
+
+@pytest.mark.costly
+def test_the_first_variant_is_refuted_as_its_guide_shows(tmp_path):
+    """The numbers are times, counts and lines of the file."""
+    shown, _ = save_page("variant", tmp_path / "my_raft.py")
+    code, said = run_here(["check", "my_raft.py", "--effort", "1", "--jobs", "1"], tmp_path)
+    assert code == 12, said
+    assert_has_lines(said, shown)
+
+
+def assert_has_lines(said, shown):
+    for line in set(shown.splitlines()) - {"..."}:
+        pattern = re.sub(r"\d+(\\\.\d)?", r"[\\d,.]+", re.escape(line))
+        assert re.search(pattern.replace(r"\ s", r"\ (s|min)"), said), said
+
+
+@pytest.mark.costly
+def test_the_first_proof_is_certified_as_its_guide_shows(tmp_path):
+    found = [*blocks(DOCS / "how_to" / "prove.md")]
+    commands, shown = (next(x.text for x in found if x.language == y) for y in ("sh", "text"))
+    results = [run_here(x.split()[1:], tmp_path) for x in commands.splitlines()]
+    assert [code for code, _ in results] == [0, 0, 0], results
+    assert_has_lines("".join(said for _, said in results), shown)
 
 
 @pytest.mark.costly

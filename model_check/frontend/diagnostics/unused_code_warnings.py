@@ -17,7 +17,13 @@ from typing import Any
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.network import has_network_field
 from ....spec.lang.node import EFFECTS
-from ....spec.lang.nodes.description import is_cluster, is_layer, is_model_method, roles_of
+from ....spec.lang.nodes.description import (
+    LOG_METHODS,
+    is_cluster,
+    is_layer,
+    is_model_method,
+    roles_of,
+)
 from ....spec.lang.nodes.roles import node_fields
 from ....spec.lang.protocol import RESTART_HOOK, Protocol, field_names
 from ....spec.lang.source import (
@@ -165,8 +171,9 @@ def _warn_of_uncalled_helpers(
     helpers = {
         name for c in classes for name, x in methods_in_class_body(c).items() if _is_helper(name, x)
     }
-    named = _reachable_attributes([(where, {x.attr for x in its}) for where, its in parts], helpers)
-    seen: set[str] = set()
+    seen = set(LOG_METHODS if is_cluster(protocol) else ())  # `prove` calls these
+    uses = [(where, {x.attr for x in its}) for where, its in parts]
+    named = _reachable_attributes(uses, helpers - seen)
     for i, cls in enumerate(classes):
         for name, method in methods_in_class_body(cls).items():
             if not _is_helper(name, method) or name in seen:

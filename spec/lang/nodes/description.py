@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from .roles import ClusterTypes, Timing
 
 __all__ = [
+    "LOG_METHODS",
     "ClusterDescription",
     "built_from",
     "description_of",
@@ -29,6 +30,13 @@ __all__ = [
     "register_layers",
     "roles_of",
 ]
+
+LOG_METHODS = frozenset({
+    "term_of", "log_of", "is_leader", "commit_of", "stamp_of", "term_of_entry", "is_recovering",
+    "vote_of", "has_voted", "owner_of", "is_election_quorum", "is_commit_quorum", "has_promised",
+    "votes_of",
+})  # fmt: skip
+"""The methods by which a cluster tells ``prove`` what the fields of its replicated log mean."""
 
 
 class ClusterDescription(NamedTuple):

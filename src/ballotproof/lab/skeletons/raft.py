@@ -69,7 +69,7 @@ class RegisterServer(Server):
 class Log(RaftRules, Cluster[Server]):
     @constraint
     def short_run(self) -> bool:
-        """Bounds the searches of `prove`. The grader ignores it."""
+        """Bounds the searches of `prove`; use your fields' names. The grader ignores it."""
         return all(self.nodes[s].term <= 2 and len(self.nodes[s].log) <= 1 for s in Id)
 
 
