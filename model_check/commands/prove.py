@@ -160,7 +160,8 @@ def _keep_draft(options: Options, answer: ProofAnswer) -> None:
         said = (*made.log.failure, *made.log.state, *made.log.advice)
         lines = [*(f"  {x}" for x in said), *format_meaning(made.log)]
         text = "\n  ".join([f"{answer.found.identity}: {made.reason}", *lines])
-    tell_supervisor(draft=(answer.code, "proofs", entry, text))
+    next_step = suggest_next_step(answer) if made and made.log and made.log.advice else ()
+    tell_supervisor(draft=(answer.code, "proofs", entry, text), next_step="\n".join(next_step))
 
 
 def _print_obstacle(options: Options, answer: ProofAnswer) -> None:

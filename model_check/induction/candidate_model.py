@@ -20,6 +20,7 @@ from ..backends.fol import terms as t
 from ..backends.fol.signature import strip_name_prefixes
 from ..backends.fol.solver import BY_RELEVANCE
 from ..backends.fol.values import RecordValue, SeqValue, Value
+from ..ir.sorts import TAGGED_FIELD
 from .obligations.proof_obligations import ProofObligation
 from .solving.prover import Problem, Prover
 from .solving.queries import Query, QueryEncoder
@@ -248,6 +249,7 @@ class _Description:
             for y in (y for y in parts if y.sort().kind() == z3.Z3_UNINTERPRETED_SORT):
                 is_whole = y.sort().name().endswith("/object")  # the message with this field
                 value = str(self.model.eval(y, model_completion=True))
+                is_whole |= name.endswith(f".{TAGGED_FIELD}")  # the node of a cluster with roles
                 self.names.setdefault(value, name.partition(".")[0] if is_whole else name)
             lines += [self.show_application(x)] * (self.show_value(x) != name)
         state = sorted(self.show_application(x) for x in terms if _name(x).startswith("$"))

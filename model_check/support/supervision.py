@@ -7,6 +7,7 @@ Without a supervisor, and in a worker, nothing is sent.
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from types import FrameType
@@ -19,18 +20,25 @@ __all__ = [
     "keep_result",
     "note_interrupted_call",
     "note_writer",
+    "seconds_supervised",
     "take_interrupted_call",
     "tell_supervisor",
 ]
 
 _pipes: dict[int, int] = {}
 """The pipe to the supervisor, by the one process that may write to it."""
+_connected_at_s = [0.0]
 _interrupted: list[str] = []
 _is_reporting = [False]
 
 
 def connect_to_supervisor(pipe: int) -> None:
-    _pipes[os.getpid()] = pipe
+    _pipes[os.getpid()], _connected_at_s[0] = pipe, time.monotonic()
+
+
+def seconds_supervised() -> float:
+    """Return how much of the supervisor's time limit has passed; 0 without a supervisor."""
+    return time.monotonic() - _connected_at_s[0] if is_supervised() else 0.0
 
 
 def is_supervised() -> bool:

@@ -79,6 +79,8 @@ ACCEPTED = {
     "union of a generator": "self.out = sum({7}.union({8}, *(r.deps for r in self.replies.values())))",
     "difference": "self.out = len({1, 2}.difference(*[r.deps for r in self.replies.values()]))",
     "a tie in an unused field": f"{VOTED}if voted:\n    self.out = max(voted, key=lambda r: r.at).value",
+    "the best of a generator": "if request:\n    self.out = max((r for r in self.replies.values() if r.value), key=lambda r: r.value).value",
+    "the best of a generator, whole": "self.out = min((i for i in self.replies.keys()), key=lambda i: -i)",
     "the highest count": "self.out = Counter(r.value for r in self.replies.values()).most_common(1)[0][1]",
     "the value of a majority": f"{COUNTED}if 2 * c > self.n:\n    self.out = v + c",
     "a loop over counts": "counts = Counter(r.value for r in self.replies.values())\n"

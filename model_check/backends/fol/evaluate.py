@@ -76,6 +76,7 @@ from .values import (
     set_from_families,
     set_union,
     subset_formula,
+    substitute_in_family,
     union_value_from_alternatives,
     values_equal,
 )
@@ -867,6 +868,41 @@ class SymbolicEvaluator:
         if self.collecting:
             elements()
         return set_from_families(self.wrap_to_skip_obligations(elements))
+
+    def make_set_of_loop(self, elements: Callable[[], list[ElementFamily]]) -> SetValue:
+        """The same for what a loop adds to a field, such as the messages that it sends.
+
+        A choice from a set takes long to encode, and each use would encode it again. In proofs of
+        logs, whose lemmas have many uses, such a loop is evaluated once, and then only renamed.
+        """
+        if not self.signature.style.by_positions:
+            return self.make_lazy_set(elements)
+        context, evaluate = [*self.context], self.wrap_to_skip_obligations(elements)
+        extrema = self.extremum_encoder
+
+        @cache
+        def evaluate_if_costly() -> list[ElementFamily] | None:
+            choices, outer, self.context = extrema.choices, self.context, context
+            try:
+                found = evaluate()
+            finally:
+                self.context = outer
+            return found if extrema.choices > choices else None
+
+        def rename(f: ElementFamily) -> ElementFamily:
+            fresh = self.signature.fresh_variable
+            names = {x: fresh(x.name.partition("?")[0], x.sort) for x in f.binders}
+            return substitute_in_family(f, names)
+
+        def use() -> list[ElementFamily]:
+            if (shared := evaluate_if_costly()) is None:
+                return evaluate()
+            extrema.choices += 1
+            return [*map(rename, shared)]
+
+        if self.collecting:
+            elements()
+        return set_from_families(use)
 
     def symbolic_generator_bindings(
         self, generators: Sequence[n.Generator], env: SymbolicEnvironment

@@ -531,7 +531,7 @@ class _SymbolicExecutor:
     ) -> Value:
         """Return a set with the elements of all iterations, or without them."""
         assert isinstance(old, SetValue)
-        changed = self.ev.make_lazy_set(elements)
+        changed = self.ev.make_set_of_loop(elements)
         if isinstance(update, n.WithoutElement | n.SetMinus):
             return filter_set(old, lambda v: t.negate(set_contains(changed, v)))
         return set_union(old, changed)

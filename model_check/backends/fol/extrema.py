@@ -48,6 +48,8 @@ class ExtremumEncoder:
     signature: Signature
     meanings: dict[Function, ExtremumDefinition] = field(default_factory=dict)
     _known: dict[Term, Function] = field(default_factory=dict)
+    choices: int = 0
+    """How often a formula has asked for just any element of a set."""
 
     def encode(
         self,
@@ -63,6 +65,7 @@ class ExtremumEncoder:
         If ``greatest`` is None, any element will do (Hilbert's epsilon)."""
         if default is not None and all(f.guard is t.FALSE for f in families):
             return t.FALSE, default
+        self.choices += greatest is None
         pairs = [(unfold(f.guard), unfold(as_term(f.value))) for f in families]
         bound = {x for f in families for x in f.binders}
         inputs = [

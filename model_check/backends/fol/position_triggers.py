@@ -69,6 +69,8 @@ class PositionTriggers(ReadTriggers):
         body = self._visit(f.args[0], polarity, is_outermost)
         hints = [mention_tag(x) for x in f.binders if is_outermost or x.sort in subsets]
         own = [x for x in applied if _is_own(x, f) and x.function not in self._extrema]
+        if self._signature.style.integers == "all" and _needs_tagged_witness(f, polarity):
+            hints += map(mention_tag, f.binders)
         if is_skolem:
             hints += extrema
             hints += [y for x in own if (y := self._as_lookup(x)) is not x]
@@ -114,7 +116,11 @@ class PositionTriggers(ReadTriggers):
                 found.append(_seed(f, x))
                 seeds += [_seed(f, y) for y in first]
             choices.append(found)
-        combined = islice(product(*choices), MAX_PATTERNS)
+        combined = [*islice(product(*choices), MAX_PATTERNS)]
+        if not usable:
+            combined += [
+                (y,) for x in own if _is_conditional_row(x, f) for y in self._readable(x, f)
+            ]
         return [tuple(dict.fromkeys(p)) for p in combined], t.conjunction(seeds)
 
     def _minima_below(self, x: Term, f: Term) -> Iterator[Term]:
@@ -144,6 +150,24 @@ def _bounds_of(x: Term, f: Term) -> Iterator[Term]:
         if part.op == "<=" and part.args[0].free <= f.free:
             offsets = map(t.int_literal, (0, 1))
             yield from (t.add(part.args[0], d, -1) for d in offsets if part.args[1] is t.add(x, d))
+
+
+def _is_conditional_row(x: Term, f: Term) -> bool:
+    """Whether an existential quantifier asks for this row of a relation, which would be its pattern
+    if no other argument were an ``ite``, such as a field that the step may have set."""
+    is_row = f.op == "exists" and x in t.conjuncts(f.args[0]) and {*f.binders} <= {*x.args}
+    return is_row and any(y.op == "ite" for y in x.args)
+
+
+def _needs_tagged_witness(f: Term, polarity: bool | None) -> bool:
+    """Whether a quantifier may be a test of a quorum that needs no set: "any one server", whose
+    witness has a quantified property, or "every server" as the condition of an update. No row of
+    a relation leads the solver to such a witness."""
+    x, *others = f.binders
+    if x.sort == t.INT or others or polarity is (f.op == "forall"):
+        return False
+    inner = (y for y in t.subterms(f.args[0]) if y.binders and x in y.free)
+    return not f.free or (f.op == "exists" and polarity is True and any(inner))
 
 
 def _mention(x: Term) -> Term:

@@ -58,6 +58,7 @@ __all__ = [
     "set_from_families",
     "set_union",
     "subset_formula",
+    "substitute_in_family",
     "substitute_in_value",
     "union_value_from_alternatives",
     "values_equal",
@@ -543,6 +544,16 @@ def filter_families_by_record_class(
             )
 
 
+def substitute_in_family(f: ElementFamily, values: Mapping[Term, Term]) -> ElementFamily:
+    """Substitute terms for the variables of a family. Its own may be renamed."""
+    return ElementFamily(
+        tuple(values.get(x, x) for x in f.binders),
+        t.substitute(f.guard, values),
+        substitute_in_value(f.value, values),
+        tuple(tuple(t.substitute(p, values) for p in ps) for ps in f.patterns),
+    )
+
+
 def substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
     """Substitute terms for the variables of a symbolic value."""
 
@@ -571,7 +582,7 @@ def substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
                 return SetValue(
                     SetMembershipAndElements(
                         lambda x: substitute_term(set_contains(v, x)),
-                        lambda: substitute_families(v),
+                        lambda: [substitute_in_family(f, values) for f in element_families(v)],
                     )
                 )
             case _:
@@ -581,16 +592,5 @@ def substitute_in_value(v: Value, values: Mapping[Term, Term]) -> Value:
                     assert isinstance(rec, RecordValue)
                     result.append((substitute_term(when), rec))
                 return union_value_from_alternatives(result)
-
-    def substitute_families(v: SetValue) -> list[ElementFamily]:
-        return [
-            ElementFamily(
-                f.binders,
-                substitute_term(f.guard),
-                substitute_value(f.value),
-                tuple(tuple(map(substitute_term, ps)) for ps in f.patterns),
-            )
-            for f in element_families(v)
-        ]
 
     return substitute_value(v)

@@ -86,8 +86,12 @@ def translate_only_best(
     if part is not None:
         used = ast.Attribute(used, part, ast.Load())
 
+    values = node.args[0]
+    if isinstance(values, ast.GeneratorExp):  # it is read twice
+        values = ast.copy_location(ast.ListComp(values.elt, values.generators), values)
+
     def over_values(function: ast.expr, element: ast.expr, *tests: ast.expr) -> ast.Call:
-        each = ast.comprehension(ast.Name(variable, ast.Store()), node.args[0], [*tests], 0)
+        each = ast.comprehension(ast.Name(variable, ast.Store()), values, [*tests], 0)
         call = ast.Call(function, [ast.GeneratorExp(element, [each])], [])
         return ast.fix_missing_locations(ast.copy_location(call, node))
 

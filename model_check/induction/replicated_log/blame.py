@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from typing import Any, get_origin
 
 from ....spec.lang.errors import Span
+from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of, roles_of
 from ....spec.lang.protocol import persistence
 from ....spec.lang.source import method_ast, span_in, written_hints_of
@@ -19,7 +20,13 @@ from ....spec.lang.stored_types import alternatives
 from ...frontend.analysis.local_uses import MUTATING
 from .history import History, Member
 
-__all__ = ["fields_read_by", "find_changes", "has_new_message_for_log"]
+__all__ = [
+    "fields_read_by",
+    "find_changes",
+    "find_deciding_fields",
+    "find_handler_of_node",
+    "has_new_message_for_log",
+]
 
 HANDLERS = {
     "receive": "on_message",
@@ -41,18 +48,61 @@ def find_changes(node: type[Any], action: str, message: str, fields: set[str]) -
     """Return the statements by which a handler changes these fields. If it has a branch for the
     class ``message``, only that branch counts. The names ``outputs`` and ``sent`` stand for the
     calls that add to these fields of the cluster."""
+    changes = _list_changes(node, action, message, fields)
+    return [*dict.fromkeys(span for span, _ in changes)]
+
+
+def find_deciding_fields(node: type[Any], action: str, message: str, fields: set[str]) -> set[str]:
+    """Return the fields that are read by the innermost test around each of those statements."""
+    tests = filter(None, (test for _, test in _list_changes(node, action, message, fields)))
+    reads = (x for test in tests for x in ast.walk(test) if isinstance(x, ast.Attribute))
+    return {x.attr for x in reads if ast.unparse(x.value) == "self"} & {*written_hints_of(node)}
+
+
+def _list_changes(
+    node: type[Any], action: str, message: str, fields: set[str]
+) -> Iterator[tuple[Span, ast.expr | None]]:
     handlers = [*_definitions(node, HANDLERS.get(action, ""))]
     branches = [(file, x) for file, tree in handlers for x in _branches_for(tree, message)]
-    work, seen, found = branches or handlers, {HANDLERS.get(action)}, list[Span]()
+    kinds = alternatives(node_types(node).message) if message else ()
+    own = next((x for x in kinds if getattr(x, "__name__", "") == message), None)
+    others = {x.__name__ for x in kinds if own and isinstance(x, type) and not issubclass(own, x)}
+    work, seen = branches or handlers, {HANDLERS.get(action)}
     for file, tree in work:  # the list grows during iteration
-        for part in ast.walk(tree):
+        for part, test in _walk_without(tree, others, None):
             if _changed_field(part) in fields:
-                found.append(span_in(file, part))
+                yield span_in(file, part), test
             if isinstance(part, ast.Call) and isinstance(part.func, ast.Attribute):
                 if ast.unparse(part.func.value) == "self" and part.func.attr not in seen:
                     seen.add(part.func.attr)
                     work += _definitions(node, part.func.attr)
-    return [*dict.fromkeys(found)]
+
+
+def _walk_without(
+    tree: ast.AST, others: set[str], test: ast.expr | None
+) -> Iterator[tuple[ast.AST, ast.expr | None]]:
+    """Yield each part with the innermost test around it, but skip the branches that are only for
+    the ``others`` among the classes of messages."""
+    yield tree, test
+    parts = [*ast.iter_child_nodes(tree)]
+    match tree:
+        case ast.If(ast.Call(ast.Name("isinstance"), [_, ast.Name(kind)])) if kind in others:
+            parts = [*tree.orelse]
+        case ast.match_case(ast.MatchClass(ast.Name(kind))) if kind in others:
+            parts = []
+        case ast.If() | ast.While():
+            test = tree.test
+        case _:
+            pass
+    for x in parts:
+        yield from _walk_without(x, others, test)
+
+
+def find_handler_of_node(node: type[Any], action: str, message: str) -> tuple[str, Span] | None:
+    """Return the method that an action calls, and where it begins to handle this message."""
+    for file, tree in _definitions(node, HANDLERS.get(action, "")):
+        return HANDLERS[action], span_in(file, next(_branches_for(tree, message), tree))
+    return None
 
 
 def has_new_message_for_log(variant: type[Any], base: type[Any]) -> bool:

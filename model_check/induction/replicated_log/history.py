@@ -109,7 +109,7 @@ class History:
         self.declared: list[str] = []
         self._writers: dict[str, set[Handler]] = {x: set() for x in meaning.records}
         for name, x in template_members(meaning.module, *meaning.templates).items():
-            text = re.sub(r"\w+", lambda m: meaning.names.get(m[0], m[0]), x.text)
+            text = self._fill_in(x.text)
             if x.is_abstract:
                 body = meaning.expressions[name]
                 if body == own(name, *body.parts[1:]):
@@ -117,6 +117,14 @@ class History:
                     continue
                 text = f"{text.removesuffix(' ...')}\n        return {format_term(body)}"
             self.members[name] = Member(name, text, x.is_abstract, x.doc)
+
+    def _fill_in(self, template: str) -> str:
+        return re.sub(r"\w+", lambda m: self.meaning.names.get(m[0], m[0]), template)
+
+    def signature_of(self, guess: str) -> str:
+        """Return the first line of the method by which a cluster corrects a guess."""
+        template = template_members(self.meaning.module, *self.meaning.templates)[guess]
+        return self._fill_in(template.text).removesuffix(" ...").strip()
 
     @property
     def _on_init(self) -> list[str]:

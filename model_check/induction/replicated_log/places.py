@@ -12,13 +12,26 @@ from typing import Annotated, Any, Literal, NamedTuple, get_args, get_origin
 from ....spec.lang.source import valid_hints_and_errors
 from ....spec.lang.stored_types import alternatives, is_named_tuple, union_of
 from ....spec.lang.values import Map, Set
-from ..inference.terms import Term, attribute, call, item, loop, name, negate, test, tuple_of
+from ..inference.terms import (
+    Term,
+    attribute,
+    call,
+    conjunction,
+    item,
+    loop,
+    name,
+    negate,
+    test,
+    tuple_of,
+)
 from .formulas import equal, is_among, is_present, length, variables
 
 __all__ = [
     "Clause",
     "Place",
     "element_of",
+    "implicit_modes_of",
+    "join_fields",
     "loops_over",
     "mode_pairs_of",
     "modes_of",
@@ -98,6 +111,20 @@ def present(place: Place, whole: Any = None) -> Clause | None:
     return Clause.testing(is_present(place.term), place.word, [*parts_of(value, whole)])
 
 
+def join_fields(first: Place, second: Place, whole: Any, names: str = "kv") -> Clause | None:
+    """Return the clause that reads two places as one record, as ``voted_in`` and ``voted_for``.
+    They are two dicts with the same keys, or two values of which at least one is optional."""
+    if get_origin(first.type) is get_origin(second.type) is dict:
+        (keys, _), (others, kind) = get_args(first.type), get_args(second.type)
+        table, key = next(loops_over(first, whole, names)), variables(names)[0]
+        value = Place(item(second.term, key), kind, second.word)
+        parts = *table.parts, test(is_among(key, second.term))
+        return Clause(parts, first.word, (*table.places, value)) if keys == others else None
+    one, other = (present(x, whole) or Clause((), "", (x,)) for x in (first, second))
+    parts = *one.parts, *other.parts
+    return Clause(parts, first.word, (one.places[0], other.places[0])) if parts else None
+
+
 def loops_over(place: Place, whole: Any = None, names: str = "kvxy") -> Iterator[Clause]:
     """Yield the loop over a collection, and over each collection in its elements."""
     term, kind, word = place
@@ -139,6 +166,19 @@ def modes_of(places: Sequence[Place], most: int = 1) -> Iterator[Place]:
         for count in range(2, min(most + 1, len(members))):
             for some in combinations(members, count):
                 yield Place(is_among(term, tuple_of(some)), bool, word)
+
+
+def implicit_modes_of(places: Sequence[Place], server: Term, sort: type) -> Iterator[Place]:
+    """Yield the tests by which a node without a field for its role may know that role: a field
+    names the node itself, as ``leader`` does, or a collection of nodes has it, as ``votes``."""
+    for place in places:
+        option = present(place)
+        term, kind, word = option.places[0] if option else place
+        if kind is sort:
+            yield Place(equal(term, server), bool, f"is_{word}")
+        elif get_origin(kind) in (set, frozenset, dict) and get_args(kind)[0] is sort:
+            tests = [option.head] if option else []
+            yield Place(conjunction(*tests, is_among(server, term)), bool, f"in_{word}")
 
 
 def mode_pairs_of(places: Sequence[Place]) -> Iterator[tuple[Place, Place]]:

@@ -4,19 +4,28 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import islice, product
+from types import NoneType
 from typing import Any, get_args, get_origin
 
 from ....spec.lang.node import durable_fields
 from ....spec.lang.source import show_type, written_hints_of
 from ....spec.lang.stored_types import alternatives, nested_types
 from ..inference.terms import Term, conjunction, fold, loop, test, tuple_of, variable
-from .formulas import SERVER, ZERO, at_most, is_instance, is_present, own
+from .formulas import SERVER, ZERO, at_most, fields_in, is_instance, is_present, own
 from .history import NODE, History, Meaning, Proposal
-from .places import Clause, Place, loops_over, parts_of, present
+from .places import Clause, Place, join_fields, loops_over, parts_of, present
 from .quorum_guess import guess_quorums
 from .subject import Subject
 
-__all__ = ["ONCE", "ONLY_SLOT", "guess_slots", "list_tables", "parts_of_ballot"]
+__all__ = [
+    "ONCE",
+    "ONLY_SLOT",
+    "as_table",
+    "guess_slots",
+    "list_split_votes",
+    "list_tables",
+    "parts_of_ballot",
+]
 
 ONLY_SLOT = Place(ZERO, int, "slot")
 """The slot of a single decree."""
@@ -27,10 +36,32 @@ BALLOT = variable("t")
 
 def list_tables(place: Place, ballot: Any, names: str, *, is_single: bool) -> Iterator[Clause]:
     """Yield the loops over a place. For a single decree, an optional value is a collection too."""
-    loops = [*loops_over(place, ballot, names)]
+    for x in loops_over(place, ballot, names):
+        yield x._replace(places=(ONLY_SLOT, *x.places)) if is_single else x
     if is_single and (found := present(place, ballot)):
-        loops.append(found._replace(parts=(ONCE, *found.parts)))
-    yield from (x._replace(places=(ONLY_SLOT, *x.places)) if is_single else x for x in loops)
+        yield as_table(found)
+
+
+def list_split_votes(
+    places: Sequence[Place], ballot: Any, names: str, *, is_single: bool
+) -> Iterator[Clause]:
+    """Yield each way to read a vote from two places, of which the first has its ballot. For a
+    single decree that is a test, and otherwise a loop over the slots of two dicts."""
+
+    def content_of(x: Place) -> set[Any]:
+        if is_single:
+            return {*alternatives(x.type)} - {NoneType}
+        return {get_args(x.type)[1]} if get_origin(x.type) is dict else set()
+
+    ballots = [x for x in places if content_of(x) == {ballot}]
+    values = [x for x in places if content_of(x) - {ballot, bool}]
+    values = [x for x in values if not any(map(_is_mutable, content_of(x)))]
+    return filter(None, (join_fields(t, v, ballot, names) for t, v in product(ballots, values)))
+
+
+def as_table(option: Clause) -> Clause:
+    """Return the test of an optional vote as a loop over the only slot."""
+    return Clause((ONCE, *option.parts), option.word, (ONLY_SLOT, *option.places))
 
 
 def parts_of_ballot(term: Term, kind: Any) -> list[Place]:
@@ -43,13 +74,14 @@ def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
     kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
     pairs = [[int, x] for x in subject.sorts]
     ballots = [k for k in kinds if [x.type for x in parts_of_ballot(BALLOT, k)] in pairs]
-    scored = [
-        (_score(subject, x), x)
-        for kind in ballots
-        for x in _list_meanings(subject, kind, is_single)
-    ]
-    score, best = max(scored, key=lambda x: x[0], default=(0, None))
-    return best if score else None
+    scored: list[tuple[tuple[int, int, bool], Meaning]] = []
+    for is_split in (False, True):
+        meanings = (x for k in ballots for x in _list_meanings(subject, k, is_single, is_split))
+        scored += [(_score(subject, x), x) for x in meanings]
+        (fitting, consistent, _), best = max(scored, key=lambda x: x[0], default=((0, 0, 0), None))
+        if 0 < fitting == consistent or (is_split and fitting):
+            return best
+    return None
 
 
 def _list_triples(places: Sequence[Place], ballot: Any) -> Iterator[tuple[Term, tuple[Any, ...]]]:
@@ -66,7 +98,10 @@ def _is_mutable(kind: Any) -> bool:
     return any((get_origin(x) or x).__hash__ is None for x in nested_types(kind))
 
 
-def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[Meaning]:
+def _list_meanings(
+    subject: Subject, ballot: Any, is_single: bool, is_split: bool
+) -> Iterator[Meaning]:
+    """A vote that ``is_split`` has its ballot and its value in two fields."""
     durable = durable_fields(subject.node)
     places = sorted(subject.places(ballot), key=lambda x: x.word not in durable)
     promises = subject.declared("has_promised", SERVER, BALLOT) or [
@@ -74,13 +109,17 @@ def _list_meanings(subject: Subject, ballot: Any, is_single: bool) -> Iterator[M
         for x in places
         if ballot in alternatives(x.type)
     ]
+    tables = [y for x in places for y in list_tables(x, ballot, "kvxy", is_single=is_single)]
+    if is_split:
+        kept = [x for x in places if x.word in durable] or places
+        split = list_split_votes(kept, ballot, "kv", is_single=is_single)
+        tables = [as_table(x) if is_single else x for x in split]
     stores = [
         (x, get_args(get_args(written_hints_of(subject.cluster.votes_of)["return"])[0])[1:])
         for x in subject.declared("votes_of", SERVER)
     ] or [
         (fold("frozenset", triple, *table.parts), value)
-        for x in places
-        for table in list_tables(x, ballot, "kvxy", is_single=is_single)
+        for table in tables
         for triple, value in _list_triples(table.places, ballot)
     ]
     for promise, (votes, (slot, value)) in product(promises, stores):
@@ -136,15 +175,19 @@ def _read_proposals(
                 break
 
 
-def _score(subject: Subject, meaning: Meaning) -> int:
-    history, count = History(subject, meaning), 0
+def _score(subject: Subject, meaning: Meaning) -> tuple[int, int, bool]:
+    """Count the runs that a meaning fits, and of those the ones with one value for each ballot and
+    slot. Then prefer a promise that is not the ballot of the vote."""
+    history, fitting, consistent = History(subject, meaning), 0, 0
     for run in subject.runs[::4]:
         with run.universe:
-            fits = [
-                x.votes_cover_held() and all(x.has_promised(s, t) for s, t, _ in x.held)
-                for _, x in islice(history.replay(run), None, None, 8)
-                if x.held
-            ]
-        if fits and all(fits):
-            count += 1
-    return count
+            fits, state = list[bool](), None
+            for _, state in islice(history.replay(run), None, None, 8):
+                if state.held:
+                    is_promised = all(state.has_promised(s, t) for s, t, _ in state.held)
+                    fits.append(is_promised and state.votes_cover_held())
+            if state and fits and all(fits):
+                fitting += 1
+                consistent += len(state.led) == len({(t, i) for t, i, _ in state.led})
+    promise, votes = (fields_in(meaning.expressions[x]) for x in ("has_promised", "votes_of"))
+    return fitting, consistent, promise.isdisjoint(votes)

@@ -31,6 +31,7 @@ from .formulas import (
     at_most,
     below,
     equal,
+    fields_in,
     is_among,
     is_present,
     own,
@@ -38,7 +39,7 @@ from .formulas import (
     variables,
 )
 from .places import Clause, Place, loops_over, modes_of, present
-from .slot_guess import ONCE, ONLY_SLOT, list_tables, parts_of_ballot
+from .slot_guess import ONCE, ONLY_SLOT, as_table, list_split_votes, list_tables, parts_of_ballot
 
 __all__ = ["SLOT_STAGES", "add_slot_candidates"]
 
@@ -56,13 +57,21 @@ SLOT_STAGES = {
     "one_proposal_per_slot": Stage([f"{LED} slots"], is_fact=True),
     "votes_cover_held": Stage([LED], is_fact=True),
     "ack": Stage([f"{LED} ack"]),
+    "asked": Stage([f"{LED} asked"]),
     "link": Stage([f"{BASIC} link"]),
     "quorum": Stage([BASIC]),
     "cover": Stage([BASIC, COVERS, f"{COVERS} link"]),
     "highest": Stage([""]),
     "taken": Stage([BASIC, COVERS, f"{BASIC} cover highest'"]),
     "leaders_take_over": Stage(
-        [LED, f"{LED} slots taken", COVERS, f"{COVERS} quorum one_proposal_per_slot"], is_fact=True
+        [
+            LED,
+            f"{LED} slots taken",
+            COVERS,
+            f"{COVERS} quorum one_proposal_per_slot",
+            f"{COVERS} highest'",
+        ],
+        is_fact=True,
     ),
     "chosen_held": Stage([""], is_derived=True),
     "drops_excused": Stage(["leaders_take_over"], is_derived=True),
@@ -75,9 +84,12 @@ SLOT_STAGES = {
             f"{LED} ack",
             f"{LED} ack commit one_proposal_per_slot",
             "entries held_recorded decided commit chosen_kept one_proposal_per_slot",
+            f"{LED} ack asked slots",
         ]
     ),
-    "defined": Stage([BASIC, f"{LED} slots ack", f"{LED} one_proposal_per_slot"]),
+    "defined": Stage(
+        [BASIC, f"{LED} slots ack", f"{LED} one_proposal_per_slot", f"{LED} slots asked"]
+    ),
     "goal": Stage(["commit chosen_kept one_proposal_per_slot", LED], is_derived=True),
 }
 
@@ -98,10 +110,10 @@ def add_slot_candidates(samples: Samples) -> None:
         for table, targets in (("led", (ANY, i, ANY)), ("held", (ANY, ANY, i))):
             scope = Scope("history", (Clause((_rows(table, *targets),), table),))
             samples.add(scope, "index", "one_slot", equal(i, ZERO))
-    for scope in _list_scopes(samples):
+    for scope, split in _list_scopes(samples):
         sieve = Sieve(samples, scope, [x.term for x in scope.places if x.type in keys])
         if not sieve.is_empty:
-            _sift(samples, sieve)
+            _sift(samples, sieve, split)
     if samples.has_doubts and keys[1] is int:
         for scope in samples.message_scopes(keys[0]):
             for end in scope.clauses[0].places:
@@ -155,7 +167,8 @@ def _sift_cover(sieve: Sieve, arguments: tuple[Term, ...], numbers: list[Place])
             sieve.keep_first("cover", f"covers_from_{n.word}", *claims)
 
 
-def _list_scopes(samples: Samples) -> Iterator[Scope]:
+def _list_scopes(samples: Samples) -> Iterator[tuple[Scope, list[Clause]]]:
+    """Yield each scope, with the votes that its node or message keeps in two fields."""
     subject, ballot = samples.subject, samples.history.meaning.term
     nodes, has_rounds = list[Scope](), False
     for role, sort in zip(subject.roles, subject.sorts, strict=True):
@@ -173,11 +186,35 @@ def _list_scopes(samples: Samples) -> Iterator[Scope]:
         modes += [Place(negate(x.head), bool, f"no_{x.word}") for x in options]
         for a, b in combinations([x for x in usable if x.type == ballot], 2):
             modes.append(Place(equal(a.term, b.term), bool, "current"))
+        split = [*_sift_split_votes(samples, scope, usable)]
         for table, option, mode in product([None, *loops], [None, *options], [None, *modes]):
-            yield scope.where(mode).narrowed(option, table)
+            yield scope.where(mode).narrowed(option, table), split
+        for vote, mode in product(split, [None, *modes]):
+            yield scope.where(mode).narrowed(vote), split
 
 
-def _sift(samples: Samples, sieve: Sieve) -> None:
+def _sift_split_votes(samples: Samples, scope: Scope, places: list[Place]) -> Iterator[Clause]:
+    """Yield the pairs of places that always hold a proposal, and keep that its ballot is never
+    there without its value. A proposer may keep such a pair even if an acceptor does not."""
+    meaning = samples.history.meaning
+    if not samples.has_doubts and len(fields_in(meaning.expressions["votes_of"])) < 2:
+        return
+    for vote in list_split_votes(places, meaning.term, "kv", is_single=meaning.is_single):
+        ballot = next(x for x in vote.places if x.type == meaning.term)
+        slot, value = ONLY_SLOT if meaning.is_single else vote.places[0], vote.places[-1]
+        if (slot.type, value.type) != (meaning.position, meaning.entry):
+            continue
+        sieve = Sieve(samples, scope.narrowed(vote), [ballot.term])
+        is_proposed = is_among(tuple_of((ballot.term, slot.term, value.term)), field("led"))
+        if not sieve.is_empty and sieve.always(is_proposed):
+            first, *others = vote.parts
+            half = Sieve(samples, scope.narrowed(Clause((first,), vote.word)), [])
+            for x in others:
+                half.keep_first("mode", value.word, *x.parts)
+            yield vote
+
+
+def _sift(samples: Samples, sieve: Sieve, split: list[Clause]) -> None:
     meaning, scope, keep = samples.history.meaning, sieve.scope, sieve.keep_first
     kinds = meaning.term, meaning.position, meaning.entry
     terms, slots, values = (
@@ -199,12 +236,16 @@ def _sift(samples: Samples, sieve: Sieve) -> None:
         keep("index", f"{i.word}_below", below(i.term, j.term), at_most(i.term, j.term))
     for t, i, v in product(terms, slots, values):
         _sift_proposal(samples, sieve, t.term, i.term, v.term)
+    for t, i in product(terms, slots) if scope.origin == "message" and not values else ():
+        keep("asked", "asked", _has_proposal(t.term, i.term))  # so its proposer knows the value
     declared = dict.fromkeys(x for clause in scope.clauses for x in clause.places)
     loops = [
         y
         for x in declared
         for y in list_tables(x, meaning.term, "cdef", is_single=meaning.is_single)
     ]
+    if meaning.is_single:  # a ballot that is never None is a vote only together with a value
+        loops += [as_table(x) for x in split if x.head != is_present(x.places[0].term)]
     _sift_promises(samples, sieve, terms, slots, loops)
     owner = parts_of_ballot(BALLOT, meaning.term)[1]
     if scope.origin == "node" and not scope.has_loop and scope.places[0].type is owner.type:
@@ -232,8 +273,12 @@ def _sift_proposal(samples: Samples, sieve: Sieve, *triple: Term) -> None:
         sieve.keep_first("entries", "unopposed", own("is_unopposed", *triple))
         t, i = variables("ti")
         scope = Scope("history", (Clause((_rows("held", ANY, t, i),), "held"),))
-        same = conjunction(equal(BALLOT, t), equal(SLOT, i))
-        samples.add(scope, "ack", "proposed", fold("any", same, _rows("led", BALLOT, SLOT, ANY)))
+        samples.add(scope, "ack", "proposed", _has_proposal(t, i))
+
+
+def _has_proposal(ballot: Term, slot: Term) -> Term:
+    same = conjunction(equal(BALLOT, ballot), equal(SLOT, slot))
+    return fold("any", same, _rows("led", BALLOT, SLOT, ANY))
 
 
 def _sift_promises(

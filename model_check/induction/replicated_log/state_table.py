@@ -48,7 +48,8 @@ def _draw(
 ) -> Iterator[str]:
     """The rows are the ``fields`` and those that change. A blank means that one has not changed."""
     changed = {x for x in before if before[x] != after[x]}
-    ranked = sorted(before, key=lambda x: (x not in fields, x not in changed))
+    known = [x for x in before if before[x] != "..."]
+    ranked = sorted(known, key=lambda x: (x not in fields, x not in changed))
     shown = [x for x in before if x in ranked[:MOST_ROWS] and (x in fields or x in changed)]
     rows = [["", f"{node} before", f"{node} after", *others]]
     for x in shown:
@@ -69,6 +70,8 @@ def draw_last_step(run: Run, fields: Collection[str]) -> list[str]:
     def show(value: Any) -> str:
         if isinstance(value, tuple | list) and not hasattr(value, "_fields"):
             return f"[{', '.join(render(x).removeprefix(type(x).__name__) for x in value)}]"
+        if isinstance(value, dict):
+            return f"{{{', '.join(f'{show(k)}: {show(x)}' for k, x in value.items())}}}"
         return render(value)
 
     def column(state: Any) -> Column:

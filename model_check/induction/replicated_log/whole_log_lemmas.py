@@ -44,7 +44,7 @@ from .formulas import (
 )
 from .places import Place, element_of, parts_of
 from .recovery_lemmas import add_recovery_candidates
-from .whole_log_scopes import IS_LEADER, STAMP, TERM, list_meant_places, list_scopes
+from .whole_log_scopes import IS_LEADER, STAMP, TERM, list_meant_places, list_modes, list_scopes
 
 __all__ = ["add_whole_log_candidates"]
 
@@ -119,6 +119,9 @@ class _Enumerator:
             for condition in leads.parts if leads.kind == "and" else [leads]:
                 self._samples.note(scope, condition)
         sieve.keep_modes()
+        if scope.origin == "node" and scope.has_loop:  # "is not empty" then implies a role
+            for x in list_modes(self._samples, SERVER):
+                sieve.keep_first("mode", x.word, x.term)
         self._sift_terms(sieve, terms, nodes)
         indices = self._sift_indices(sieve, indices)
         commits = self._sift_commits(sieve, terms, indices, logs)

@@ -8,11 +8,20 @@ from itertools import combinations, product
 from ....spec.lang.stored_types import nested_types
 from ..inference.terms import Term, loop, name, test
 from .candidates import Samples, Scope
-from .formulas import RECIPIENT, SENDER, SERVER, below, equal, own
+from .formulas import RECIPIENT, SENDER, SERVER, below, equal, fields_in, own
 from .history import Meaning
-from .places import Clause, Place, element_of, loops_over, mode_pairs_of, modes_of, present
+from .places import (
+    Clause,
+    Place,
+    element_of,
+    implicit_modes_of,
+    loops_over,
+    mode_pairs_of,
+    modes_of,
+    present,
+)
 
-__all__ = ["IS_LEADER", "STAMP", "TERM", "list_meant_places", "list_scopes"]
+__all__ = ["IS_LEADER", "STAMP", "TERM", "list_meant_places", "list_modes", "list_scopes"]
 
 TERM, STAMP, IS_LEADER = (own(x, SERVER) for x in ("term_of", "stamp_of", "is_leader"))
 
@@ -51,7 +60,7 @@ def _list_node_scopes(samples: Samples) -> Iterator[Scope]:
     places = (Place(SERVER, subject.types.id, "node"), *list_meant_places(meaning, SERVER), *parts)
     node = Scope("node", (Clause((loop(SERVER, name(subject.id)),), "node", places),))
     leading, leads = Place(IS_LEADER, bool, "leader"), meaning.expressions["is_leader"]
-    others = [x for x in modes_of(subject.places_with_modes()) if x.term != leads]
+    others = [x for x in list_modes(samples, SERVER) if x.term != leads]
     if "term_of_entry" not in meaning.expressions:
         others.append(Place(equal(STAMP, TERM), bool, "current"))
         others.append(Place(below(STAMP, TERM), bool, "stale"))
@@ -63,6 +72,17 @@ def _list_node_scopes(samples: Samples) -> Iterator[Scope]:
         for mode in (leading, None, *others) if table else (None, leading, *others):
             yield node.where(mode).narrowed(option, table)
         yield from (node.where(*x).narrowed(option, table) for x in _list_pairs(samples, parts))
+
+
+def list_modes(samples: Samples, server: Term) -> list[Place]:
+    """Return the tests of a server's mode. If an enumeration tells who leads, it most likely has
+    the other roles too, so that those which are implicit in other fields can wait."""
+    subject, leads = samples.subject, samples.history.meaning.expressions["is_leader"]
+    places = subject.places_with_modes(server=server)
+    enumerations = {x.word for x in places if x.type is not bool and any(modes_of([x]))}
+    if samples.has_doubts or enumerations.isdisjoint(fields_in(leads)):
+        return [*modes_of(places), *implicit_modes_of(places, server, subject.types.id)]
+    return [*modes_of(places)]
 
 
 def _list_pairs(samples: Samples, places: list[Place]) -> list[tuple[Place, Place]]:
@@ -86,5 +106,5 @@ def _list_links(samples: Samples, scope: Scope, term: Term, end: Term) -> Iterat
     link = Clause.testing(equal(term, meant[0].term), word, meant[1:])
     linked = Scope("link", (*scope.clauses, link), scope.message)
     parts = samples.subject.places_with_modes(server=end)
-    yield from map(linked.where, modes_of(parts))
+    yield from map(linked.where, list_modes(samples, end))
     yield from (linked.where(*x) for x in _list_pairs(samples, parts))

@@ -59,7 +59,9 @@ def describe_overrun(
     if facts.progress:
         yield f"  so far: {facts.progress}"
     advice = "look for an endless loop or a huge value there" if call else "try a smaller input"
-    if is_proof and not (call or overrun.is_memory or overrun.is_interrupt):
+    if facts.draft is not None and facts.next_step and not overrun.is_memory:
+        yield facts.next_step
+    elif is_proof and not (call or overrun.is_memory or overrun.is_interrupt):
         yield f"  next: run this again with a larger {flag}"
     elif not overrun.is_interrupt:
         yield f"  next: {advice}, or raise {flag}"

@@ -42,6 +42,8 @@ class Facts(msgspec.Struct):
     results: list[tuple[int, str, Any, str]] = []
     draft: tuple[int, str, Any, str] | None = None
     """A result whose report is not ready."""
+    next_step: str = ""
+    """What to do about that result, if more time is unlikely to change it."""
     conclusion: tuple[int, list[str]] | None = None
     """The exit code and the verdict, once only the rest of the report is missing."""
     unfinished: list[Any] = []

@@ -11,7 +11,7 @@ from ...answers.value_formatting import render
 from ...backends.fol.signature import strip_name_prefixes
 from ...induction.inference.term_source import format_term
 from ...induction.obligations.proof_obligations import VerificationConditions
-from ...induction.replicated_log.blame import fields_read_by, find_changes
+from ...induction.replicated_log.blame import fields_read_by, find_changes, find_deciding_fields
 from ...induction.replicated_log.formulas import fields_in
 from ...induction.replicated_log.history import History, Member
 from ...induction.replicated_log.refuting_run import find_refuting_run
@@ -31,6 +31,8 @@ __all__ = ["describe_free_constants", "explain_open_fact", "explain_refutation",
 
 MOST_LINES = 3
 """A report quotes this many lines of a handler, so that it fits a screen."""
+PLAIN_FAMILIES = ("mode", "term", "index", "log_terms_reached")
+"""The lemmas that bound the values in a table, and give the solver little work."""
 
 
 def explain_refutation(said: LogReport, history: History, fact: str) -> LogReport:
@@ -48,10 +50,11 @@ def explain_refutation(said: LogReport, history: History, fact: str) -> LogRepor
             type(run.steps[-1].state), fields, action, getattr(message, "__name__", "")
         )
         state += (f"    {x}" for x in draw_last_step(run, fields | _meant_fields(history)))
+    guesses = _list_guesses(history, member)
     advice = (
-        f"This fact depends on the guess of {_list_guesses(history, member)}. If one is wrong, "
-        "define that method in the cluster. If all are right, the protocol is unsafe, or it needs "
-        "another argument, with lemmas written by hand."
+        f"This fact depends most on the guess of {', '.join(guesses)}. If one is wrong, define "
+        f"that method in the cluster, as in `{history.signature_of(guesses[-1])}`. If all are "
+        "right, the protocol is unsafe, or it needs another argument, with lemmas written by hand."
     )
     return said._replace(failure=(*lines,), state=(*state,), advice=(advice,), is_outside=True)
 
@@ -72,7 +75,8 @@ def explain_open_fact(said: LogReport, history: History, selection: Selection) -
     state = [*_quote_part(history, selection, cause), *_draw_part(history, selection, cause)]
     advice = [
         "If the state before this step cannot occur, say why in an @invariant of the cluster: "
-        "about a node's fields, or about the messages in `self.sent`. If it can, this may be a bug."
+        "about the fields of `self.nodes[s]`, or about the messages in `self.sent`. If it can, "
+        "this may be a bug."
     ]
     if cause.is_hard:
         advice.append("The solver has also run out of resources; a larger --resources may suffice.")
@@ -96,16 +100,18 @@ def describe_free_constants(conditions: VerificationConditions) -> Iterator[str]
     for name in sorted(
         list_numbers(conditions.spec.actions) - list_numbers(conditions.assumptions)
     ):
+        values = (x.constants.get(name) for x in conditions.proof.instances)
+        least = min([1, *(x for x in values if isinstance(x, int))])
         yield (
             f"The proof must cover every {name}, negative ones too. If you mean fewer, give the "
-            f"cluster an @assumption such as `self.{name} >= 1`."
+            f"cluster an @assumption such as `self.{name} >= {least}`."
         )
 
 
-def _list_guesses(history: History, fact: Member) -> str:
+def _list_guesses(history: History, fact: Member) -> list[str]:
     """A fact that reads only the history depends on every guess, since they record it."""
     used, guesses = history.list_used(fact.attributes), history.meaning.expressions
-    return ", ".join([x for x in guesses if x in used] or guesses)
+    return [x for x in guesses if x in used] or [*guesses]
 
 
 def _describe_step(step: Step) -> str:
@@ -145,13 +151,18 @@ def _meant_fields(history: History) -> set[str]:
     return {y for x in meant if x for y in fields_in(x)}
 
 
-def _quote_part(history: History, selection: Selection, part: Part) -> Iterator[str]:
-    fields = _fields_of(history, selection, part)
-    subject, role = history.subject, history.subject.node
+def _role_of(history: History, selection: Selection, part: Part) -> type:
+    """Return the class of the node that takes the step."""
+    subject = history.subject
     if (action := part.obligation.action) and part.message is not None:
         node = find_servers(selection.encoder.action_cases(action)[part.query.case]).get("node")
         roles = {x.__name__: y for x, y in zip(subject.sorts, subject.roles, strict=True)}
-        role = roles.get(strip_name_prefixes(node.sort), role) if node else role
+        return roles.get(strip_name_prefixes(node.sort), subject.node) if node else subject.node
+    return subject.node
+
+
+def _quote_part(history: History, selection: Selection, part: Part) -> Iterator[str]:
+    fields, role = _fields_of(history, selection, part), _role_of(history, selection, part)
     if "led" in fields and history.meaning.proposals:
         fields.add("sent")
     return _quote_changes(role, fields, part.obligation.action_name, part.message or "")
@@ -168,8 +179,18 @@ def _quote_changes(role: type, fields: set[str], action: str, message: str) -> I
 
 def _draw_part(history: History, selection: Selection, part: Part) -> Iterator[str]:
     """Draw a step from a state that satisfies as many lemmas as the solver can cope with."""
-    fields = _fields_of(history, selection, part) | _meant_fields(history)
-    for lemmas in reversed(part.saturated):
+    fields, role = _fields_of(history, selection, part), _role_of(history, selection, part)
+    fields |= find_deciding_fields(role, part.obligation.action_name, part.message or "", fields)
+    fields |= _meant_fields(history)
+    # A state that breaks one of these would make the user state what is known already.
+    known = filter(None, map(selection.candidates.get, selection.needed()))
+    plain = [
+        x.name for x in known if x.family in PLAIN_FAMILIES and x.name not in selection.dropped
+    ]
+    if not selection.conditions.may_assume_invariants(part.obligation):
+        plain = []
+    wider = [(*dict.fromkeys((*x, *plain)),) for x in part.saturated]
+    for lemmas in dict.fromkeys((*reversed(wider), *reversed(part.saturated))):
         with suppress(*MISREADINGS):  # the rest of the report is still of use
             query = selection.query_with(part, lemmas)
             if lines := draw_candidate_step(selection.encoder, part.obligation, query, fields):

@@ -7,7 +7,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ....spec.lang.nodes.description import is_cluster
+from ....spec.lang.node import node_types
+from ....spec.lang.nodes.description import is_cluster, roles_of
 from ....spec.lang.restriction import contracts_of
 from ....spec.lang.values import Map
 from ...answers.ansi_colours import PLAIN, Colouriser
@@ -33,6 +34,7 @@ from ...support.shell import quote_word
 from .core_failures import find_handler, format_candidate_model, format_core_run
 from .core_search import CoreRun
 from .infer import UnresolvedCti
+from .inference_result import LogReport
 from .proofs import ProofAnswer
 
 __all__ = ["format_open_obligations", "format_violation", "suggest_next_step"]
@@ -113,6 +115,7 @@ def _format_cti(
     answer: ProofAnswer, cti: UnresolvedCti, paint: Colouriser, *, details: bool
 ) -> Iterator[str]:
     spec, behaviour = answer.result.conditions.spec, cti.behaviour
+    of = answer.result.conditions.proof.of
     step = behaviour.steps[-1] if behaviour.steps else None
     subject = step.action if step else cti.obligation.partition("/")[0]
     action = next((a for a in (*spec.actions, spec.init) if a.name == subject), None)
@@ -129,6 +132,8 @@ def _format_cti(
     if not details:
         names = _names_read(goal.body) if goal else _attributes_in(inferred)
         names = _add_names_that_decide(action, names)
+        if is_cluster(of):
+            names -= {"me", "undrawn"}  # these are the same in every state
         states = [{k: v for k, v in x.items() if set(k.split(".")) <= names} or x for x in states]
     yield f"    {paint('action', 'initial state' if action is spec.init else 'first state')}"
     yield from _fit(format_whole_state(states[0]), None if details else STATE_LINES)
@@ -138,7 +143,19 @@ def _format_cti(
         yield from _fit(changes, None if details else CHANGE_LINES)
     if lemma and not details:
         yield from _fit([f"{cti.claim} is the inferred lemma {' '.join(lemma.split())}"], 3, "  ")
-    yield from _format_places(None if lemma else goal, action)
+    handler = [*_format_handler(of, step.action, step.arguments)] if step and is_cluster(of) else []
+    yield from _format_places(None if lemma else goal, None if handler else action)
+    yield from handler
+
+
+def _format_handler(cluster: type[Any], action: str, given: Mapping[str, Any]) -> Iterator[str]:
+    """Point to the user's handler, since the action that calls it is part of the cluster model."""
+    from ...induction.replicated_log.blame import find_handler_of_node  # noqa: PLC0415  # slow to load
+
+    roles = (x for x in roles_of(cluster) if isinstance(given.get("node"), node_types(x).id))
+    message = type(given.get("message")).__name__
+    for name, span in filter(None, (find_handler_of_node(x, action, message) for x in roles)):
+        yield f"  {name} is at {span}"
 
 
 def _format_places(*parts: n.Property | n.Action | n.Function | None) -> Iterator[str]:
@@ -257,6 +274,11 @@ def _advise_on_stale_proof(answer: ProofAnswer) -> str | None:
     return advise_renewal(Path(file)) if file else None
 
 
+def _advise_on_log(log: LogReport) -> str:
+    other = "prove it by other lemmas" if log.is_outside else "state the lemma as an invariant"
+    return f"correct a wrong guess, or {other}"
+
+
 def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     """Say what to do about a proof that is false or open."""
     p, found = answer.result, answer.found
@@ -280,13 +302,16 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         yield from (f"  {x}" for x in renewal.splitlines())
     elif answer.code is ExitCode.SAFETY:
         yield "  next: correct the protocol or the property, and run this again"
+    elif answer.inference and (log := answer.inference.log) and log.advice:
+        yield f"  next: {_advise_on_log(log)}, and run this again"
+        if not answer.inference.is_exhausted:
+            yield "  A larger --time may also help, since the search for lemmas had not ended."
     elif answer.timed_out and not (answer.inference and answer.inference.is_exhausted):
         if answer.inference and answer.cti:
             yield "  If its first state is unreachable, a lemma that says why shortens the search."
         yield "  next: run this again with a larger --time"
     elif answer.inference and (log := answer.inference.log) and log.failure:
-        other = "prove it by other lemmas" if log.is_outside else "state the lemma as an invariant"
-        yield f"  next: correct a wrong guess, or {other}, and run this again"
+        yield f"  next: {_advise_on_log(log)}, and run this again"
     elif answer.inference is not None and (asked or answer.cti or answer.timed_out):
         if answer.cti is None:
             yield "  State the missing fact as an invariant or a ghost field, and run this again."

@@ -31,6 +31,7 @@ from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.proof_reuse import put_lemma_base_class_first
 from ...induction.solving.prover import RESOURCES, ProofStatus, Prover, ProverSettings
 from ...support.resources import count_processors
+from ...support.supervision import seconds_supervised
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
 from ..settings import effort_from_options
@@ -45,6 +46,8 @@ from .refutation import refute_written_proof
 
 __all__ = ["ProofAnswer", "ProofRun", "with_lemmas_first"]
 
+MOST_LOADING_SHARE = 0.2
+"""Loading takes at most this share from a time limit, so that a short one leaves some time."""
 CTI_SEARCH_S = 10.0
 """A failed proof waits at most this long for a counterexample to induction."""
 
@@ -77,7 +80,9 @@ class ProofRun:
     def __init__(self, options: Options, progress: Progress | None = None) -> None:
         self.options = options
         self.progress = progress or Progress(sys.stderr, quiet=True)
-        self.deadline = Deadline(options.time_s)
+        # The supervisor also counts the loading of the prover, and would end the report.
+        loading_s = min(seconds_supervised(), MOST_LOADING_SHARE * (options.time_s or 0))
+        self.deadline = Deadline(options.time_s and options.time_s - loading_s)
         self.certifier: Certifier | None = None
         self.settings = ProverSettings(
             resources=options.resources or RESOURCES,

@@ -13,6 +13,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.replicated_log import last_proof, runs
 from ballotproof.model_check.induction.replicated_log.blame import (
     find_changes,
+    find_deciding_fields,
     has_new_message_for_log,
 )
 from ballotproof.model_check.induction.replicated_log.draft import Draft
@@ -88,6 +89,7 @@ def test_a_wrong_declaration_is_refuted_by_a_run(few_runs, tmp_path):
     assert "self.log +=" in said
     assert re.search(r"r\d before r\d after .*log \[\] \[\w+\]", said), said
     assert "log_of, stamp_of, commit_of" in made.report.advice[0]
+    assert "`def commit_of(self, s: Replica) -> int:`" in made.report.advice[0]
 
 
 @pytest.mark.slow
@@ -113,6 +115,14 @@ def test_the_lines_of_a_handler_that_change_a_field_are_found(tmp_path):
 
     assert quote("CommitNotice", "commit_index") == ["self.commit_index"]
     assert quote("CommitNotice", "log") == []
+
+
+def test_a_message_that_is_handled_by_else_is_not_blamed_for_the_others(tmp_path):
+    (cluster, *_) = (x.model.protocol for x in find_models(copy("lab_raft_1", tmp_path)))
+    given = (*roles_of(cluster), "receive", "AppendReply", {"commit_index", "log"})
+    lines = [linecache.getline(x.file, x.line).strip() for x in find_changes(*given)]
+    assert lines == ["self.commit_index = n"]
+    assert find_deciding_fields(*given) == {"term"}
 
 
 @pytest.mark.parametrize(
@@ -253,6 +263,23 @@ def test_the_proof_by_hand_in_the_manual(edit, code, tmp_path):
     assert run.exit_code == code, run.output
 
 
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_leader_may_be_known_only_by_its_name(tmp_path):
+    run = command("prove", f"{copy('lab_raft_4', tmp_path)}::Log", "--jobs=1")
+    assert run.exit_code == 0, run.output
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_the_advice_on_the_loop_of_pmax_leads_to_a_proof(tmp_path):
+    refused = Path(copy("paper_pmmc", tmp_path))
+    (advised,) = re.findall(r"= write `(.*)`, where", command("prove", refused).output)
+    (loop,) = re.findall(r"for pv in self\.pvalues: .*\n.*\n.*", refused.read_text())
+    run = command("prove", copy("paper_pmmc", tmp_path, loop, advised), "--jobs=1")
+    assert run.exit_code == 0, run.output
+
+
 OTHERS = [
     "multi_paxos",
     "paxos_all_learn",
@@ -274,6 +301,8 @@ OTHERS = [
     "raft_commit_point",
     "raft_heartbeats",
     "raft_observers",
+    "lab_paxos_2",
+    "paxos_two_dicts",
 ]
 
 

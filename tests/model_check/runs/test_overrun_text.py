@@ -17,3 +17,9 @@ def test_only_code_that_is_stuck_is_blamed(told_s, is_blamed):
     )
     assert any("agreement() had not returned" in x for x in lines) == is_blamed
     assert (advice == "  next: run this again with a larger --time") != is_blamed
+
+
+def test_a_report_that_more_time_would_not_change_keeps_its_own_advice():
+    facts = Facts(time_s=240, memory_bytes=None, draft=(14, "proofs", None, ""), next_step="fix it")
+    *_, advice = overrun_text.describe_overrun(facts, Overrun(False, 242, []), is_proof=True)
+    assert advice == "fix it"

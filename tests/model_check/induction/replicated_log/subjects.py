@@ -9,13 +9,14 @@ from ballotproof.model_check.induction.inference.starting_proof import build_sta
 ROOT = Path(__file__).parents[4]
 LOGS = ROOT / "benchmarks/proving/inference_fresh/logs"
 SAVED = ROOT / "tests/data/log_proofs"
+TRIALS = ROOT / "tests/data/proof_trials"
 FEW_RUNS = ((3, 30_000, 25),)
 NUMBERS = count()
 
 
 def copy(name, folder, old="", new=""):
     """Each copy has a name of its own, since Python imports a name once."""
-    (source,) = (x for home in (LOGS, SAVED) if (x := home / f"{name}.py").exists())
+    (source,) = (x for home in (LOGS, SAVED, TRIALS) if (x := home / f"{name}.py").exists())
     text, file = source.read_text(), folder / f"{name}_{next(NUMBERS)}.py"
     assert old in text
     file.write_text(text.replace(old, new, 1))

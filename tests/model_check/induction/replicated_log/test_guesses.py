@@ -45,6 +45,16 @@ GUESSES = {
         "votes_of(s)": "frozenset((accepted.ballot, 0, accepted.value) for _ in (0,) "
         "if accepted is not None)"
     },
+    "lab_raft_4": {"is_leader(s)": "leader == s", "commit_of(s)": "applied"},
+    "lab_paxos_2": {  # its tally has ballots too
+        "has_promised(s, t)": "max_ballot is not None and t <= max_ballot",
+        "votes_of(s)": "frozenset((voted_in, 0, voted_for) for _ in (0,) "
+        "if voted_in is not None if voted_for is not None)",
+    },
+    "paxos_two_dicts": {
+        "votes_of(s)": "frozenset((v, k, voted_for[k]) for k, v in voted_in.items() "
+        "if k in voted_for)"
+    },
 }
 
 LEMMAS = {
@@ -62,6 +72,34 @@ def test_the_meaning_of_the_fields_is_guessed(name, monkeypatch, tmp_path):
     monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
     guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
     assert {x: guess[x].replace("self.nodes[s].", "") for x in GUESSES[name]} == GUESSES[name]
+
+
+@pytest.mark.costly
+def test_the_ballot_of_a_vote_is_not_taken_for_the_promise(monkeypatch, tmp_path):
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    promise, vote = (
+        f"    {x}: Durable[Ballot | None] = None\n" for x in ("max_ballot", "voted_in")
+    )
+    start = start_of(copy("lab_paxos_2", tmp_path, promise + vote, vote + promise))
+    assert ".max_ballot" in describe_guess(guess_history(start)).meaning["has_promised(s, t)"]
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("name", "lemmas"),
+    [
+        ("lab_raft_4", {"node_ballots_in_ballots", "vote_to_in_ballots_covers"}),
+        ("lab_paxos_2", {"node_best_ballot_proposed", "promise_voted_in_voted_for"}),
+        ("paxos_two_dicts", {"node_voted_in_proposed", "phase2b_asked"}),
+    ],
+    ids=["a role that is implicit", "a vote in two fields", "votes in two dicts"],
+)
+def test_a_style_gets_its_lemmas(name, lemmas, monkeypatch, tmp_path):
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    start = start_of(copy(name, tmp_path))
+    draft = Draft(start, guess_history(start))
+    draft.enumerate_lemmas(())
+    assert (draft.broken, lemmas - {x.name for x in draft.candidates}) == (None, set())
 
 
 @pytest.mark.costly
