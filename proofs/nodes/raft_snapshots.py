@@ -82,6 +82,20 @@ class Compaction(SnapshotsCluster):
         )
 
     @invariant
+    def snapshots_begin_empty(self) -> bool:
+        """A server has an empty snapshot until after its first start, and that has term 0. The base
+        does not rely on this, but variants that read the snapshot in other places do.
+
+        Holds because it takes no step before that start, and every new snapshot has an entry.
+        """
+        return all(
+            self._has_started(s)
+            if self.base(s) != 0
+            else self.nodes[s].snapshot.placeholder.term == 0
+            for s in Id
+        )
+
+    @invariant
     def placeholders_dated(self) -> bool:
         """The last entry of a snapshot keeps its term in the log.
 
@@ -334,6 +348,8 @@ LEMMAS = {
     "receive/replies_truthful": (*ENDS, "snapshots_truthful"),
     "receive/held_kept": ("snapshots_truthful", "snapshots_end_led"),
     "receive/commit_decided": ("snapshots_truthful",),
+    "start/values_right": ("snapshots_begin_empty",),
+    "timeout/requests_truthful": ("snapshots_begin_empty",),
     "committed_applied": ("compacted_agree",),
     "values_right": ("commit_in_log", "leader_log_kept", "replies_in_log"),
 }
