@@ -237,6 +237,8 @@ class _InferenceRun:
         """The result of the first search, if it has failed while others go on."""
         self.nearly_proved: ProofSource | None = None
         """The given lemmas, if only a few of their obligations are open after a short try."""
+        self.open_in_base: InferenceResult | None = None
+        """The result of the base's lemmas, if a thorough try has left a few obligations open."""
         self._exact: LemmaSearch | None = None
 
     def drop_refuted_lemmas(self, made: InferenceResult) -> bool:
@@ -431,7 +433,9 @@ class _InferenceRun:
             unproved = replace(self.build_inference_result(source, result), log=log)
             if result.code is not ExitCode.INCONCLUSIVE:
                 return unproved
-        self.log_failure = replace(unproved, reason=reason, log=log, is_exhausted=True)
+        # The theorem may not even fit the base, whereas its lemmas say what the variant changes.
+        failure = self.open_in_base or replace(unproved, reason=reason, log=log)
+        self.log_failure = replace(failure, is_exhausted=True)
         self.keep(self.log_failure)
         self.show_once(self.log_failure)
         if violation := self.refuter.continue_swarm_search(LAST_TURNS):
@@ -558,8 +562,11 @@ class _InferenceRun:
         return None
 
     def try_given_lemmas_thoroughly(self) -> InferenceResult | None:
-        if self.nearly_proved and not self.prove(self.nearly_proved, self.settings).unproved:
+        if self.nearly_proved is None:
+            return None
+        if not self.prove(self.nearly_proved, self.settings).unproved:
             return self.build_incomplete_result("")
+        self.open_in_base = self.build_incomplete_result("the base's lemmas do not suffice")
         return None
 
     def look_for_bug_before_inference(self) -> InferenceResult | None:
@@ -708,7 +715,7 @@ class _InferenceRun:
             )
 
     def show_once(self, made: InferenceResult) -> None:
-        if (show := self.show) and (made.obstacle or made.log):
+        if (show := self.show) and (made.obstacle or made.log or self.open_in_base):
             show(made)
         self.show = None
 
