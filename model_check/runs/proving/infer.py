@@ -564,7 +564,10 @@ class _InferenceRun:
     def try_given_lemmas_thoroughly(self) -> InferenceResult | None:
         if self.nearly_proved is None:
             return None
-        if not self.prove(self.nearly_proved, self.settings).unproved:
+        # The lemmas of a large base need the effort that its own written proof gets.
+        is_large = self.start.proof.triggers == "positions"
+        settings = self.log_prover_settings if is_large else self.settings
+        if not self.prove(self.nearly_proved, settings).unproved:
             return self.build_incomplete_result("")
         self.open_in_base = self.build_incomplete_result("the base's lemmas do not suffice")
         return None

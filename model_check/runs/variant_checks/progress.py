@@ -152,6 +152,7 @@ class ProgressCheck:
     def __init__(self, subject: Subject, found: Findings) -> None:
         self._subject, self._findings = subject, found
         self._found, self._deadline = subject.models, subject.deadline
+        self._undecided: dict[str, list[str]] = {}  # the names of models, by their verdict
 
     def _skip(self, message: str, advice: str = "") -> None:
         opt_out = "write `PROGRESS = False` in the file"
@@ -191,6 +192,7 @@ class ProgressCheck:
             self._findings.skip(reason)
         elif any(_pair_with_known(own)):
             self._findings.failure = self._check_models(own)
+            self._warn_of_undecided()
         elif self._subject.is_node_code and not isinstance(self._setting, str):
             self._findings.skip(NO_GOAL)
         else:
@@ -247,7 +249,7 @@ class ProgressCheck:
                 if (why := passed[done].stopped) is None:
                     held.append(name)
                 else:
-                    self._warn_of_unknown(name, f"unknown: stopped at the {why.value}", why)
+                    self._note_unknown(name, f"unknown: stopped at the {why.value}", why)
                 continue
             try:
                 verdict = self._check(model)
@@ -279,16 +281,20 @@ class ProgressCheck:
                 held.append(name)
             else:
                 why = verdict.why if isinstance(verdict, Unknown) else None
-                self._warn_of_unknown(name, headline(verdict), why)
+                self._note_unknown(name, headline(verdict), why)
         if held:
             self._findings.covered.append(f"progress holds once faults end: {', '.join(held)}")
         return None
 
-    def _warn_of_unknown(self, name: str, said: str, why: StopReason | None) -> None:
+    def _note_unknown(self, name: str, said: str, why: StopReason | None) -> None:
         if why is StopReason.TIME:
             note_search_cut_short()
+        self._undecided.setdefault(said, []).append(name)
+
+    def _warn_of_undecided(self) -> None:
         most = f"at most {MOST_STATES:,} states and {MOST_S:g} CPU seconds"
-        self._skip(f"progress is {said} ({name}); its search gets {most}")
+        for said, names in self._undecided.items():
+            self._skip(f"progress is {said} ({', '.join(names)}); each search gets {most}")
 
     def _pass_quickly(self, models: Sequence[Model]) -> list[NoStall]:
         """Return the results of the first models that do not fail, if there is a faster way to get
