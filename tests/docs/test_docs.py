@@ -29,7 +29,7 @@ from ballotproof.model_check.answers.expectation import outcome_of
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
-from ballotproof.spec.lang import Holds, Model
+from ballotproof.spec.lang import Model
 
 from .command import UPDATE, run_here
 from .pages import DOCS, GENERATED, ROOT, Session, agrees, blocks, included, links, pages, sessions
@@ -45,10 +45,13 @@ def name_of(page: Path) -> str:
 
 
 PAGES = [pytest.param(page, id=name_of(page)) for page in pages()]
+AS_NEW_WRITES = {"how_to/variant", "how_to/bases"}
+"""Their files expect no verdict. test_node_pages.py and test_feature_bases.py check each one."""
 WITH_PYTHON = [
     pytest.param(page, id=name_of(page))
     for page in pages()
     if any(block.language == "python" for block in blocks(page))
+    if name_of(page) not in AS_NEW_WRITES
 ]
 WITH_SESSIONS = [pytest.param(page, id=name_of(page)) for page in pages() if any(sessions(page))]
 
@@ -102,8 +105,6 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
     module = imported(module_file(written, page))
     models: list[Model] = getattr(module, "MODELS", [])
     for model in models:
-        if page.name == "variant.md":  # it shows what `new` writes; see test_node_pages.py
-            model = replace(model, expect=Holds())  # noqa: PLW2901
         assert model.expect is not None, f"{model.name}: the page does not say what to expect"
         verdict = check(model)
         verdicts = [verdict]
