@@ -9,6 +9,7 @@ from pathlib import Path
 from tempfile import TemporaryFile
 
 from ...spec.lang.errors import UsageError
+from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.ansi_colours import Colouriser, colouriser_for
 from ..answers.progress import Progress, format_duration
 from ..answers.text_report import align_columns
@@ -94,9 +95,10 @@ def run_prove(options: Options) -> int:
     answers: list[ProofJson] = []
 
     def prove_and_print(one: FoundProof) -> ProofAnswer:
-        answer = run.prove(
-            one, starts.starting_proof_for(one), choose_query_folder(options, one, found)
-        )
+        with caching_reflection({**starts.reflection}):
+            answer = run.prove(
+                one, starts.starting_proof_for(one), choose_query_folder(options, one, found)
+            )
         notes = []
         if options.write is not None and answer.inference and not answer.result.witnesses.broken:
             notes.append(f"  {write_inferred_proof(answer.inference, Path(options.write))}")

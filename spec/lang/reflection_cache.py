@@ -20,10 +20,10 @@ _results: ContextVar[dict[Hashable, Any] | None] = ContextVar("reflection", defa
 
 
 @contextmanager
-def caching_reflection() -> Generator[None, None, None]:
+def caching_reflection(results: dict[Hashable, Any] | None = None) -> Generator[None, None, None]:
     """Mark a run: the user's classes and globals do not change within this context. A run within
-    another is a part of it."""
-    outer = _results.get()
+    another is a part of it. Blocks that are given the same ``results`` are one run too."""
+    outer = _results.get() if results is None else results
     token = _results.set({} if outer is None else outer)
     try:
         yield

@@ -155,6 +155,16 @@ def test_the_advice_on_a_loop_that_fills_a_dict_is_read():
         assert compare(model).codes == set()
 
 
+def test_the_advice_on_a_loop_that_merges_records_is_read():
+    body = "    if r.value not in self.best or self.best[r.value].value < r.value:\n        self.best[r.value] = r"
+    field = "best: dict[int, Reply] = {}"
+    first = "own = frozenset({Reply(None, self.n, frozenset()), Reply(None, 0, frozenset())})\n"
+    error = refusal_of(write(f"{first}for r in own:\n{body}", field))
+    head, best, new, old = error.advice.split("`")[1::2]
+    with loaded(write(f"{first}{head}\n    {best}\n{body.replace(old, new)}", field)) as (model,):
+        assert compare(model).codes == set()
+
+
 def test_a_default_may_have_every_element_of_a_sort():
     fields = (
         "members: frozenset[Id] = frozenset(Id)\nwaiting: set[Id] = set(Id)\n"

@@ -45,6 +45,7 @@ from .loop_updates import LoopUpdates, simplify
 from .loops import encode_loop, is_lookup
 from .named_formulas import NamedFormulas
 from .rotation import QUOTIENT, REMAINDER, encode_division, encode_element_at
+from .scan_loops import rewrite_scan
 from .selection import select_element
 from .signature import NoFirstOrderEncodingError, Signature
 from .terms import Term
@@ -776,6 +777,8 @@ class SymbolicEvaluator:
             case n.FoldOp.SET:
                 return self._evaluate_set_comprehension(e, env)
             case n.FoldOp.LOOP:
+                if (scan := rewrite_scan(e)) is not None:
+                    return self.evaluate(scan, env)
                 loop = LoopUpdates.of_fold(e)
                 if loop is not None and loop.inserted_elements(0) is not None:
                     self.raise_unsupported(e, POSITIONS)

@@ -42,7 +42,7 @@ from .loop_variables import (
 )
 from .merge_loops import read_entries_before_loop
 
-__all__ = ["rewrite_loop"]
+__all__ = ["FALSE", "TRUE", "rewrite_loop"]
 
 MAX_UNROLLED = 16
 """The longest range that is unrolled. The rounds of a ``while`` are more."""

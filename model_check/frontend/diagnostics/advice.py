@@ -118,11 +118,33 @@ def advise_on_filling_dict(loop: ast.For) -> str | None:
         case _:
             return None
     if table in source or table in value:
-        return None
+        return _advise_on_merging(loop, table, key)
     return (
         f"write `for key in {{{key} {source}}}: {table}[key] = "
         f"next(iter({{{value} {source} if {key} == key}}))`, where two values are an error"
     )
+
+
+def _advise_on_merging(loop: ast.For, table: str, key: str) -> str | None:
+    """Suggest a loop over the best element of each key, if an element replaces a worse entry."""
+    each, domain, entry = ast.unparse(loop.target), ast.unparse(loop.iter), f"{table}[{key}]"
+    for test in ast.walk(loop):
+        match test:
+            case ast.Compare(ast.Attribute(a, rank), [order], [ast.Attribute(b, other)]) if (
+                rank == other
+                and isinstance(order, ast.Lt | ast.LtE | ast.Gt | ast.GtE)
+                and {ast.unparse(a), ast.unparse(b)} == {entry, each}
+            ):
+                is_rising = isinstance(order, ast.Lt | ast.LtE) == (ast.unparse(a) == entry)
+                rivals = f"({each} for {each} in {domain} if {key} == key)"
+                best = f"{'max' if is_rising else 'min'}({rivals}, key=lambda x: x.{rank})"
+                return (
+                    f"write `for key in {{{key} for {each} in {domain}}}:`, begin its body with "
+                    f"`{each} = {best}`, and then write `key` for `{key}`"
+                )
+            case _:
+                pass
+    return None
 
 
 def advise_on_unordered_list(of: ir.Sort) -> str:

@@ -116,6 +116,7 @@ class Samples:
         """The formulas which say that a class of messages is never sent."""
         self._added: dict[tuple[Scope, Term], str] = {}
         self._doubted, self.has_doubts = set[str](), False
+        self._doubted_claims = set[Term]()
         self.states: list[tuple[Any, list[Any]]] = []
         self._scopes_of: dict[Term, list[set[tuple[Term, ...]]]] = {}
         runs, rng = self.subject.runs, Random(0)
@@ -203,8 +204,15 @@ class Samples:
     def doubt(self, names: Iterable[str]) -> None:
         """Prepare another enumeration, in which these candidates hide no weaker ones."""
         self._doubted.update(names)
+        self._doubted_claims = {
+            x for (_, x), label in self._added.items() if label in self._doubted
+        }
         self.has_doubts = bool(self._doubted)
         self._scopes_of.clear()
+
+    def is_doubted(self, claim: Term) -> bool:
+        """Return whether a claim has been dropped in some scope."""
+        return claim in self._doubted_claims
 
     def offer(self, scope: Scope, family: str, word: str, claim: Term) -> None:
         """Make a claim a candidate."""
@@ -320,6 +328,8 @@ class Sieve:
         found: list[Place] = []
         for x in places:
             claims = ((f"{x.word}_is_{y.word}", equal(x.term, y.term)) for y in found)
-            if not any(self.keep_first(family, *claim) for claim in claims):
+            kept = (claim for word, claim in claims if self.keep_first(family, word, claim))
+            # If an equation has failed, the same samples are no reason to trust it in a mode.
+            if all(map(self._samples.is_doubted, kept)):
                 found.append(x)
         return found

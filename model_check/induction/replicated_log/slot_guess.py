@@ -13,7 +13,7 @@ from ....spec.lang.stored_types import alternatives, nested_types
 from ..inference.terms import Term, conjunction, fold, loop, test, tuple_of, variable
 from .formulas import SERVER, ZERO, at_most, fields_in, is_instance, is_present, own
 from .history import NODE, History, Meaning, Proposal
-from .places import Clause, Place, join_fields, loops_over, parts_of, present
+from .places import Clause, Place, element_of, join_fields, loops_over, parts_of, present
 from .quorum_guess import guess_quorums
 from .subject import Subject
 
@@ -22,6 +22,7 @@ __all__ = [
     "ONLY_SLOT",
     "as_table",
     "guess_slots",
+    "list_ballot_types",
     "list_split_votes",
     "list_tables",
     "parts_of_ballot",
@@ -55,7 +56,7 @@ def list_split_votes(
 
     ballots = [x for x in places if content_of(x) == {ballot}]
     values = [x for x in places if content_of(x) - {ballot, bool}]
-    values = [x for x in values if not any(map(_is_mutable, content_of(x)))]
+    values = [x for x in values if not any(_is_mutable(y) or element_of(y) for y in content_of(x))]
     return filter(None, (join_fields(t, v, ballot, names) for t, v in product(ballots, values)))
 
 
@@ -69,11 +70,16 @@ def parts_of_ballot(term: Term, kind: Any) -> list[Place]:
     return [*parts_of(Place(term, kind, ""))][1:]
 
 
-def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
-    """Return the meaning under which most runs replace a vote only by a higher one."""
+def list_ballot_types(subject: Subject) -> list[Any]:
+    """Return the types of a node's fields that are a pair of a round and a node."""
     kinds = dict.fromkeys(y for x in subject.places() for y in alternatives(x.type))
     pairs = [[int, x] for x in subject.sorts]
-    ballots = [k for k in kinds if [x.type for x in parts_of_ballot(BALLOT, k)] in pairs]
+    return [k for k in kinds if [x.type for x in parts_of_ballot(BALLOT, k)] in pairs]
+
+
+def guess_slots(subject: Subject, *, is_single: bool = False) -> Meaning | None:
+    """Return the meaning under which most runs replace a vote only by a higher one."""
+    ballots = list_ballot_types(subject)
     scored: list[tuple[tuple[int, int, bool], Meaning]] = []
     for is_split in (False, True):
         meanings = (x for k in ballots for x in _list_meanings(subject, k, is_single, is_split))
@@ -101,7 +107,8 @@ def _is_mutable(kind: Any) -> bool:
 def _list_meanings(
     subject: Subject, ballot: Any, is_single: bool, is_split: bool
 ) -> Iterator[Meaning]:
-    """A vote that ``is_split`` has its ballot and its value in two fields."""
+    """A vote that ``is_split`` has its ballot and its value in two fields. No vote lies in a
+    field that a restart erases, as the promises that a leader has collected do."""
     durable = durable_fields(subject.node)
     places = sorted(subject.places(ballot), key=lambda x: x.word not in durable)
     promises = subject.declared("has_promised", SERVER, BALLOT) or [
@@ -109,9 +116,10 @@ def _list_meanings(
         for x in places
         if ballot in alternatives(x.type)
     ]
-    tables = [y for x in places for y in list_tables(x, ballot, "kvxy", is_single=is_single)]
+    has_restarts = any(x.handler.action == "restart" for run in subject.runs for x in run.steps)
+    kept = [x for x in places if fields_in(x.term) & {*durable} or not has_restarts] or places
+    tables = [y for x in kept for y in list_tables(x, ballot, "kvxy", is_single=is_single)]
     if is_split:
-        kept = [x for x in places if x.word in durable] or places
         split = list_split_votes(kept, ballot, "kv", is_single=is_single)
         tables = [as_table(x) if is_single else x for x in split]
     stores = [

@@ -265,7 +265,13 @@ class _InferenceRun:
         if not self.start.proof.instances:
             return
         yield "looking for a bug", self.look_for_bug_before_proof
-        if self.is_variant_of_log and (self.fits_inferred_proof or self.outgrows_base_lemmas):
+        is_variant = is_cluster(self.start.proof.of) and self.start.inherited is not None
+        if is_variant and self.fits_inferred_proof:
+            yield "starting from the base's lemmas", partial(self.try_log_theorem, is_brief=True)
+        fails_slowly = self.is_variant_of_log or self.start.proof.triggers != "positions"
+        if is_variant and (
+            self.fits_inferred_proof or (fails_slowly and self.outgrows_base_lemmas)
+        ):
             yield "applying the theorem of logs", self.try_log_theorem
         yield "trying the given lemmas", self.try_given_lemmas
         again = "trying the given lemmas again", self.try_given_lemmas_thoroughly
@@ -394,17 +400,20 @@ class _InferenceRun:
         log = LogReport(last.meaning, last.lemmas, is_from_last_proof=True)
         return replace(self.build_inference_result(source, result), log=log)
 
-    def try_log_theorem(self) -> InferenceResult | None:
+    def try_log_theorem(self, *, is_brief: bool = False) -> InferenceResult | None:
         """Apply the theorem of replicated logs. If that fails, general inference gets its turn,
-        and ``log_failure`` is the answer unless it succeeds."""
+        and ``log_failure`` is the answer unless it succeeds. An attempt that ``is_brief`` samples
+        few runs, and leaves any failure to a full one."""
         from . import log_proofs as logs  # noqa: PLC0415  # slow to load
 
         start, report, history = self.start, self.report_phase_and_time_left, None
         try:
             if self.has_no_lemmas_of_user:
                 report("guessing what the fields mean")
-                history = logs.guess_history(start)
+                history = logs.guess_history(start, logs.BRIEF_SHARE if is_brief else 1)
         except MISREADINGS as error:
+            if is_brief:
+                return None
             self.start = replace(start, note=logs.describe_misreading(error))
             report(self.start.note)
         if history is None:
@@ -420,7 +429,13 @@ class _InferenceRun:
         if violation := self.refuter.continue_swarm_search(turns):
             return self.build_refuted_result(violation)
         source, reason, log, closed = logs.attempt_log_proof(
-            start, history, report, cache=self.cache, settings=self.log_prover_settings, keep=keep
+            start,
+            history,
+            report,
+            cache=self.cache,
+            settings=self.log_prover_settings,
+            keep=keep,
+            is_brief=is_brief,
         )
         if log.is_outside and history.meaning.is_single and not start.inherited:
             self.log_failure = None  # a register has ballots too
@@ -433,6 +448,9 @@ class _InferenceRun:
             unproved = replace(self.build_inference_result(source, result), log=log)
             if result.code is not ExitCode.INCONCLUSIVE:
                 return unproved
+        if is_brief:
+            self.log_failure = self.last = None
+            return None
         # The theorem may not even fit the base, whereas its lemmas say what the variant changes.
         failure = self.open_in_base or replace(unproved, reason=reason, log=log)
         self.log_failure = replace(failure, is_exhausted=True)

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import msgspec
 
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.protocol import Protocol
+from ....spec.lang.reflection_cache import caching_reflection
 from ....spec.lang.restriction import IMPORTED_FROM
 from ...answers.saved_proofs import is_inferred_proof
 from ...answers.verdict import ExitCode
@@ -53,9 +55,12 @@ class StartingProofFinder:
         self._lookup, self._auto, self._selected = lookup, auto, selected
         self._starts: dict[int, StartingProof] = {}
         self._options = options or Options()
+        self.reflection: dict[Hashable, Any] = {}
+        """What was learnt of the classes since the last import, such as their translations."""
 
     def __call__(self, target: str) -> list[FoundProof]:
         """Return the proofs of a target. **Errors** UsageError if it has no protocol either."""
+        self.reflection = {}
         try:
             found = self._lookup(target)
         except UsageError as error:
@@ -80,7 +85,8 @@ class StartingProofFinder:
         made = []
         network, restarts = faults_from_options(self._options)
         for (module, protocol), own in models.items():
-            start = build_starting_proof(protocol, own, network=network, restarts=restarts)
+            with caching_reflection(self.reflection):
+                start = build_starting_proof(protocol, own, network=network, restarts=restarts)
             start = replace(
                 start, proof=select_goals(start.proof, self._options.selected_properties)
             )

@@ -13,8 +13,10 @@ from itertools import product
 from typing import NamedTuple
 
 from ....spec.lang.errors import SpecError, Unsupported
+from ....spec.lang.node import durable_fields
 from ....spec.lang.nodes.description import description_of, is_cluster
 from ....spec.lang.proof import Proof
+from ....spec.lang.source import show_type
 from ....spec.lang.stored_types import alternatives
 from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof
@@ -23,8 +25,9 @@ from ...induction.obligations.proof_obligations import generate_obligations
 from ...induction.replicated_log.draft import Draft
 from ...induction.replicated_log.earlier_proof import find_earlier_proof
 from ...induction.replicated_log.history import History, Meaning, template_members
+from ...induction.replicated_log.places import element_of
 from ...induction.replicated_log.selection import Selection
-from ...induction.replicated_log.slot_guess import guess_slots
+from ...induction.replicated_log.slot_guess import guess_slots, list_ballot_types
 from ...induction.replicated_log.subject import Subject
 from ...induction.replicated_log.whole_log_guess import guess_whole_log
 from ...induction.solving.cache import CachedProof
@@ -33,6 +36,7 @@ from .inference_result import MISREADINGS, LogReport
 from .log_failures import explain_open_fact, explain_refutation, explain_stop
 
 __all__ = [
+    "BRIEF_SHARE",
     "describe_misreading",
     "LogAttempt",
     "attempt_log_proof",
@@ -44,6 +48,8 @@ __all__ = [
 EFFORTS = (1, 1, 4)
 """Each round adds the narrower forms of the lemmas that were dropped before."""
 KEEP_INTERVAL_S = 1.0
+BRIEF_SHARE = 0.25
+"""An earlier proof has most of the lemmas, so a first attempt samples only this share of runs."""
 FEW_MESSAGES = 4
 """With more classes of messages than Paxos has, general inference is likely to take minutes."""
 
@@ -58,15 +64,15 @@ class LogAttempt(NamedTuple):
     """The prover's results for the obligations of the proof."""
 
 
-def guess_history(start: StartingProof) -> History | None:
+def guess_history(start: StartingProof, share: float = 1) -> History | None:
     """Return the history of a cluster that seems to replicate a log, perhaps with a single slot,
-    and None for anything else."""
+    and None for anything else. It samples a ``share`` of the usual number of runs."""
     proof = start.proof
     if not is_cluster(proof.of) or _find_excluded_feature(proof):
         return None
     guesses: list[Callable[[Subject], Meaning | None]] = [guess_slots, guess_whole_log]
     guesses.append(partial(guess_slots, is_single=True))
-    subjects = [Subject(proof.of, start.models, x) for x in description_of(proof.of).roles]
+    subjects = [Subject(proof.of, start.models, x, share) for x in description_of(proof.of).roles]
     for guess, subject in product(guesses, subjects):
         if meaning := guess(subject):
             return History(subject, meaning)
@@ -84,11 +90,26 @@ def _find_excluded_feature(proof: Proof) -> str:
     return next((name for name, is_used in features.items() if is_used), "")
 
 
+def _find_ballot_beside_log(start: StartingProof) -> str:
+    """Return the type of the ballots, if they are pairs and their node has a durable sequence."""
+    for role in description_of(start.proof.of).roles:
+        subject, durable = Subject(start.proof.of, (), role), durable_fields(role)
+        if any(x.word in durable and element_of(x.type) for x in subject.places()):
+            for kind in list_ballot_types(subject):
+                return show_type(kind)
+    return ""
+
+
 def explain_other_argument(start: StartingProof) -> tuple[str, bool]:
     """Say why the theorem is not applied to a cluster, and whether that is worth saying before
     general inference has had its time."""
     if feature := _find_excluded_feature(start.proof):
         why = f"does not cover {feature}"
+    elif ballot := _find_ballot_beside_log(start):
+        why = (
+            f"needs terms of type int if a leader takes over a whole log, and not {ballot}. To use "
+            "it, number the ballots, and let only `sorted(Id)[n % len(Id)]` lead ballot n"
+        )
     else:
         why = "needs a leader with one log, or acceptors with one promise, and neither was found"
     said = (
@@ -126,11 +147,14 @@ def attempt_log_proof(
     cache: bool,
     settings: ProverSettings | None = None,
     keep: Callable[[LogReport], object] = lambda _: None,
+    is_brief: bool = False,
 ) -> LogAttempt:
     """Select lemmas for the theorem. ``keep`` gets what is open before each further effort, in case
-    a limit ends that. **Errors** those of ``report``."""
+    a limit ends that. One that ``is_brief`` makes a single effort, and does not explain a failure.
+    **Errors** those of ``report``."""
     try:
-        return _attempt(start, history, report, keep, settings or ProverSettings(), cache=cache)
+        settings = settings or ProverSettings()
+        return _attempt(start, history, report, keep, settings, cache=cache, is_brief=is_brief)
     except MISREADINGS as error:
         lines, reason = (describe_misreading(error),), "the guessed meaning cannot be used"
         return LogAttempt(None, reason, describe_guess(history)._replace(failure=lines))
@@ -144,6 +168,7 @@ def _attempt(
     settings: ProverSettings,
     *,
     cache: bool,
+    is_brief: bool,
 ) -> LogAttempt:
     report("testing lemmas on sampled runs")
     earlier = find_earlier_proof(start.proof.of, cache=cache)
@@ -151,7 +176,9 @@ def _attempt(
     settings = replace(settings, solver="z3", seeds=0, smtlib=None)  # these are for the last check
     if (fact := draft.broken) is not None:
         reason = "as it was read, the protocol is outside the theorem of replicated logs"
-        return LogAttempt(None, reason, explain_refutation(said, history, fact))
+        return LogAttempt(
+            None, reason, said if is_brief else explain_refutation(said, history, fact)
+        )
     selection: Selection | None = None
     failure: LogReport | None = None
     kept_s = -math.inf
@@ -186,6 +213,8 @@ def _attempt(
                 said = said._replace(lemmas=len(names), started_from=earlier.of if earlier else "")
                 closed = selection.hand_over(settings)
                 return LogAttempt(draft.to_source(names, selection.hints()), "", said, closed)
+            if is_brief:
+                return LogAttempt(None, "the earlier lemmas do not suffice", said)
             keep(failure := explain_open_fact(failure or said, history, selection))
     except (TimeoutError, KeyboardInterrupt):
         if selection and failure is None:

@@ -104,6 +104,11 @@ READ = {
     " k -= 1\nself.last = k",
     "scan with two tests": "k = 0\nwhile k < len(self.log) and k < len(r.entries) and k != r.start"
     " and self.log[k] == r.entries[k]:\n k += 1\nself.last = k",
+    "a helper scans down": "k = len(self.log)\n"
+    "while k > 0 and self.log[k - 1] > r.start:\n k -= 1\n"
+    "return self.log[k - 1] + k if k > 0 else 0",
+    "a helper scans up": "k = r.start\nwhile k < self.size() and self.log[k] in r.entries:\n"
+    " k += 1\nreturn k",
     "the last match": "found = [i for i, e in enumerate(self.log, 1) if e == r.start]\n"
     "self.log = []\nself.last = found[-1] if found else -1",
     "the first match": "if 2 in r.entries:\n"
@@ -148,9 +153,16 @@ REFUSED = {
 }
 
 
+def write(loop, cases):
+    """A loop that returns is put into a helper, whose value the handler stores."""
+    if "return" in loop:
+        loop = f"self.last = self.find(r)\n@def find(self, r: Case) -> int:\n{loop}"
+    lines = textwrap.indent(loop, " " * 8).replace("    @def", "def")
+    return FRAME.format(loop=lines, cases=cases)
+
+
 def compare(loop):
-    cases = "{" + ", ".join(CASES) + "}"
-    source = FRAME.format(loop=textwrap.indent(loop, " " * 8), cases=cases)
+    source = write(loop, "{" + ", ".join(CASES) + "}")
     with two_engines.loaded(source) as (model,):
         assert two_engines.compare(model, states=2).codes == set()
         comparison = Comparison(model, EncodingOptions(integers="looked up", named=True))
@@ -167,9 +179,7 @@ def test_the_formulas_agree_with_running(loop):
 
 
 def is_proved_free_of_errors(loop):
-    source = FRAME.format(
-        loop=textwrap.indent(loop, " " * 8), cases="{Case((1,), 1, (2,)), Case((), 1, (2,))}"
-    )
+    source = write(loop, "{Case((1,), 1, (2,)), Case((), 1, (2,))}")
     claim = "    @invariant\n    def idle(self) -> bool:\n        return not self.sent\nMODELS"
     with two_engines.loaded(source.replace("MODELS", claim)) as (model,):
         conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
@@ -200,9 +210,10 @@ def test_a_read_after_a_gap_remains_an_error(gap):
             "found",
             "r.start",
         ),
+        ("k = 0\nwhile k {} len(self.log) and self.log[k] == 1:\n k += 1\nreturn k", "<", "<="),
         ("if self.log:\n self.last = [e for e in self.log if e {} self.log[0]][0]", ">=", ">"),
     ],
-    ids=["scan", "last match", "first match"],
+    ids=["scan", "last match", "scan in a helper", "first match"],
 )
 def test_a_search_beyond_a_list_remains_an_error(text, right, wrong):
     assert [is_proved_free_of_errors(text.format(x)) for x in (right, wrong)] == [True, False]
@@ -223,3 +234,9 @@ def test_another_loop_is_named_at_its_line(loop):
     ) as error:
         compare(loop)
     assert "--bounded" not in str(error.value)
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize("body", ["k += 2", "x = self.log[k + 1]\n k += 1"])
+def test_a_helper_that_does_more_than_scan_is_refused(body):
+    assert not is_proved_free_of_errors(f"k = 0\nwhile k < len(self.log):\n {body}\nreturn k")

@@ -133,6 +133,31 @@ def test_an_unsafe_variant_is_not_proved_from_its_base_or_its_safe_twin(prove_ed
         prove_edit("raft_noop", head, head + rule)
 
 
+@pytest.mark.costly
+def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch, tmp_path):
+    shares = []
+
+    def guess(_, share):
+        shares.append(share)
+        if share == 1:
+            raise GaveUpError
+        return guess_history(start, share)
+
+    def fail(_, history, *__, **___):
+        return log_proofs.LogAttempt(None, "", log_proofs.describe_guess(history))
+
+    guess_history, start = (
+        log_proofs.guess_history,
+        start_of(copy("raft_noop", tmp_path), inherit=True),
+    )
+    monkeypatch.setattr(log_proofs, "guess_history", guess)
+    monkeypatch.setattr(log_proofs, "attempt_log_proof", fail)
+    monkeypatch.setattr(infer._InferenceRun, "look_for_bug_before_proof", lambda _: None)
+    with pytest.raises(GaveUpError):
+        infer.infer_lemmas_and_prove(start, ProverSettings(), cache=False)
+    assert shares == [log_proofs.BRIEF_SHARE, 1]
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_a_recovery_is_proved_unless_it_takes_an_old_answer(prove_edit):

@@ -11,7 +11,11 @@ from ballotproof.model_check.induction.replicated_log.constant_fields import (
 from ballotproof.model_check.induction.replicated_log.draft import Draft
 from ballotproof.model_check.induction.replicated_log.quorum_guess import guess_quorums
 from ballotproof.model_check.induction.replicated_log.subject import Subject
-from ballotproof.model_check.runs.proving.log_proofs import describe_guess, guess_history
+from ballotproof.model_check.runs.proving.log_proofs import (
+    describe_guess,
+    explain_other_argument,
+    guess_history,
+)
 from ballotproof.spec.lang.nodes.description import roles_of
 
 from .subjects import FEW_RUNS, copy, start_of
@@ -100,6 +104,30 @@ def test_a_style_gets_its_lemmas(name, lemmas, monkeypatch, tmp_path):
     draft = Draft(start, guess_history(start))
     draft.enumerate_lemmas(())
     assert (draft.broken, lemmas - {x.name for x in draft.candidates}) == (None, set())
+
+
+@pytest.mark.costly
+def test_a_whole_log_with_pairs_as_ballots_is_not_taken_for_slots(monkeypatch, tmp_path):
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    start = start_of(copy("paper_omnipaxos", tmp_path))
+    assert guess_history(start) is None
+    assert "needs terms of type int" in explain_other_argument(start)[0]
+
+
+@pytest.mark.costly
+def test_an_equation_that_has_failed_hides_no_lemma_in_a_narrower_scope(monkeypatch, tmp_path):
+    """Among three servers, a leader has its quorum as soon as it hears of a better log."""
+    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    start = start_of(copy("zab_junqueira", tmp_path))
+    draft = Draft(start, guess_history(start))
+
+    def covers_best(dropped):
+        draft.enumerate_lemmas(dropped)
+        own = (x for x in draft.candidates if x.name.startswith("node_discovery_heard_covers"))
+        return any("best_epoch" in x.method.attributes for x in own)
+
+    assert not covers_best(())
+    assert covers_best(["node_discovery_best_epoch_is_stamp"])
 
 
 @pytest.mark.costly
