@@ -37,7 +37,7 @@ BASES = {
         ("ReusedBallot", "agreement", 3),
         ("NoWriteBack", "linearizable", 3),
         ("ShortPromise", "one_holder", 3),
-        ("StaleMatch", "state_machine_safety", 4),
+        ("StaleMatch", "state_machine_safety", 3),
         ("StaleReply", "state_machine_safety", 4),
     ],
 )
