@@ -5,12 +5,12 @@ from __future__ import annotations
 
 from msgspec import Struct
 
-from ..raft.messages import Message
+from ..raft.messages import Message, PreVoteReply
 from .divergence import CommittedLogSummary
 from .durable_state import LogPosition
 from .spans import Span
 
-__all__ = ["AskIndex", "Forward", "Letter", "Note", "Pulse", "TellIndex"]
+__all__ = ["AskIndex", "Forward", "Letter", "Note", "Pulse", "TellIndex", "is_removal_notice"]
 
 
 class Forward(Struct, frozen=True, tag=True):
@@ -58,3 +58,12 @@ class Pulse(Struct, frozen=True, tag=True, omit_defaults=True):
 Note = Message | Forward | AskIndex | TellIndex | Pulse
 Letter = tuple[int, Note]
 """A message with the number of its group."""
+
+
+def is_removal_notice(m: Note) -> bool:
+    """Whether a message of the Raft core only tells a server that it was removed.
+
+    It changes nothing but the receiver's answer to ``may_stop``, so the specification has no step
+    for it. A node does not send it, because its peers learn of removals from the directory.
+    """
+    return isinstance(m, PreVoteReply) and m.removed_by > 0 and (m.term, m.granted) == (0, False)

@@ -41,7 +41,7 @@ from .divergence import (
 from .durable_state import LogPosition
 from .errors import EtcdError
 from .lease_guard import LeaseGuard
-from .messages import AskIndex, Forward, Note, Pulse, TellIndex
+from .messages import AskIndex, Forward, Note, Pulse, TellIndex, is_removal_notice
 from .request_types_and_json import Answer
 from .settings import Tuning
 from .slow_work import BackgroundJobQueue, unwrap_job_result_or_raise
@@ -401,7 +401,7 @@ class Replica:
                 notice = commits and self.eager.get(to, 0) <= home.now
                 if notice and isinstance(m, AppendEntries) and not m.entries:
                     self.notices[to] = home.now + NOTICE_MS, m
-                else:
+                elif not is_removal_notice(m):
                     self._queue_message_to_peer(to, m)
             elif isinstance(effect, SetTimer):
                 self.timers[effect.timer] = home.now + home.choose_timeout(self, effect)

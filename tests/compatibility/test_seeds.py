@@ -6,21 +6,34 @@ import pytest
 
 from ballotproof.impl.host.simulator.cluster import SimulatedCluster
 from ballotproof.impl.host.simulator.runs import run_of
+from ballotproof.impl.refine.cluster.soak import SoakRun
 
 EVENTS_AND_APPLIED_ENTRIES = [
     (1346, 20), (2901, 21), (1401, 23), (1627, 32), (1541, 23), (1437, 16), (1956, 13), (1360, 19),
     (3076, 35), (82, 1), (1462, 26), (1431, 30), (3285, 46), (4252, 87), (120, 1),
 ]  # fmt: skip
 
-CORRECTED = {3: (1595, 31), 4: (1612, 24), 10: (1454, 25), 11: (1780, 41), 12: (4141, 52)}
-"""The runs in which a core now sends other messages, so that it cannot stall, or so that a
-removed server learns that it may stop."""
+CORRECTED = {3: (1595, 31), 4: (1537, 23), 10: (1454, 25), 11: (1705, 38), 12: (4141, 52)}
+"""The runs in which a core now sends other messages, so that it cannot stall."""
+
+CORRECTED_HANDOVER = {11: (1780, 41)}
+"""In 0.4.0, a leader of Multi-Paxos steps down twice in this run before any server of the new group
+has its last slot. That stalls a cluster for ever if the old servers are then stopped."""
 
 
 def test_a_seed_of_each_kind_of_run() -> None:
     results = [run_of(seed).run() for seed in range(15)]
-    expected = [CORRECTED.get(seed, x) for seed, x in enumerate(EVENTS_AND_APPLIED_ENTRIES)]
+    corrected = CORRECTED | CORRECTED_HANDOVER
+    expected = [corrected.get(seed, x) for seed, x in enumerate(EVENTS_AND_APPLIED_ENTRIES)]
     assert [(r.events, r.applied) for r in results] == expected
+
+
+@pytest.mark.costly
+def test_a_cluster_that_removes_a_server() -> None:
+    """These values are from 0.4.0."""
+    run = SoakRun(7, traced=False)
+    counts = run.run_and_check()
+    assert (run.world.now, counts["answers"], counts["removals"]) == (4910, 86, 1)
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ...cluster.messages import is_removal_notice
 from ...core import NodeId, Send
 from ...raft.config import Config
 from ...raft.configuration import Configuration
@@ -35,12 +36,18 @@ from ..key_value_store import decode_command
 from ..storage.kept import Format
 from .simulator import GIVEN, SimulatedHost, Violation
 
-__all__ = ["RaftProgram"]
+__all__ = ["RaftProgram", "drop_removal_notices"]
 
 EVERYTHING = Config()
 
 WORDS = ("transfer", "learner", "voter", "remove", "swap", "unreachable", "forget")
 """The requests that operators can make."""
+
+
+def drop_removal_notices(effects: Effects) -> Effects:
+    """Leave out the messages that only serve ``may_stop``, which no simulated host asks. Each would
+    use random numbers, and so change the run that a recorded seed gives."""
+    return tuple(x for x in effects if not (isinstance(x, Send) and is_removal_notice(x.message)))
 
 
 class RaftProgram:
@@ -86,6 +93,7 @@ class RaftProgram:
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
         after, effects = step(core, given)
+        effects = drop_removal_notices(effects)
         for effect in effects:
             if isinstance(effect, Send):
                 self.check_message_size(core.me, effect.message)

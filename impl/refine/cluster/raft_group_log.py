@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from msgspec.structs import replace
 
 from ...address import format_server_name
+from ...cluster.messages import is_removal_notice
 from ...cluster.trace import Asked, Event, Fed, Loaded, RaftStateSummary, Ran, Step, Told
 from ...core import NodeId
 from ...raft import messages as said
@@ -114,13 +115,6 @@ def find_send_that_event_awaits(node: NodeId, x: Event) -> object:
     if isinstance(x, Step) and x.received is not None:
         return node, *x.received
     return x.took[1:] if isinstance(x, Step) and x.took is not None else None
-
-
-def is_removal_notice(m: said.Message) -> bool:
-    """Whether a message only informs a host, so that the specification has no step for it."""
-    return (
-        isinstance(m, said.PreVoteReply) and m.removed_by > 0 and (m.term, m.granted) == (0, False)
-    )
 
 
 class GroupTraceConverter:

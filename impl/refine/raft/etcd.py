@@ -35,7 +35,7 @@ from msgspec.structs import asdict, replace
 from ...core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
 from ...host.observed import Observed
 from ...host.simulator.faults import FaultProfile
-from ...host.simulator.raft import RaftProgram
+from ...host.simulator.raft import RaftProgram, drop_removal_notices
 from ...host.simulator.runs import Kind, run_of
 from ...raft.config import Config
 from ...raft.log import Index
@@ -98,6 +98,7 @@ class RaftWithDurableCommitIndex(RaftProgram):
 
     def step(self, core: Server, given: Input) -> tuple[Server, Effects]:
         after, effects = step(core, treat_stale_append_as_empty(core, given))
+        effects = drop_removal_notices(effects)
         if effects and isinstance(effects[0], Persist):
             known, rest = asdict(effects[0].record), effects[1:]
         elif after.commit != core.commit:
