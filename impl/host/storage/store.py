@@ -105,6 +105,10 @@ size."""
 PIECE_BYTES = 4 << 20
 """A snapshot is synced in pieces of this size, so that a log sync never waits for all of it."""
 
+WRITE_BYTES = 64 << 10
+"""A snapshot is copied to its file in slices of this size. The C library's allocator keeps the
+memory of larger ones, which stays in the process's resident set."""
+
 SLOT_BYTES = 64
 """The size of each slot of ``synced``, which holds a frame without records."""
 
@@ -284,8 +288,14 @@ class Store:
             if name in self.files.names():
                 return  # a state after the same records is the same state
             self.files.create(draft)
-            for piece in encode_frame_in_pieces(SNAPSHOT, number, state, PIECE_BYTES):
-                self.files.append(draft, piece)
+            size, unsynced = min(WRITE_BYTES, PIECE_BYTES), 0
+            for data in encode_frame_in_pieces(SNAPSHOT, number, state, size):
+                self.files.append(draft, data)
+                unsynced += len(data)
+                if unsynced >= PIECE_BYTES:
+                    self.files.sync(draft)
+                    unsynced = 0
+            if unsynced > 0:
                 self.files.sync(draft)
             self.files.rename(draft, name)
             self.files.sync_names()

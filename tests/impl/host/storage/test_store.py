@@ -9,11 +9,14 @@ from __future__ import annotations
 
 import itertools
 import random
+import tracemalloc
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 
 import pytest
 
 from ballotproof.impl.host.storage.failures import Damaged, StorageFailure
+from ballotproof.impl.host.storage.files import RealFiles
 from ballotproof.impl.host.storage.in_memory_files import (
     Fault,
     FileSystemKind,
@@ -190,6 +193,23 @@ def test_zeros_ahead_and_a_snapshot_that_is_written_while_records_go_on(
     some_crash_points(script("zasasasasbasaswasrzas"), random.Random(3), seen)
     assert len(seen) > 300
     assert closed(script("zasas"))[0][0][1].endswith(bytes(20))
+
+
+def test_a_snapshot_is_written_without_a_large_copy(tmp_path: Path) -> None:
+    data = random.Random(0).randbytes(5 << 20)
+    store = Store.create(RealFiles(tmp_path / "store"), b"s1")
+    store.append(b"record")
+    tracemalloc.start()
+    try:
+        store.snapshot(data)
+        _, peak_bytes = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    store.close()
+    store, found = Store.open(RealFiles(tmp_path / "store"), b"s1")
+    store.close()
+    assert found.snapshot == data
+    assert peak_bytes < len(data) // 10
 
 
 def test_crashes_are_many() -> None:
