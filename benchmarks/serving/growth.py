@@ -209,7 +209,7 @@ def measure_folder_mib(folder: Path) -> float:
 
 
 def measure(hosts: Hosts, commands: int) -> tuple[float, float, float]:
-    """Return the memory, the disk and the restart time of new servers after so many commands."""
+    """Write ``commands`` to new servers, and return their memory, disk and restart time."""
     servers, memory, disk, times = range(SERVERS), 0.0, 0.0, []
     hosts.write(commands * 2 // 3)
     for _ in range(SAMPLES):

@@ -1,4 +1,4 @@
-"""One replica for ``growth.py``. For each line of input it makes so many writes, and a read."""
+"""One replica for ``growth.py``. For each number N on its input, it makes N writes and a read."""
 
 from __future__ import annotations
 

@@ -56,11 +56,11 @@ def test_the_settings_of_each_host_are_checked(monkeypatch):
 
 
 # --------------------------------------------------------------- runs that meet the assumptions
-def instance(core, **constants):
+def instance(core, groups=({1, 2}, {1, 2, 3}), **constants):
     """Return a blank state of the proof's class, a universe with three servers, and its module."""
     (found,) = find_proofs(f"impl.{core}/progress")
     model, module = found.proof.instances[0], inspect.getmodule(found.proof.protocol)
-    quorums = {next(iter(model.quorums)): explicit({1, 2}, {1, 2, 3})}
+    quorums = {next(iter(model.quorums)): explicit(*groups)}
     model = replace(model, sizes={**model.sizes, module.Id: 3}, quorums=quorums)
     model = replace(model, constants={**model.constants, **constants})
     return model.protocol.__new__(model.protocol), model.universe(), module
@@ -144,16 +144,19 @@ def test_a_run_of_multi_paxos():
 
 @pytest.mark.costly
 def test_a_run_of_raft():
-    """The backlog is limited, and the healthy follower needs a snapshot of two chunks."""
+    """The backlog is limited, and the healthy follower needs a snapshot of two chunks. The
+    leader compacts again once the client is answered."""
     config = structs.astuple(structs.replace(safety.CONFIG, most_uncommitted=1))
     s, universe, m = instance("raft", configs={config}, leader=1, audible={1, 2, 3})
     with universe:
         (a, b, c), (_, three), (call,) = m.Id, sorted(safety.Group, key=len), safety.Call
         handlers = {x.replace("_", ""): x for x in methods_of(type(s), "action")}
-        chunks = [[[[(((at, 1),), at + 1)] * 3] * 3 for at in range(2)]] * 2
+        chunks = [[[[(((at, 1),), at + 1)] * 3] * 3 for at in range(2)]] * 4
 
         def list_actions(s, up):
             yield from (("finish_step", n) for n in up if s.running == n)
+            if s.own().snapshot_index < s.answered_at:
+                yield "compact", a, s.answered_at
             for sender, to in product(m.Id, up):
                 for x in s.sent[sender, to] - (seen if not s.settled else set()):
                     yield handlers[f"on{type(x).__name__.lower()}"], to, sender, x
@@ -190,6 +193,28 @@ def test_a_run_of_raft():
         assert s.settled
         s = run_until(s, lambda s: s.is_served(), partial(list_steps, up=(a, b)))
         assert (s.own().term, s.servers[b].snapshot_index, s.answered_at) == (2, 1, 3)
+        assert s.own().snapshot_index == 3
+
+
+@pytest.mark.costly
+def test_a_run_of_raft_with_one_voter():
+    s, universe, m = instance("raft", groups=[{1}], leader=1, healthy={1}, audible={1})
+    with universe:
+        (a, _, _), (one,), (call,) = m.Id, safety.Group, safety.Call
+
+        def list_steps(s):
+            steps = [("finish_step", a), ("begin_period",), ("propose", a, call)]
+            for step in (*steps, ("heartbeat_timeout", a), ("election_timeout", a)):
+                for last in (s.last_index(a), s.last_index(a) + 1):
+                    cuts = tuple(((i, last),) for i in range(last))
+                    choices = Choices((a,), True, last, frozenset({a}), cuts)
+                    s.servers[a] = structs.replace(s.servers[a], choices=choices)
+                    yield s, *step
+
+        s.init(one, a, structs.astuple(safety.CONFIG))
+        s.settle(call)
+        assert s.settled
+        assert run_until(s, lambda s: s.is_served(), list_steps).answered_at == 2
 
 
 # ------------------------------------------------------------------------------ cores that stall
@@ -215,6 +240,11 @@ BUGS = {
         ),
         "on_accept/help_coming": SHIPPED["0.3.0: no answer for a compacted slot"],
         "on_heartbeat_timeout/help_coming": ("paxos.multi.leaders", ", *recount)", ")"),
+        "on_promise/entries_coming": (
+            "paxos.multi.acceptor_reply_handlers",
+            "return s, (Send(sender, Missing(s.last_executed_slot + 1)),)",
+            "return s, ()",
+        ),
     },
     "raft_core.instance raft_core.stages raft_core.cluster raft_core.ghosts raft_core.history "
     "raft_core.servers raft_core.snapshots raft_core.reads raft_core.leases raft "
@@ -228,6 +258,7 @@ BUGS = {
             "    return s, tuple(effects)",
         ),
         "propose/retry_coming": ("raft.replication", "<= last - s.commit:", "<= last:"),
+        "propose/backlog_awaited": ("raft.replication", ".voters) == 1", ".voters) == 0"),
         "on_pre_vote/answers_coming": REPORTED["etcd 8501: an outdated poll gets no answer"],
         "on_pre_vote_reply/answers_coming": REPORTED[
             "openraft 1796: a refused poll does not spread the term"

@@ -16,7 +16,7 @@ QUIET_TIMEOUTS = 5
 """Longer than two quorum checks, and so than any leader without a quorum lasts."""
 
 CRASH_ROUNDS, ROUND_COMMANDS = 20, 3
-"""During a crash loop the leader compacts so often, each time after so many commands."""
+"""How often the leader compacts during a crash loop, and how many commands precede each time."""
 
 
 class LogCluster(TimedCluster):
@@ -54,7 +54,7 @@ class LogCluster(TimedCluster):
 
     @abstractmethod
     def compact(self, n: int, chunks: int = 0) -> None:
-        """Take a snapshot that needs at least so many messages, if the protocol splits it."""
+        """Take a snapshot that needs at least ``chunks`` messages, if the protocol splits it."""
 
     @abstractmethod
     def count_entries(self, n: int) -> int:
@@ -204,7 +204,7 @@ class LogCluster(TimedCluster):
         self.passes = passes
         for turn in range(CRASH_ROUNDS):
             for _ in range(ROUND_COMMANDS):
-                self.propose(leader, b"meanwhile")
+                self.propose(leader, b"filler")
             self.run(self.timeout // 2)
             self.compact(leader, chunks=40)
             if lives <= 0 and turn > 2:

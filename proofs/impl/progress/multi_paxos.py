@@ -9,13 +9,15 @@ has the exact assumptions.
 
 1. *Former leaders* step down, and their messages run out (``multi_paxos_failover.py``). A follower
    forgets its old leader when its timer fires, and then grants the poll.
-2. *The work is finite.* The leader loses a ballot only by catching up, or if its round is at most
-   `top`, the highest from before. Within a ballot, each slot above `horizon` gets the client's
-   command, and each slot up to there needs finitely many promises and votes.
+2. *The work is finite.* The leader loses a ballot only while it is behind, or if its round is at
+   most `top`, the highest from before. A leader that is behind may fail its quorum check, but it
+   learns a missing entry before the third failure (`entries_coming`). Within a ballot, each slot
+   above `horizon` gets the client's command, and each slot up to there needs finitely many promises
+   and votes.
 3. *Some work is done within six periods.* A timer sends a *useful* message: one that is at most
    four hops from lowering the work. Each handler answers it with one that is nearer
    (`help_coming`).
-4. *The followers catch up*, one after another, by heartbeats alone (`news_coming`).
+4. *The followers catch up*, one after another, by heartbeats alone (`laggard_advances`).
 """
 
 # pyright: reportInvalidTypeForm=false
@@ -35,6 +37,8 @@ from .multi_paxos_settings import paxos_hosts_are_covered
 
 PERIODS = 6
 """The rest of the current period, one for a timer, and four for messages."""
+RETRIES = 2
+"""How many quorum checks a leader that is behind may fail before it learns another entry."""
 
 Servers = frozenset[Id]
 Stage = tuple[int, int, bool, bool, bool, Servers, Servers]
@@ -53,11 +57,15 @@ class SettlingMultiPaxosProof(FailoverLemmas):
     horizon: int  # that slot, plus the length of its queue then
     pupil: Id  # the laggard that the proof attends to
     countdown: int  # the periods within which the work falls
+    is_catching_up: bool  # whether a promise has shown the leader to lag, since its timer was set
+    retries: int  # what is left of `RETRIES`
 
     def init(self, founders: Group) -> None:
         super().init(founders)
         self.top = self.highest = self.inherited = self.horizon = self.countdown = 0
         self.pupil = Id.first()
+        self.is_catching_up = False
+        self.retries = RETRIES
 
     @action
     def begin_period(self) -> None:
@@ -69,23 +77,39 @@ class SettlingMultiPaxosProof(FailoverLemmas):
             self.inherited = self.highest
             self.horizon = self.highest + (0 if x is None else len(x.waiting))
             self.countdown = PERIODS
+            self.retries = RETRIES
         super().begin_period()
 
+    def set_timers(self, n: Id, effects: core.Effects) -> None:
+        super().set_timers(n, effects)
+        self.is_catching_up = self.is_catching_up and not (n == self.leader and self.is_postponed)
+
     def handle(self, n: Id, given: core.Input, asked: wire.Entry | None = None) -> None:
-        stage, had_ballot = self.stage(), self.own().leading is not None
+        stage, last_round, gap = self.stage(), self.own().durable.round, self.gap()
         was_spreading, lag = self.is_spreading(), self.lag()
         super().handle(n, given, asked)
         self.note_work(stage, was_spreading)
         if self.lag() != lag:
             self.countdown = PERIODS
             self.choose_pupil()
-        if not had_ballot and self.own().leading is not None:
+        if self.own().durable.round != last_round:
             self.inherited = self.horizon = self.highest
+        if gap > 0 and self.gap() < gap:
+            self.retries = RETRIES
+
+    @action
+    def on_promise(self, n: Id, sender: Id, m: wire.Promise) -> None:
+        super().on_promise(n, sender, m)
+        is_current = n == self.leader and self.has_ballot() and m.ballot == self.current()
+        if is_current and self.last() < m.through <= self.servers[sender].last_executed_slot:
+            self.is_catching_up = True
 
     @action
     def on_election_timeout(self, n: Id) -> None:
         if n == self.leader and self.own().leading is None:
             self.countdown = PERIODS
+        elif n == self.leader and not self.has_majority(self.heard()):
+            self.retries -= 1
         super().on_election_timeout(n)
 
     @action
@@ -109,6 +133,10 @@ class SettlingMultiPaxosProof(FailoverLemmas):
     # ------------------------------------------------------------------------- the leader's state
     def last(self) -> int:
         return self.own().last_executed_slot
+
+    def gap(self) -> int:
+        """How many chosen entries the leader has not learned."""
+        return len(self.log) - self.last()
 
     def current(self) -> ballot.Ballot:
         return ballot.Ballot(self.own().durable.round, self.leader)
@@ -327,7 +355,7 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         return m.start == self.last() + 1 and len(m.entries) > 0
 
     def has_useful(self, packets: Packets, hops: int) -> bool:
-        """Whether one of these messages lowers the work within so many hops."""
+        """Whether one of these messages lowers the work within `hops` message delays."""
         return hops >= 1 and any(
             (a == self.leader and self.is_useful_request(to, m, hops))
             or (to == self.leader and self.is_useful_reply(a, m, hops))
@@ -364,7 +392,8 @@ class SettlingMultiPaxosProof(FailoverLemmas):
             return hops >= 2 and (sender, to) == (self.leader, a) and m.ballot == self.current()
         is_answer = hops >= 1 and (sender, to) == (a, self.leader)
         if isinstance(m, wire.Promise):
-            return is_answer and m.ballot == self.current()
+            is_known = m.through <= self.servers[sender].last_executed_slot
+            return is_answer and m.ballot == self.current() and is_known
         return isinstance(m, wire.Refused) and is_answer and m.ballot == self.current()
 
     @invariant
@@ -382,6 +411,29 @@ class SettlingMultiPaxosProof(FailoverLemmas):
             or any(self.is_renewal(a, b, to, m, left - 1) for b, to, m in self.later)
             for a in self.healthy
         )
+
+    def is_catch_up(self, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
+        """Whether a message brings the leader its next entry within `hops` message delays."""
+        if isinstance(m, wire.Missing):
+            is_known = m.start == self.last() + 1 <= self.servers[to].last_executed_slot
+            return hops >= 2 and sender == self.leader and is_known and not m.poll
+        is_answer = hops >= 1 and to == self.leader
+        if isinstance(m, wire.Chosen):
+            return is_answer and m.start == self.last() + 1 and len(m.entries) > 0 and not m.granted
+        return isinstance(m, wire.Install) and is_answer and m.snapshot.through > self.last()
+
+    @invariant
+    def entries_coming(self) -> bool:
+        """A leader that is behind learns an entry before it runs out of retries. Holds because it
+        asks the sender of a promise that is ahead, and the answer is faster than a quorum check."""
+        if not self.is_calm() or self.retries >= RETRIES:
+            return True
+        left = PATIENCE if self.retries > 0 else self.patience
+        is_coming = any(self.is_catch_up(a, to, m, left) for a, to, m in self.due) or any(
+            self.is_catch_up(a, to, m, left - 1) for a, to, m in self.later
+        )
+        is_needed = self.retries <= 0 or self.is_catching_up
+        return not is_needed or (self.gap() > 0 and is_coming)
 
     # ------------------------------------------------------------------------------ the followers
     def is_spreading(self) -> bool:
@@ -403,7 +455,7 @@ class SettlingMultiPaxosProof(FailoverLemmas):
             or (0 < self.answered_at <= self.last() and is_chosen)
         )
 
-    def is_news(self, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
+    def helps_laggard(self, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
         last = self.servers[self.pupil].last_executed_slot
         is_told = (sender, to) == (self.leader, self.pupil)
         is_asked = (sender, to) == (self.pupil, self.leader)
@@ -419,15 +471,15 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         return isinstance(m, wire.Install) and hops >= 1 and is_told and m.snapshot.through > last
 
     @invariant
-    def news_coming(self) -> bool:
+    def laggard_advances(self) -> bool:
         """That laggard advances before the countdown ends. Holds because a heartbeat makes it ask
         for what it lacks."""
         return (
             not (self.is_calm() and self.is_spreading() and self.lag() > 0)
             or self.countdown >= PERIODS
             or (self.countdown == PERIODS - 1 and self.is_timer_due)
-            or any(self.is_news(a, to, m, self.countdown) for a, to, m in self.due)
-            or any(self.is_news(a, to, m, self.countdown - 1) for a, to, m in self.later)
+            or any(self.helps_laggard(a, to, m, self.countdown) for a, to, m in self.due)
+            or any(self.helps_laggard(a, to, m, self.countdown - 1) for a, to, m in self.later)
         )
 
     # ------------------------------------------------------------------------------------ ranking
@@ -435,7 +487,7 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         self,
     ) -> tuple[
         tuple[int, Servers],
-        tuple[int, int, bool, bool, bool, bool, Servers],
+        tuple[int, int, int, bool, bool, bool, bool, Servers],
         tuple[bool, Servers, int, bool],
         tuple[int, Servers, bool, Servers],
         tuple[int, int, Servers, bool, bool, Packets, bool],
@@ -450,7 +502,8 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         return (
             (self.grace, self.rivals()),
             (
-                len(self.log) - self.last() if is_calm else 0,
+                self.gap() if is_calm else 0,
+                self.retries if is_calm else 0,
                 old_rounds,
                 self.has_ballot() and old_rounds > 0,
                 is_calm and not self.has_ballot(),
@@ -489,7 +542,7 @@ def _list_hints() -> dict[str, tuple[str, ...]]:
     bounded = (*quiet, "logs_agree", "logs_agree'", "slots_bounded", "later_slots_own")
     falls = (*quiet, "logs_agree", "logs_agree'", "horizon_ends_wait", "poll_open", "pupil_lags")
     calms = (*quiet, "others_silenced", "messages_sent", "ballots_issued")
-    checks = ("promises_coming", "quorum_or_missing")
+    checks = ("promises_coming", "entries_coming", "quorum_or_missing")
     hints: dict[str, tuple[str, ...]] = {
         "slots_bounded": ("logs_agree", "logs_agree'"),
         "ballots_issued": ("configured", "ballots_latest"),
@@ -515,15 +568,17 @@ def _list_hints() -> dict[str, tuple[str, ...]]:
         ),
         "promises_coming": quiet,
         "begin_period/promises_coming": (*basic, "timers_run"),
+        "entries_coming": (*quiet, "logs_agree", "logs_agree'"),
+        "on_election_timeout/entries_coming": (*quiet, *checks),
         "pupil_lags": (*basic, "logs_agree"),
-        "news_coming": (*quiet, "pupil_lags", "logs_agree"),
-        "begin_period/news_coming": (*basic, "timers_run"),
+        "laggard_advances": (*quiet, "pupil_lags", "logs_agree"),
+        "begin_period/laggard_advances": (*basic, "timers_run"),
         "executes_can_progress": (*basic, "messages_sent", "timers_run"),
         "settle/defined": DEFINED,
     }
     for name in methods_of(SettlingMultiPaxos, "action"):
         used = {
-            "begin_period": ("group_fixed", "help_coming", "news_coming", "pupil_lags"),
+            "begin_period": ("group_fixed", "help_coming", "laggard_advances", "pupil_lags"),
             "finish": (*falls, "later_slots_own"),
             "on_election_timeout": (*falls, *checks, "rivals_outdated"),
         }.get(name, falls)

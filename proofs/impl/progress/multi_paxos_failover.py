@@ -87,7 +87,7 @@ class FailoverLemmas(MultiPaxosCoreProof, SettlingMultiPaxos):
         )
 
     def is_refusal(self, a: Id, sender: Id, to: Id, m: wire.Message, hops: int) -> bool:
-        """Whether a message ends the ballot of this rival within so many hops."""
+        """Whether a message ends the ballot of this rival within `hops` message delays."""
         own = ballot.Ballot(self.servers[a].durable.round, a)
         if isinstance(m, wire.Heartbeat):
             return hops >= 2 and (sender, to) == (a, self.leader) and m.ballot == own

@@ -10,7 +10,7 @@ set them. `settle` may come in any state, with any earlier messages in flight. F
 - `leader` is left alone: no other server begins a ballot, or gets a majority for one.
 - After the first periods, which `grace` counts, its election timer is slow. Without a ballot, it
   waits for the timers of those that follow another server, and then for the answers to its poll.
-  With one, it waits for `PATIENCE` periods, and until the server has caught up.
+  With one, it waits for `PATIENCE` periods.
 
 An assumption that a step can break is no guard: the step ends `settled`, and the theorem then
 speaks of the next `settle`.
@@ -48,7 +48,6 @@ class SettlingMultiPaxos(MultiPaxosCore):
     wanted: wire.Entry  # its entry
     answered_at: int  # the last slot of the step in which `leader` has executed it, or 0
     has_polled: bool  # whether a poll that it began after the grace is open
-    is_catching_up: bool  # whether a promise has shown it to lag, since its timer was set
     due: Packets  # those that arrive in this period
     later: Packets  # the others in flight
     beating: frozenset[Id]  # the others whose heartbeat timer must fire in it, given a ballot
@@ -73,7 +72,7 @@ class SettlingMultiPaxos(MultiPaxosCore):
             if isinstance(e, host.SetTimer)
         )
         self.settled = self.has_polled = self.is_timer_due = self.is_retry_due = False
-        self.is_postponed = self.is_catching_up = False
+        self.is_postponed = False
         self.group = founders
         self.healthy = founders
         self.audible = frozenset()
@@ -185,7 +184,7 @@ class SettlingMultiPaxos(MultiPaxosCore):
         """Whether the election timer of `leader` may fire, in this state of it."""
         if s.leading is None:
             return not self.has_polled and not self.stragglers()
-        return self.patience <= 0 and (not self.is_catching_up or has_heard_quorum(s))
+        return self.patience <= 0
 
     @action
     def on_election_timeout(self, n: Id) -> None:
@@ -195,7 +194,7 @@ class SettlingMultiPaxos(MultiPaxosCore):
         is_stuck = s.leading is not None and not self.is_elected(n)
         is_overdue = is_stuck if self.grace > 0 else not yields_to(s, self.leader)
         self.expire(n, core.Timer.ELECTION, s.leading is None if is_own else is_overdue)
-        self.has_polled = self.has_polled or (is_own and self.grace <= 0)
+        self.has_polled = self.has_polled or (is_own and self.grace <= 0 and s.leading is None)
         super().on_election_timeout(n)
         self.note_new_ballot(n, s.durable.round)
 
@@ -218,7 +217,6 @@ class SettlingMultiPaxos(MultiPaxosCore):
         self.is_postponed = any(e.timer is core.Timer.ELECTION for e in timers)
         if n == self.leader and self.is_postponed:
             self.patience = PATIENCE
-            self.is_catching_up = False
 
     @action
     def finish(self, n: Id) -> None:
@@ -286,8 +284,6 @@ class SettlingMultiPaxos(MultiPaxosCore):
         had_won = self.is_elected(n)
         super().on_promise(n, sender, m)
         self.settled = self.settled and (n == self.leader or had_won or not self.is_elected(n))
-        if n == self.leader and m.through > self.own().last_executed_slot:
-            self.is_catching_up = True
 
     @action
     def on_accept(self, n: Id, sender: Id, m: wire.Accept) -> None:
@@ -378,11 +374,6 @@ def is_majority_of(servers: Group, group: Group) -> bool:
 
 def yields_to(s: core.Server, leader: Id) -> bool:
     return s.leading is None and (s.leader is None or s.leader in (s.me, leader))
-
-
-def has_heard_quorum(s: core.Server) -> bool:
-    x = s.leading
-    return x is not None and s.is_quorum(s.last_executed_slot + 1, x.promised_by - x.silent)
 
 
 FAIRNESS = [

@@ -14,7 +14,9 @@ for any ``Config``. ``raft_model.py`` has the exact assumptions.
    Then every healthy server votes for it (`answers_coming`), and it passes each quorum check
    (`contact_coming`).
 3. *Log repair.* Within eight periods, a follower's match index rises, the search for it takes a
-   step back (`help_coming`), or its part of a snapshot grows (`chunks_coming`).
+   step back (`help_coming`), or its part of a snapshot grows (`chunks_coming`). A late chunk of
+   another snapshot may displace that part, but such chunks run out. So do the leader's compactions,
+   because it commits nothing beyond the client's command until the client is answered.
 4. *Commitment.* The last follower that reaches the backlog commits it (`backlog_awaited`), and
    likewise the command (`target_awaited`). Heartbeats then carry the commit index to all.
 """
@@ -33,10 +35,9 @@ from ..raft_core.instance import Id, core
 from .raft_bounds import lower_bounds
 from .raft_hints import list_hints
 from .raft_model import FAIRNESS, SettlingRaft
-from .raft_repair import Distance, RepairLemmas
+from .raft_repair import Packets, RepairLemmas, Stage
 from .raft_settings import raft_hosts_are_covered
 
-Packets = frozenset[tuple[Id, Id, core.Message]]
 Servers = frozenset[Id]
 
 
@@ -71,12 +72,13 @@ class SettlingRaftProof(RepairLemmas):
     ) -> tuple[
         tuple[int, Servers, int, bool, bool, int],
         tuple[Packets, Servers, Packets],
-        tuple[bool, bool, int, Distance],
+        tuple[bool, bool, int, int, Stage, bool, Packets, int],
         tuple[int, int, Servers, bool, bool, Packets, bool],
     ]:
         """What is left until the last election, until the next timeout, until the end of the last
         pass, and until the next advance."""
         me, is_leaderless = self.leader, self.is_leaderless
+        stage, missing_bytes = self.distance()
         return (
             (
                 self.count_old_roles(),
@@ -94,8 +96,12 @@ class SettlingRaftProof(RepairLemmas):
             (
                 self.answered_at == 0,
                 self.target == 0,
+                self.goal() - self.own().snapshot_index if self.leads(me) else 0,
                 len(self.own().progress) - self.place,
-                self.distance(),
+                stage,
+                not self.is_counting,
+                self.earlier,
+                missing_bytes if self.is_counting else 0,
             ),
             (
                 self.countdown,
@@ -143,7 +149,7 @@ PROOFS = [
         timing=[
             "in the end delays are bounded, and only the most up-to-date healthy server stands",
             "its timeouts are slower than the messages; competing candidates, one-way links, lost "
-            "disks, further compactions and changes of members are left to simulation",
+            "disks and changes of members are left to simulation",
         ],
         rankings=[
             Ranking(

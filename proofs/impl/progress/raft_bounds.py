@@ -50,8 +50,9 @@ def cuts_batches(s: core.Server) -> bool:
 
 
 def has_median(s: core.Server, quorum: frozenset[Id]) -> bool:
-    """A quorum has reached the median, and not every follower of this quorum is beyond it."""
+    """A quorum has reached the median, and not every server of this quorum is beyond it."""
     n, backers = s.choices.reached, s.choices.backers
+    has_laggard = any(p.match <= n for a, p in s.progress if a in quorum and a != s.me)
     return (
         s.me in backers
         and n <= s.log.last_index
@@ -59,7 +60,7 @@ def has_median(s: core.Server, quorum: frozenset[Id]) -> bool:
         and all(s.configuration.votes(a) for a in backers)
         and all(any(a == b for b, _ in s.progress) for a in backers)
         and all(p.counts and p.match >= n for a, p in s.progress if a in backers and a != s.me)
-        and any(p.match <= n for a, p in s.progress if a in quorum and a != s.me)
+        and (has_laggard or n == s.log.last_index)
     )
 
 
@@ -112,7 +113,7 @@ def _check_server(s: server.Server, chance: Random) -> None:
             assert parts, "a heartbeat has no chunk"
             assert parts[0][0] == sending.arrived, "a heartbeat skips a chunk"
             assert parts[0][1] or not sending.snapshot.data, "a chunk is empty"
-    if s.me in voters and len(voters) > 1 and not s.configuration.joint:
+    if s.me in voters and not s.configuration.joint:
         stored = {a: replication.stored_by(s, a) for a in voters}
         median = server.reached_by_quorum(s, stored)
         backers: Any = frozenset(a for a in voters if stored[a] >= median)

@@ -16,7 +16,7 @@ Messages = frozenset[core.Message]
 
 
 def has_echo(requests: Messages, replies: Messages, term: int, least: int, hops: int) -> bool:
-    """Whether these messages bring a leader a reply of at least some term, within so many hops."""
+    """Whether these messages bring a reply of term `least` or higher within `hops` delays."""
     return (
         any(hops >= 2 and m.term == term for m in requests if isinstance(m, core.AppendEntries))
         or any(
@@ -144,6 +144,7 @@ class FailoverLemmas(RaftCoreProof, SettlingRaft):
             and all(self.has_members(a) for a in self.rivals())
             and all(self.term(a) < self.term(self.leader) for a in self.rivals())
             and (self.grace > 0 or (self.leader, Timer.TRANSFER) not in self.armed)
+            and (self.grace > 0 or not self.rivals())
             and self.grace >= 0
             and self.is_leaderless != any(self.leads(a) for a in self.healthy)
         )
@@ -151,7 +152,7 @@ class FailoverLemmas(RaftCoreProof, SettlingRaft):
     @invariant
     def quorum_healthy(self) -> bool:
         """The healthy servers are a quorum. Holds because the leader's configuration stays."""
-        return not self.settled or self.own().configuration.quorum(self.healthy)
+        return not self.settled or self.is_quorum_healthy()
 
     @invariant
     def stays_ahead(self) -> bool:
@@ -161,7 +162,7 @@ class FailoverLemmas(RaftCoreProof, SettlingRaft):
         )
 
     def hears_soon(self, a: Id, b: Id, least: int, periods: int) -> bool:
-        """Whether leader a gets a reply of at least some term from b, within so many periods."""
+        """Whether leader a gets a reply of term `least` or higher from b within `periods`."""
         term = self.term(a)
         return (
             periods >= PATIENCE

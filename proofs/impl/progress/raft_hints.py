@@ -43,6 +43,7 @@ BY_LEMMA = {
     "earlier_repaired": f"{PASS} {RECORDS}",
     "retry_coming": PASS,
     "help_coming": f"{PASS} target_appended",
+    "late_chunks_earlier": PASS,
     "replies_fresh": PASS,
     "chunks_coming": PASS,
 }
@@ -57,15 +58,16 @@ SENDERS = (
 HEARD = "followers_tracked replies_count records_count"
 CHECKED = f"{HEARD} contact_coming quorum_healthy timers_run"
 AWAITED = "quorum_healthy earlier_repaired backlog_awaited target_awaited target_appended"
+REPAIR = "retry_coming help_coming late_chunks_earlier replies_fresh chunks_coming"
+CONFIGURED = "candidate_armed followers_tracked backlog_awaited scope_kept quorum_healthy"
+"""The lemmas that read a server's configuration."""
 
 MORE = {
-    **{
-        f"{action}/{name}": RECORDS
-        for action in SENDERS
-        for name in ("retry_coming", "help_coming", "replies_fresh", "chunks_coming")
-    },
+    **{f"{action}/{name}": RECORDS for action in SENDERS for name in REPAIR.split()},
     **{f"{action}/contact_coming": HEARD for action in SENDERS},
-    **{f"compact/{x}": TABLE for x in ("candidate_armed", "followers_tracked", "backlog_awaited")},
+    **{f"compact/{x}": TABLE for x in CONFIGURED.split()},
+    "begin_period/scope_kept": "rivals_refused",
+    "propose/target_awaited": "quorum_healthy",
     "restart/servers_count": "stored",
     "heartbeat_timeout/rivals_refused": "followers_tracked progress_true",
     "heartbeat_timeout/contact_coming": f"{HEARD} progress_true",
@@ -98,6 +100,8 @@ RANK = {
     "election_timeout": f"{ASKING} timers_run quorum_healthy servers_count",
     **dict.fromkeys(SENDERS, f"{RECORDS} last_term_won target_appended"),
     "quorum_timeout": CHECKED,
+    "on_install_snapshot": "last_term_won late_chunks_earlier",
+    "compact": "last_term_won target_appended",
     "on_append_reply": f"{RECORDS} replies_bounded target_appended",
 }
 """Why the rank falls in an action."""

@@ -11,8 +11,7 @@ set them. `settle` may come in any state, and keeps the messages in flight. From
   in flight at its start arrive in any order, each leader's heartbeat timer fires, and the client
   retries until it is answered. Up to `slack` other things happen, for any value of `slack`. A
   quorum check takes `PATIENCE` periods.
-- The hosts ask for no change of members, transfer or compaction, and no late chunk of an abandoned
-  snapshot displaces the one that is being sent.
+- The hosts ask for no change of members and no transfer. They may compact any log at any time.
 
 An assumption that a step can break is no guard: the step ends `settled`, and the theorem then
 speaks of the next `settle`. ``raft_bounds.py`` has what is assumed of the contracts.
@@ -73,8 +72,8 @@ class SettlingRaft(RaftCore):
     grace: int  # the periods within which its timer of an earlier transfer must fire
 
     @assumption
-    def has_follower(self) -> bool:
-        return self.leader in self.healthy and any(a != self.leader for a in self.healthy)
+    def is_leader_healthy(self) -> bool:
+        return self.leader in self.healthy
 
     @assumption
     def is_connected(self) -> bool:
@@ -127,7 +126,16 @@ class SettlingRaft(RaftCore):
         return not c.joint and all(c.votes(b) for b in self.healthy)
 
     def has_quorum(self) -> bool:
-        return self.has_members(self.leader) and self.own().configuration.quorum(self.healthy)
+        return self.has_members(self.leader) and self.is_quorum_healthy()
+
+    def is_quorum_healthy(self) -> bool:
+        """Whether the healthy servers are a quorum. One server is a majority only of itself, so the
+        second condition follows from the first; the prover lacks that rule of counting."""
+        c = self.own().configuration
+        return c.quorum(self.healthy) and (self.has_follower() or len(c.voters) == 1)
+
+    def has_follower(self) -> bool:
+        return any(a != self.leader for a in self.healthy)
 
     def is_well_chosen(self) -> bool:
         """Whether `leader` is the most up-to-date server of a quorum."""
@@ -225,6 +233,16 @@ class SettlingRaft(RaftCore):
     def note_addresses(self, node: Id) -> None:
         self.note_bound(addresses_voters(self.servers[node], self.healthy))
         self.note_batches(node)
+        self.note_sole_median(node)
+
+    def note_median(self, node: Id) -> None:
+        is_counting = node == self.leader and self.leads(node) and self.has_quorum()
+        self.note_bound(not is_counting or has_median(self.own(), self.healthy))
+
+    def note_sole_median(self, node: Id) -> None:
+        """A leader without followers commits an entry in the step that appends it."""
+        if not self.has_follower():
+            self.note_median(node)
 
     @action
     def follow_up(self, node: Id) -> None:
@@ -253,6 +271,7 @@ class SettlingRaft(RaftCore):
         self.is_retry_due = False
         super().propose(node, call)
         self.note_batches(node)
+        self.note_sole_median(node)
         if self.target == 0 and self.log(node).last_index > self.before.log.last_index:
             self.target = self.log(node).last_index
 
@@ -276,6 +295,11 @@ class SettlingRaft(RaftCore):
         super().read(node)
         self.note_batches(node)
 
+    @action
+    def compact(self, node: Id, index: int) -> None:
+        self.take_turn(node, False)
+        super().compact(node, index)
+
     # -------------------------------------------------------------------------------- the network
     def admit(self, node: Id, sender: Id, m: core.Message) -> None:
         require(not self.settled or sender in self.audible)
@@ -297,17 +321,6 @@ class SettlingRaft(RaftCore):
         """A message of a former leader may make another server the better choice."""
         assert self.is_postponed == (term >= self.before.term), "a timeout is started at a bad time"
         self.settled = self.settled and self.is_well_chosen()
-
-    def interrupts_transfer(self, node: Id, m: core.InstallSnapshot) -> bool:
-        """Whether a chunk of an abandoned snapshot displaces the one that `leader` is sending."""
-        x = self.servers[node].incoming
-        return (
-            x is not None
-            and self.leads(self.leader)
-            and x.term == self.own().term
-            and (m.term, m.last_index) != (x.term, x.last_index)
-            and any(a == node and is_sending(p, x.last_index) for a, p in self.own().progress)
-        )
 
     @action
     def on_pre_vote(self, node: Id, sender: Id, m: core.PreVote) -> None:
@@ -371,14 +384,12 @@ class SettlingRaft(RaftCore):
         super().on_append_reply(node, sender, m)
         self.consume(node, sender, m)
         self.note_batches(node)
-        is_counting = node == self.leader and self.leads(node) and self.has_quorum()
-        self.note_bound(not is_counting or has_median(self.own(), self.healthy))
+        self.note_median(node)
 
     @action
     def on_install_snapshot(self, node: Id, sender: Id, m: core.InstallSnapshot) -> None:
         require(m in self.sent[sender, node])
         self.admit(node, sender, m)
-        self.settled = self.settled and not self.interrupts_transfer(node, m)
         super().on_install_snapshot(node, sender, m)
         self.consume(node, sender, m)
         self.note_leader_message(m.term)
@@ -418,11 +429,6 @@ class SettlingRaft(RaftCore):
         require(not self.settled)
         super().forget_leader(node)
 
-    @action
-    def compact(self, node: Id, index: int) -> None:
-        require(not self.settled)
-        super().compact(node, index)
-
     # ------------------------------------------------------------------------------- the theorem
     def is_served(self) -> bool:
         """Between steps, a server has delivered all that it has committed."""
@@ -438,11 +444,6 @@ class SettlingRaft(RaftCore):
 
 def is_as_recent(s: core.Server, other: core.Server) -> bool:
     return (other.log.last_term, other.log.last_index) <= (s.log.last_term, s.log.last_index)
-
-
-def is_sending(p: core.Progress, index: int) -> bool:
-    x = p.sending
-    return x is not None and x.snapshot.index == index
 
 
 def has_proper_length(s: core.Server, e: core.SetTimer) -> bool:

@@ -1,7 +1,8 @@
 """The lemmas of Raft's progress under one leader: log repair, snapshots and commitment.
 
 The proof attends to one follower after another, in three passes. The first empties the leader's
-backlog, the second replicates the client's command, and the third spreads the commit index.
+backlog, the second replicates the client's command, and the third spreads the commit index. A pass
+begins anew when the leader compacts its log, which it can do only finitely often before the next.
 """
 
 # mypy: disable-error-code="name-defined, no-any-return, valid-type"
@@ -9,7 +10,7 @@ backlog, the second replicates the client's command, and the third spreads the c
 
 from __future__ import annotations
 
-from ....spec.lang import action, invariant
+from ....spec.lang import action, invariant, require
 from ..raft_core.cluster import ConfigFields
 from ..raft_core.instance import Group, Id, core, size_of
 from ..service.sorts import Call
@@ -21,7 +22,9 @@ BEAT = 5
 """For entries, one heartbeat and four hops suffice."""
 
 Flow = core.Flow
-Distance = tuple[bool, int, bool, int, bool, int]
+Packets = frozenset[tuple[Id, Id, core.Message]]
+Stage = tuple[bool, int, bool, int, bool]
+Distance = tuple[Stage, int]
 
 
 def is_sound(p: core.Progress, s: core.Server) -> bool:
@@ -39,14 +42,21 @@ class RepairLemmas(FailoverLemmas):
 
     place: int  # the position in its records of the follower that the proof attends to
     countdown: int  # the periods within which that follower advances
+    is_counting: bool  # whether a period has begun since it reached its present stage
+    earlier: Packets  # those that were in flight then, less the late chunks that have arrived
 
     def init(self, founders: Group, anyone: Id, x: ConfigFields) -> None:
         super().init(founders, anyone, x)
+        self.earlier = frozenset()
         self.begin_pass()
 
     def begin_pass(self) -> None:
         self.place = 0
+        self.begin_stage()
+
+    def begin_stage(self) -> None:
         self.countdown = PERIODS
+        self.is_counting = False
 
     @action
     def settle(self, call: Call) -> None:
@@ -55,11 +65,14 @@ class RepairLemmas(FailoverLemmas):
 
     @action
     def begin_period(self) -> None:
-        if self.grace <= 0 and self.leads(self.leader):
+        if self.is_counting:
             self.countdown -= 1
             if self.place < len(self.own().progress) and not self.is_repairing():
                 self.place += 1
-                self.countdown = PERIODS
+                self.begin_stage()
+        elif self.grace <= 0 and self.leads(self.leader):
+            self.is_counting = True
+            self.earlier = frozenset((a, b, m) for a in Id for b in Id for m in self.sent[a, b])
         super().begin_period()
 
     @action
@@ -76,15 +89,40 @@ class RepairLemmas(FailoverLemmas):
         if self.answered_at != answer:
             self.begin_pass()
 
-    def proceed(
-        self, node: Id, result: tuple[core.Server, core.Effects], call: Call | None = None
-    ) -> None:
-        distance = self.distance()
-        super().proceed(node, result, call)
-        if self.distance() != distance:
+    @action
+    def compact(self, node: Id, index: int) -> None:
+        compacted = self.own().snapshot_index
+        super().compact(node, index)
+        if self.own().snapshot_index != compacted:
+            self.begin_pass()
+
+    @action
+    def on_install_snapshot(self, node: Id, sender: Id, m: core.InstallSnapshot) -> None:
+        require(m in self.sent[sender, node])
+        if self.is_late_chunk(node, m):
             self.countdown = PERIODS
+            self.earlier -= {(sender, node, m)}
+        super().on_install_snapshot(node, sender, m)
+
+    def handle(self, node: Id, given: core.Input, call: Call | None = None) -> None:
+        distance = self.distance()
+        super().handle(node, given, call)
+        self.note_advance(distance)
+
+    def _continue_step(self, node: Id, result: tuple[core.Server, core.Effects]) -> None:
+        distance = self.distance()
+        super()._continue_step(node, result)
+        self.note_advance(distance)
+
+    def note_advance(self, before: Distance) -> None:
+        """Restart the countdown if the distance has changed."""
         if not self.leads(self.leader):
             self.begin_pass()
+        stage, missing_bytes = self.distance()
+        if stage != before[0]:
+            self.begin_stage()
+        elif missing_bytes != before[1]:
+            self.countdown = PERIODS
 
     # ------------------------------------------------------------------------------ at all times
     @invariant
@@ -130,7 +168,8 @@ class RepairLemmas(FailoverLemmas):
         return not self.settled or (
             min(self.place, self.target, self.answered_at) >= 0
             and self.answered_at <= self.own().commit
-            and (not is_waiting or (self.place == 0 and self.countdown == PERIODS))
+            and (not is_waiting or (self.place == 0 and not self.is_counting))
+            and (self.is_counting or self.countdown == PERIODS)
             and (self.leads(self.leader) or self.target == 0)
             and (self.running is not None or not is_pending)
         )
@@ -188,14 +227,15 @@ class RepairLemmas(FailoverLemmas):
         """The entries that the follower is not known to have, the steps left in the search for
         them, and the bytes that it lacks of a snapshot."""
         if not self.is_repairing():
-            return False, 0, False, 0, False, 0
+            return (False, 0, False, 0, False), 0
         a, p = self.own().progress[self.place]
         entries, sending = self.goal() - p.match, p.sending
         if p.flow is not Flow.SNAPSHOT or sending is None:
-            return True, entries, True, p.next - p.match if p.flow is Flow.PROBE else 1, False, 0
+            steps = p.next - p.match if p.flow is Flow.PROBE else 1
+            return (True, entries, True, steps, False), 0
         x = sending.snapshot
         missing = 0 if self.commit(a) >= x.index else size_of(x.data) - self.received(a, x) + 1
-        return True, entries, False, 0, x.index < self.own().log.base, missing
+        return (True, entries, False, 0, x.index < self.own().log.base), missing
 
     def is_matched_in_log(self) -> bool:
         if not (self.settled and self.is_repairing()):
@@ -246,15 +286,15 @@ class RepairLemmas(FailoverLemmas):
         if p.match == self.last_index(self.leader):
             return False
         if p.flow is Flow.REPLICATE:
-            is_news = m.refused is None or m.refused.prev_index > p.match
-            return hops >= 3 and not m.success and is_news
+            is_fresh = m.refused is None or m.refused.prev_index > p.match
+            return hops >= 3 and not m.success and is_fresh
         if p.next > p.match + 1:
-            is_news = m.refused is None or m.refused.prev_index == p.next - 1
-            return hops >= 1 and not m.success and is_news
+            is_fresh = m.refused is None or m.refused.prev_index == p.next - 1
+            return hops >= 1 and not m.success and is_fresh
         return hops >= 3 and m.success and self.own().config.window > 0
 
     def has_useful(self, requests: Messages, replies: Messages, hops: int) -> bool:
-        """Whether one of these messages lowers the distance within so many hops."""
+        """Whether one of these messages lowers the distance within `hops` message delays."""
         p, term = self.own().progress[self.place][1], self.own().term
         return any(
             m.term == term and self.is_useful_request(m, p, hops)
@@ -293,6 +333,28 @@ class RepairLemmas(FailoverLemmas):
     def is_sending_snapshot(self) -> bool:
         is_repairing = self.settled and self.is_repairing()
         return is_repairing and self.own().progress[self.place][1].flow is Flow.SNAPSHOT
+
+    def is_late_chunk(self, to: Id, m: core.InstallSnapshot) -> bool:
+        """Whether a message is a chunk for the follower from another snapshot or term. It may
+        displace the follower's part of the snapshot, or make it report an empty one."""
+        if not (self.is_counting and self.is_sending_snapshot()):
+            return False
+        a, p = self.own().progress[self.place]
+        if p.sending is None or to != a:
+            return False
+        return (m.term, m.last_index) != (self.own().term, p.sending.snapshot.index)
+
+    @invariant
+    def late_chunks_earlier(self) -> bool:
+        """Each late chunk was in flight when the transfer began. Holds because only the leader
+        sends chunks, and only those of this snapshot."""
+        return all(
+            (a, b, m) in self.earlier
+            for a in Id
+            for b in Id
+            for m in self.sent[a, b]
+            if isinstance(m, core.InstallSnapshot) and self.is_late_chunk(b, m)
+        )
 
     def is_about(self, m: core.SnapshotReply, x: core.Snapshot) -> bool:
         return m.term == self.own().term and m.last_index == x.index
