@@ -5,7 +5,8 @@
 Three servers run on loopback, and the commands overwrite a fixed set of values, so the state does
 not grow. Memory is the most resident memory of any server, and disk the largest folder, over the
 last third of the commands; that evens out the cycle of compactions. Restart time is the CPU time of
-a server from its start after ``kill -9`` to a read, the median of the three. Needs Linux.
+a server from its start after ``kill -9`` to a read, the median of the three. The last
+column is the CPU time of all servers for a command, over the same third. Needs Linux.
 """
 
 from __future__ import annotations
@@ -16,7 +17,6 @@ import subprocess
 import sys
 import tempfile
 from abc import ABC, abstractmethod
-from collections import deque
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
@@ -26,14 +26,16 @@ from statistics import median
 import click
 
 from ballotproof.impl.host.live.client import Client
-from ballotproof.running import LocalCluster, NoAnswer
-from ballotproof.spec.nodes.raft import Submit
+from ballotproof.impl.host.live.wire import Call
+from ballotproof.running import LocalCluster
 
 from .load import Writer
 from .servers import Ours, eventually, free_addresses
 
 SERVERS, CLIENTS, SAMPLES = 3, 50, 6
 VALUE = "v" * 100
+FOLLOWER_S = 1.0
+"""A node that has not answered by then is taken for a follower."""
 
 
 class Hosts(ABC):
@@ -85,19 +87,32 @@ class Run(Hosts):
 
 
 class RunNodes(Run):
-    """A node class on Raft's log. A follower ignores a command, so a client tries each in turn."""
+    """A node class on Raft's log. A follower ignores a command, so the client tries each in turn.
+    It keeps its connection, since a TLS handshake costs more than a command."""
 
     def __init__(self, base: str, folder: Path, stack: ExitStack) -> None:
-        self.cluster = stack.enter_context(LocalCluster(base, SERVERS, folder, timeout=1))
-        self.names = deque(self.cluster.names)
+        self.cluster = stack.enter_context(LocalCluster(base, SERVERS, folder))
+        self.runner = stack.enter_context(asyncio.Runner())
+        self.client = Client(self.cluster.addresses, self.cluster.security)
 
     def write(self, commands: int) -> None:
-        while commands > 0:
-            try:
-                self.cluster.request(Submit("c1"), to=self.names[0])  # type: ignore[arg-type]  # a name
-                commands -= 1
-            except NoAnswer:
-                self.names.rotate()
+        client = self.client
+        call = Call(client.name, 0, "ask", "json", '{"is": "Submit", "command": "c1"}')
+
+        async def work(left: int) -> None:
+            while left > 0:
+                try:
+                    answer = await asyncio.wait_for(client.send_call(call), FOLLOWER_S)
+                except (OSError, TimeoutError):
+                    await client.close()
+                    client.target = (client.target + 1) % SERVERS
+                    continue
+                if answer.value is None:
+                    raise click.ClickException(f"a node answers {answer}")
+                left -= 1
+            await client.close()
+
+        self.runner.run(work(commands))
 
     def restart_and_read(self, n: int) -> None:
         self.cluster.kill(self.cluster.names[n])
@@ -208,26 +223,28 @@ def measure_folder_mib(folder: Path) -> float:
             pass  # a compaction has removed a file
 
 
-def measure(hosts: Hosts, commands: int) -> tuple[float, float, float]:
-    """Write ``commands`` to new servers, and return their memory, disk and restart time."""
+def measure(hosts: Hosts, commands: int) -> tuple[float, float, float, float]:
+    """Write ``commands`` to new servers, and return the four figures of a row."""
     servers, memory, disk, times = range(SERVERS), 0.0, 0.0, []
     hosts.write(commands * 2 // 3)
+    start_s = sum(read_cpu_s(hosts.pid(n)) for n in servers)
     for _ in range(SAMPLES):
         hosts.write(commands // 3 // SAMPLES)
         memory = max(memory, *(read_resident_mib(hosts.pid(n)) for n in servers))
         disk = max(disk, *(measure_folder_mib(hosts.folder(n)) for n in servers))
+    used_s = sum(read_cpu_s(hosts.pid(n)) for n in servers) - start_s
     for n in servers:
         hosts.restart_and_read(n)
         times.append(read_cpu_s(hosts.pid(n)))
-    return memory, disk, median(times)
+    return memory, disk, median(times), 1000 * used_s / (commands / 3)
 
 
 @click.command(help=__doc__)
 @click.argument("names", nargs=-1, type=click.Choice(list(HOSTS)))
 @click.option("--commands", type=click.IntRange(1000), help="The smaller number of commands.")
 def main(names: tuple[str, ...], commands: int | None) -> None:
-    click.echo("| host | commands | memory, MiB | disk, MiB | restart, CPU s |")
-    click.echo("| --- | --- | --- | --- | --- |")
+    click.echo("| host | commands | memory, MiB | disk, MiB | restart, CPU s | command, CPU ms |")
+    click.echo("| --- | --- | --- | --- | --- | --- |")
     for name in names or HOSTS:
         make, few = HOSTS[name][0], commands or HOSTS[name][1]
         rows = []

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import compress, count
+from itertools import compress, count, groupby
 from operator import eq, is_not
 from typing import Any, Union
 
@@ -137,8 +137,17 @@ class Differ:
         old, new = old[same:], new[same:]
         tail = self._count_common(old[::-1], new[::-1])
         if len(old) > tail or len(new) > tail:
-            added = [self.encode(x, kind) for x in new[: len(new) - tail]]
+            added = self._encode_items(new[: len(new) - tail], kind)
             yield path, "splice", start + same, len(old) - tail, added
+
+    def _encode_items(self, items: Sequence[Any], kind: Any) -> list[Any]:
+        """Encode each item. A run of one object, such as the placeholders of a compacted log, is
+        encoded only once."""
+        encoded: list[Any] = []
+        for _, group in groupby(items, id):
+            run = list(group)
+            encoded += [self.encode(run[0], kind)] * len(run)
+        return encoded
 
     def _count_common(self, a: Any, b: Any) -> int:
         """Return a number of leading items that are the same in both."""

@@ -129,6 +129,15 @@ def test_a_log_that_is_rebuilt_is_stored_by_its_change():
     assert [*edits] == [((), "splice", 0, 100, []), ((), "splice", 8_900, 1_000, added)]
 
 
+def test_the_placeholders_of_a_compacted_log_are_encoded_once():
+    log, placeholder = tuple(Ballot(n, SERVERS[0]) for n in range(500)), Ballot(-1, SERVERS[1])
+    differ, encoded = Differ(CODEC, trusts_equality=True), []
+    differ.encode = lambda x, kind: encoded.append(x) or CODEC.encode(x, kind)
+    edits = differ.between(log, (placeholder,) * 499 + log[499:], tuple[Ballot, ...], ())
+    assert [*edits] == [((), "splice", 0, 499, [CODEC.encode(placeholder, Ballot)] * 499)]
+    assert encoded == [placeholder]
+
+
 def entry(*fields):
     return make_dataclass("Entry", fields)
 
