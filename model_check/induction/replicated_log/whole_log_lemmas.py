@@ -72,6 +72,8 @@ class _Enumerator:
         self._id, self._first = samples.subject.types.id, name(meaning.names["FIRST"])
         self._has_entry_terms = "term_of_entry" in meaning.expressions
         self._kinds: dict[tuple[object, Term], tuple[bool, bool]] = {}
+        self._ends: dict[Place, None] = {}
+        """Where the parts of a log end that a node keeps in its fields."""
         meant = (x for s in (SERVER, SENDER, RECIPIENT) for x in list_meant_places(meaning, s))
         self._meant_kinds = {x.term: (x.word != "commit", x.word == "commit") for x in meant}
         for _, states in samples.states:
@@ -131,6 +133,8 @@ class _Enumerator:
         if self._samples.has_doubts and self._has_entry_terms:
             self._sift_branches(sieve, terms, indices)
         self._sift_acknowledgements(sieve, terms, indices, nodes)
+        if scope.origin == "node" and scope.has_loop and self._samples.has_doubts:
+            indices = [*indices, *self._ends]  # the best suffix so far covers each promise
         self._sift_promises(sieve, terms, indices, nodes)
 
     def _kind_of(self, sieve: Sieve, x: Place) -> tuple[bool, bool]:
@@ -256,6 +260,8 @@ class _Enumerator:
                 if keep("entries", word, own("has_entries", t.term, i, log)):
                     is_found, end = True, Place(arithmetic(i, "+", size), int, "end")
                     indices[:] = [end if x.term == size else x for x in indices]
+                    if sieve.scope.origin == "node" and not sieve.scope.has_loop:
+                        self._ends[end] = None
                     break
 
     def _sift_entries(self, sieve: Sieve, terms: list[Place], indices: list[Place]) -> None:
