@@ -36,7 +36,7 @@ from ..key_value_store import decode_command
 from ..storage.kept import Format
 from .simulator import GIVEN, SimulatedHost, Violation
 
-__all__ = ["RaftProgram", "drop_removal_notices"]
+__all__ = ["RaftProgram"]
 
 EVERYTHING = Config()
 
