@@ -26,13 +26,22 @@ STOPPED = (14, 20)
 
 
 @pytest.mark.sampled(1, "conform")
-@pytest.mark.parametrize("page", ["conform", "simulate", "slow", "variant"])
+@pytest.mark.parametrize("page", ["conform", "simulate", "slow"])
 def test_the_commands_of_a_guide(page, tmp_path):
+    run_commands(page, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_the_commands_of_the_guide_to_variants(tmp_path):
+    """Two of them prove Raft."""
+    run_commands("variant", tmp_path)
+
+
+def run_commands(page, tmp_path):
     found = [b.text for b in blocks(DOCS / "how_to" / f"{page}.md") if b.language == "sh"]
     commands = [x for text in found for x in text.replace("\\\n", "").splitlines()]
     assert commands
-    if page == "variant":  # the reader's own
-        commands.insert(0, "ballotproof new my_variant --base voting")
     path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"
     for written in (x for x in commands if "--cluster" not in x):
         command = written
