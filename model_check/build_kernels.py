@@ -19,6 +19,7 @@ from .native.machine.compiler import Program, compile_to_object
 from .native.machine.object_code import Tier
 from .native.program.batch_store import build_store_program
 from .native.search.fair_cycles import assemble_cycle_kernel
+from .native.step.compiled_node import calls_kernel
 from .native.step.linking import program_of_kernel, program_of_step
 from .native.tla import kernel_loader
 from .native.tla.kernel_parts import PARTS
@@ -39,6 +40,7 @@ def list_kernels() -> Iterator[tuple[str, Callable[[str], bytes]]]:
         Program(kernel.assemble_kernel(), kernel.FUNCTIONS),
         Program(bit_parallel.assemble_kernels(), bit_parallel.FUNCTIONS),
         program_of_kernel(sampler_kernel()),
+        program_of_kernel(calls_kernel()),
         program_of_step(tables_source()),
     )
     for program in programs:

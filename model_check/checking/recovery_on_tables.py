@@ -14,11 +14,13 @@ from typing import NamedTuple, cast
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.fault_assumptions import Kind
 from ...spec.lang.model import Model, evaluate_assumptions
-from ...spec.lang.nodes.description import is_cluster
+from ...spec.lang.nodes.description import is_cluster, roles_of
 from ..explore.environment import Environment
 from ..explore.property_checks import PropertyChecker
 from ..explore.search import RuntimeErrorFound, SearchContext, StopReason
 from ..explore.system import State
+from ..nodes.compiled_calls import use_compiled_handlers
+from ..nodes.effects import MachineCodeDisagrees
 from ..nodes.loading import tabulate, why_not_tabulated
 from ..nodes.packed_search import PackedSearch
 from ..nodes.system import ClusterState, TabulatedSystem
@@ -47,9 +49,11 @@ class _PastGraph(TabulatedSystem):
 
 
 @pausing_collector()
-def look_for_stall_on_tables(model: Model, context: SearchContext) -> NoStall | None:
+def look_for_stall_on_tables(
+    model: Model, context: SearchContext, compiled: Model | None = None
+) -> NoStall | None:
     """Check a model with ``random_timing``, whose node classes the front end has accepted. Return
-    None if it needs an ordinary check."""
+    None if it needs an ordinary check. ``compiled`` is a model whose program has been loaded."""
     if not is_cluster(model.protocol) or why_not_tabulated(model):
         return None
     try:
@@ -59,8 +63,10 @@ def look_for_stall_on_tables(model: Model, context: SearchContext) -> NoStall | 
             if not all(evaluate_assumptions(model.protocol, universe).values()):
                 return None
             graph = tabulate(model, universe, is_translated=True).graph
+            if compiled is not None and roles_of(compiled.protocol) == roles_of(model.protocol):
+                use_compiled_handlers(graph, model, universe, compiled)
             return _search(model, _PastGraph(graph, universe), context)
-    except (SpecError, Unsupported, RuntimeErrorFound):
+    except (SpecError, Unsupported, RuntimeErrorFound, MachineCodeDisagrees):
         return None
 
 

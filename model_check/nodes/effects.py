@@ -65,3 +65,8 @@ Call = Callable[[], list[Effects]]
 class WorkersDisagree(Exception):
     """A call has another result in another process, as if it tests the identity of equal values.
     The check has to start again, with new tables and without workers."""
+
+
+class MachineCodeDisagrees(Exception):
+    """A compiled handler has another result than Python. The check has to start again, with new
+    tables that only Python fills."""

@@ -216,12 +216,14 @@ class Handlers:
         self.is_frozen = False
         """Whether an entry that is not known yet is ``UNKNOWN``, and no handler is called."""
         self.calls = 0
-        self._share: Callable[[frozenset[Any]], frozenset[Any]] = cache(lambda x: x)
+        self.share: Callable[[frozenset[Any]], frozenset[Any]] = cache(lambda x: x)
         self.errors: dict[tuple[object, ...], SpecError] = {}
         self.validate: Callable[[type[Any], Effects], SpecError | None] | None = None
         """Finds the errors of a call that plain Python does not raise, such as a misplaced None."""
         self.intercept: Callable[[Fields, Input, Call], list[Effects]] | None = None
         """Makes a call, or supplies its effects and ``nodes.reads`` (:mod:`.prefetching`)."""
+        self.compiled: Callable[[Fields, Input, Call], list[Effects]] | None = None
+        """The same, from machine code (:mod:`.compiled_calls`)."""
 
     def effects(self, fields: Fields, given: Input) -> list[Effects]:
         """Return what a handler can do: nothing if a ``require`` fails, and several things if it
@@ -268,10 +270,14 @@ class Handlers:
         self._checks.node_class = self.nodes.classes[fields[0]]
         once = partial(self.call, fields, given)
         call = partial(self._checks.run_handler, once, given.handler, fields)
-        found = call() if self.intercept is None else self.intercept(fields, given, call)
-        if self.validate is not None:
-            cls = self.nodes.classes[fields[0]]
-            found = [Effects(error=e) if (e := self.validate(cls, x)) else x for x in found]
+        if self.compiled is not None:
+            found = self.compiled(fields, given, partial(self._validated, fields, call))
+            # The two may read in different orders, so an entry goes below the path that it has.
+            self.nodes.reads[:0] = self._follow_tree(fields, given)[1]
+        elif self.intercept is not None:
+            found = self._validated(fields, partial(self.intercept, fields, given, call))
+        else:
+            found = self._validated(fields, call)
         if found == NO_EFFECT and not any(found[0].choices.drawn):
             found = NO_EFFECT
         if not self._add_to_tree(fields, given, found):
@@ -279,6 +285,12 @@ class Handlers:
                 raise WorkersDisagree
             raise self._checks.changing_result_error(given.handler)
         return found
+
+    def _validated(self, fields: Fields, call: Call) -> list[Effects]:
+        if self.validate is None:
+            return call()
+        cls = self.nodes.classes[fields[0]]
+        return [Effects(error=e) if (e := self.validate(cls, x)) else x for x in call()]
 
     def _add_to_tree(self, fields: Fields, given: Input, found: list[Effects]) -> bool:
         """Store effects under the latest reads. Return False if an earlier call contradicts
@@ -404,9 +416,9 @@ class Handlers:
         turn = checks.orders.turn
         return Effects(
             tuple(sorted(writes)),
-            self._share(frozenset(host.timers.items())) if host.timers else EMPTY,
+            self.share(frozenset(host.timers.items())) if host.timers else EMPTY,
             frozenset(host.outputs) if host.outputs else EMPTY,
-            self._share(frozenset(host.sends)) if host.sends else EMPTY,
+            self.share(frozenset(host.sends)) if host.sends else EMPTY,
             None,
             host.replied,
             frozenset(host.delays.items()) if self._is_timed else EMPTY,

@@ -21,11 +21,11 @@ from ..answers.phrases import pluralise
 from ..checking.check import check, raise_if_interrupted
 from ..explore.search import Limits
 from ..frontend.read import read
+from ..native.step.compiled_node import compile_steps
 from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
 from ..support.collector import pausing_collector
 from ..support.stage_status import report_stage
-from .compiled_steps import compile_steps
 from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_translation
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
 from .scripts import Cue, PlainStep

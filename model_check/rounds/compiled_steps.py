@@ -10,15 +10,11 @@ from zlib import crc32
 from ...spec.lang.errors import Unsupported
 from ...spec.lang.execute import Execution
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import roles_of
-from ...spec.lang.nodes.roles import node_fields
-from ...spec.lang.reflection_cache import cached_during_run
 from ...spec.lang.values import Universe
 from ..backends.codec import Codec, Value
-from ..frontend.read import read
 from ..ir import sorts as ir
 from ..native.step import layout as at
-from ..native.step.program import ACTIONS, StepProgram, lower_cluster
+from ..native.step.program import ACTIONS, StepProgram
 from ..native.step.words import Words
 from ..native.step.writer import Parameter, ParameterKind, is_mask, is_record
 from .instances import needs_whole_states, safety_names
@@ -27,20 +23,7 @@ from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, list_
 from .scripts import PlainStep
 from .simulator import Reading
 
-__all__ = ["CompiledSteps", "Disagreement", "compile_steps"]
-
-
-def compile_steps(model: Model) -> StepProgram:
-    """Return the step program of a model's protocol. **Errors** SpecError, Unsupported."""
-    spec, known = read(model.protocol, model), _programs_of(model.protocol)
-    if not known or known[0].spec is not spec:
-        known[:] = [lower_cluster(spec, [*node_fields(roles_of(model.protocol)).values()])]
-    return known[0]
-
-
-@cached_during_run
-def _programs_of(_: type) -> list[StepProgram]:
-    return []
+__all__ = ["CompiledSteps", "Disagreement"]
 
 
 class Disagreement(Exception):

@@ -19,9 +19,10 @@ from ..answers.value_formatting import render, sort_key
 from ..explore.search import Path
 from ..explore.system import Transition
 from ..native.step import layout as at
+from ..native.step.compiled_node import compile_steps
 from ..native.step.linking import has_llvm
 from ..native.step.program import ACTION_NAMES, ACTIONS
-from .compiled_steps import CompiledSteps, Disagreement, compile_steps
+from .compiled_steps import CompiledSteps, Disagreement
 from .instances import list_exceeded_constraints
 from .kernel import memory as mem
 from .sampler import Capacity, Event

@@ -28,6 +28,7 @@ __all__ = [
     "freeze_value",
     "has_mutable_fields",
     "make_freezer",
+    "make_thawer",
     "thaw_value",
     "to_stored",
 ]
@@ -90,7 +91,12 @@ def make_freezer(annotation: Any) -> Copy:
 
 def thaw_value(value: Any, annotation: Any) -> Any:
     """Copy a stored value of this type to the form in which code gets it."""
-    return (_make_copier(annotation, thaw=True) or _unchanged)(value)
+    return make_thawer(annotation)(value)
+
+
+def make_thawer(annotation: Any) -> Copy:
+    """Return :func:`thaw_value` for one type, which is then examined only once."""
+    return _make_copier(annotation, thaw=True) or _unchanged
 
 
 def freeze_field(protocol: type[Protocol], name: str, value: Any) -> Any:

@@ -30,7 +30,7 @@ from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort, SubsetOf
 from ...core import Receive, Send, SetTimer
 from .node_code import Clients, NodeCluster, list_atoms, make_value
-from .variants import Role
+from .variant_cluster import Role
 
 __all__ = ["measure_costs"]
 

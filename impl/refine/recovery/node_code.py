@@ -21,7 +21,7 @@ from ...core import Receive, Send, SetTimer, TimerExpired
 from ...host.nodes.node_class import SORT_SIZE, NodeClass
 from .timed_cluster import TimedCluster, has_majority
 
-__all__ = ["Clients", "Goal", "NodeCluster", "list_atoms", "make_value"]
+__all__ = ["Clients", "Goal", "NodeCluster", "detach", "list_atoms", "make_value"]
 
 Goal = Literal["apply", "reply", "output"]
 
@@ -57,9 +57,11 @@ class NodeCluster(TimedCluster):
 
     def fork(self, rng: Random) -> Self:
         other = super().fork(rng)
-        for n, node in self.servers.items():
-            other.servers[n] = copy(node)
-            vars(other.servers[n]).update({k: _detach(x) for k, x in vars(node).items()})
+        other.servers = {n: self.copy_node(x) for n, x in self.servers.items()}
+        return other
+
+    def copy_node(self, node: Any) -> Any:
+        vars(other := copy(node)).update({k: detach(x) for k, x in vars(node).items()})
         return other
 
     def suffices(self, servers: frozenset[int]) -> bool:
@@ -84,7 +86,7 @@ class NodeCluster(TimedCluster):
         sender = self.code.ids[given.sender]
         if not takes(type(node), self.code.classes, "on_message", sender, given.message):
             return node, ()
-        return self.call(n, node.on_message, sender, _detach(given.message))
+        return self.call(n, node.on_message, sender, detach(given.message))
 
     def call(self, n: int, handler: Callable[..., None], *given: Any) -> tuple[Any, tuple[()]]:
         node = self.servers[n]
@@ -105,7 +107,7 @@ class NodeCluster(TimedCluster):
         self.carry_out(n, self.servers[n], (effect,))
 
     def send(self, node: Any, to: Any, message: Any) -> None:
-        self.emit(node, Send(self.code.places[to], _detach(message)))
+        self.emit(node, Send(self.code.places[to], detach(message)))
 
     def broadcast(self, node: Any, message: Any) -> None:
         for to in self.code.ids:
@@ -164,10 +166,10 @@ class NodeCluster(TimedCluster):
             self.reach("output that command everywhere", lambda: peers <= self.served, self.retry)
 
 
-def _detach(value: Any) -> Any:
+def detach(value: Any) -> Any:
     """Return a value that later changes of this one do not affect."""
     if type(value) is dict:
-        return {key: _detach(x) for key, x in value.items()}
+        return {key: detach(x) for key, x in value.items()}
     try:
         is_frozen = hash(value) != object.__hash__(value)
     except TypeError:

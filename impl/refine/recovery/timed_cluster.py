@@ -122,19 +122,25 @@ class TimedCluster(ABC):
         self.carry_out(n, *self.step(n, given))
 
     def carry_out(self, n: int, server: Any, effects: Iterable[Any]) -> None:
-        self.servers[n], draw = server, self.rng.random
+        self.servers[n] = server
         for e in effects:
             if type(e) is Send:
-                self.sent += 1
-                if e.to in self.up:
-                    self.schedule(1 + int(draw() * self.longest_delay), e.to, n, e.message)
+                self.transmit(n, e.to, e.message)
             elif type(e) is SetTimer:
-                self.schedule(e.least + int(draw() * (e.most - e.least + 1)), n, None, e.timer)
-                self.timers[n, e.timer] = self.serial
+                self.start_timer(n, e.timer, e.least, e.most)
             elif type(e) is Persist:
                 self.store(n, e.record)
             elif type(e) is Deliver:
                 self.deliver(n, e.value)
+
+    def transmit(self, n: int, to: int, message: Any) -> None:
+        self.sent += 1
+        if to in self.up:
+            self.schedule(1 + int(self.rng.random() * self.longest_delay), to, n, message)
+
+    def start_timer(self, n: int, timer: Any, least: int, most: int) -> None:
+        self.schedule(least + int(self.rng.random() * (most - least + 1)), n, None, timer)
+        self.timers[n, timer] = self.serial
 
     def schedule(self, ticks: int, n: int, sender: int | None, content: Any) -> None:
         self.serial += 1

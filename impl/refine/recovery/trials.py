@@ -6,12 +6,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from itertools import combinations, count, permutations
 from random import Random
-from typing import Any
+from typing import Any, TypeVar
 
 from ...core import Receive
 from .timed_cluster import Limits, Stalled, TimedCluster
 
 __all__ = ["DOWN", "Recovery", "end_faults", "list_futures", "run_trials"]
+
+C = TypeVar("C", bound=TimedCluster)
 
 MOMENTS, EPISODES = 8, 7
 """A past is forked at so many moments, which are so many episodes apart."""
@@ -78,7 +80,7 @@ def run_trials(
     return Recovery(recoveries, timeouts, messages)
 
 
-def list_futures(cluster: TimedCluster) -> Iterator[TimedCluster]:
+def list_futures(cluster: C) -> Iterator[C]:
     rng = cluster.rng
     may_lose_disk = cluster.survives_lost_disks and rng.random() < 0.25
     haste = rng.choice((0.05, 0.3))

@@ -1,46 +1,40 @@
-"""The recovery test as a stage of ``check``: for a model's cluster, with the goal of its base.
-
-It differs from ``check_recovery`` in three ways. The requests of the past are those that the
-cluster allows. The nodes say themselves who is a member. And an idle cluster has to catch up too.
-"""
+"""The recovery test as a stage of ``check``: find a stall, shorten its past, and describe it."""
 
 from __future__ import annotations
 
 import random
-from collections import Counter, defaultdict
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
-from itertools import combinations, count, product
+from itertools import count, islice
 from random import Random
-from typing import Any, NamedTuple, Self
+from typing import Any, NamedTuple, TypeVar
 
 from ....model_check.answers.node_steps import render_abridged
-from ....model_check.answers.value_formatting import render, sort_key
+from ....model_check.answers.value_formatting import render
+from ....model_check.native.step.compiled_node import CompiledNode, compile_steps
 from ....model_check.rounds.scripts import PlainStep
-from ....spec.lang.errors import UsageError
+from ....spec.lang.errors import Unsupported
 from ....spec.lang.leniency import as_in_host
 from ....spec.lang.model import Model
-from ....spec.lang.node import durable_fields, node_types
+from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of
-from ....spec.lang.nodes.roles import split_nodes
 from ....spec.lang.recovery_goal import RecoveryGoal
-from ....spec.lang.stored_types import alternatives
-from ....spec.lang.values import Sort, SubsetOf
-from ...core import Receive, SetTimer, TimerExpired
-from .node_code import Clients, NodeCluster, list_atoms
-from .timed_cluster import Limits, Stalled
-from .trials import DOWN, end_faults, list_futures
+from ....spec.lang.values import SubsetOf
+from .compiled_cluster import CompiledCluster, CompiledHandlers
+from .trials import list_futures
+from .variant_cluster import VALUES, Aftermath, VariantCluster
 
-__all__ = ["Role", "Stall", "find_stall", "instance_for_recovery"]
+__all__ = ["Stall", "find_stall", "instance_for_recovery"]
 
-VALUES = 4
-"""The elements of a sort such as ``Command``. Only the request after the faults has the last."""
-IDLE_TIMEOUTS = 4
-"""An idle cluster first gets this long, in which it has usually elected a leader."""
+C = TypeVar("C", bound=VariantCluster)
+
 OBSERVED_TIMEOUTS = 5
 """The number of further timeouts that the report of a stall describes."""
+COMPARED_RECOVERIES = 3
+"""Those of the first moment of a past of three nodes: a few hundred steps."""
 FURTHER_RECOVERIES, MOST_ATTEMPTS = 60, 300
 """After a stall, so many more recoveries look for one with a shorter past, and so many attempts
 shorten that."""
@@ -51,203 +45,6 @@ class Stall(NamedTuple):
 
     past: list[PlainStep]
     lines: list[str]
-
-
-class Role:
-    """What :class:`NodeCluster` reads of a ``NodeClass``. Use it inside the model's universe."""
-
-    def __init__(self, model: Model, cls: Any) -> None:
-        description = description_of(model.protocol)
-        self.cls, self.classes, self.timing = cls, description.roles, description.timing
-        self.types, self.durable = node_types(cls), durable_fields(cls)
-        self.ids = [x for role in self.classes for x in node_types(role).id]
-        self.places = {x: i for i, x in enumerate(self.ids)}
-
-
-class _Recovery(NamedTuple):
-    """What happens when the faults end. The seed decides all delays."""
-
-    healthy: frozenset[int]
-    is_idle: bool
-    seed: int
-
-
-class _VariantCluster(NodeCluster):
-    """``steps`` records each input of a node. ``client_request`` is the type of the base's, and
-    ``base_roles`` are its node classes, or none to mean all."""
-
-    def __init__(
-        self,
-        model: Model,
-        goal: RecoveryGoal,
-        client_request: Any,
-        base_roles: tuple[type, ...],
-        rng: Random,
-    ) -> None:
-        self.model, self.goal, self.client_request = model, goal, client_request
-        self.steps: list[PlainStep] = []
-        self.allowed: dict[int, list[Any]] = {}
-        self.posted: list[tuple[Any, Any, Any]] = []
-        self.delays: dict[tuple[int, Any], SetTimer[Any]] = {}
-        description = description_of(model.protocol)
-        self.actions, self.lists_requests = description.actions, "requests" in description.overrides
-        roles: Any = [Role(model, x) for x in description.roles]
-        each = tuple(role for role in roles for _ in role.types.id)
-        self.of_base = {n for n, x in enumerate(each) if issubclass(x.cls, base_roles or object)}
-        """The nodes that the goal's functions can read. A variant may add other roles."""
-        super().__init__(each, Clients(goal.goal, goal.timeout_ms, None), rng)
-
-    # -------------------------------------------------------------------------------------- steps
-    def restart(self, n: int, lost: bool = False) -> None:
-        action = "restart" if n in self.servers else "start"
-        if action == "start" or action in self.actions:
-            if action in self.actions:
-                self.steps.append(PlainStep(action, (self.code.ids[n],)))
-            super().restart(n)
-
-    def step(self, n: int, given: Any) -> tuple[Any, tuple[()]]:
-        me = self.code.ids[n]
-        if type(given) is Receive:
-            taken = PlainStep("receive", (me, self.code.ids[given.sender], given.message))
-        elif type(given) is TimerExpired:
-            taken = PlainStep("timeout", (me, given.timer))
-        else:
-            taken = PlainStep("request", (me, given))
-        if taken.action not in self.actions:
-            return self.servers[n], ()
-        self.steps.append(taken)
-        return super().step(n, given)
-
-    def send(self, node: Any, to: Any, message: Any) -> None:
-        self.posted.append((node, to, message))
-        super().send(node, to, message)
-
-    def emit(self, node: Any, effect: Any) -> None:
-        if type(effect) is SetTimer:  # a variant may wait for longer than its base
-            self.timeout = max(self.timeout, effect.least)
-            self.delays[self.code.places[node], effect.timer] = effect
-        super().emit(node, effect)
-
-    def replay(self, steps: Sequence[PlainStep]) -> Self:
-        """Take those steps that are possible. In place of a message that has not been sent, take
-        the latest of its class, so that a past stays meaningful when its terms fall."""
-        for action, (me, *rest) in steps:
-            n = self.code.places[me]
-            if action == "restart":
-                self.restart(n)
-            elif action == "timeout" and (n, *rest) in self.timers:
-                self.fire(n, *rest)
-            elif action == "request" and rest[0] in self._allowed(n):
-                self.give(n, *rest)
-            elif action == "receive":
-                sent = [x for a, b, x in self.posted if a is rest[0] and b is me]
-                alike = (
-                    [rest[1]] if rest[1] in sent else [x for x in sent if type(x) is type(rest[1])]
-                )
-                if alike:
-                    self.give(n, Receive(self.code.places[rest[0]], alike[-1], self.now))
-        return self
-
-    # ------------------------------------------------------------------------------------ clients
-    def _allowed(self, n: int) -> list[Any]:
-        """Return the requests that the cluster allows a node now."""
-        if self.lists_requests or n not in self.allowed:
-            whole: Any = object.__new__(self.model.protocol)
-            nodes = {self.code.ids[i]: x for i, x in self.servers.items()}
-            vars(whole).update(split_nodes(self.code.classes, nodes))
-            kinds = alternatives(self.roles[n].types.request)
-            listed = (x for x in whole.requests(self.code.ids[n]) if _has_kind(x, kinds))
-            self.allowed[n] = sorted(listed, key=sort_key)
-        return self.allowed[n]
-
-    def _is_new(self, atom: Any) -> bool:
-        return isinstance(atom, Sort) and atom not in self.code.places and atom.index == VALUES - 1
-
-    def request_at_random(self) -> None:
-        n = self.rng.choice(self.askable)
-        by_class = defaultdict[type, list[Any]](list)  # so that a class with few values is not rare
-        for request in self._allowed(n):
-            if not any(map(self._is_new, list_atoms(request))):
-                by_class[type(request)].append(request)
-        if by_class:
-            self.give(n, self.rng.choice(self.rng.choice([*by_class.values()])))
-
-    def _new_request(self, n: int) -> Any:
-        """Return a request of the base's kind with data that no earlier one had, if possible."""
-        kind = self.client_request or self.roles[n].types.request
-        options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
-        new = [x for x in options if any(map(self._is_new, list_atoms(x)))]
-        if self.goal.goal == "apply" and options and not new:
-            raise UsageError("no request has data that could tell it from the earlier ones")
-        return self.rng.choice(new or options) if options else None
-
-    def retry(self) -> None:
-        for n in self.askable:
-            if n in self.up and (request := self._new_request(n)) is not None:
-                self.asked.add(n)
-                self.marks += filter(self._is_new, list_atoms(request))
-                self.give(n, request)
-                self.run(4 * self.longest_delay)
-
-    # -------------------------------------------------------------------------------------- goals
-    def _is_quorum_for(self, n: int, servers: frozenset[int]) -> bool:
-        if self.goal.is_quorum is None:
-            return self.suffices(servers)
-        return self.goal.is_quorum(self.servers[n], frozenset(self.code.ids[x] for x in servers))
-
-    def has_healthy_quorum(self) -> bool:
-        """Whether the healthy nodes may decide in the view of each, or are all nodes."""
-        is_everyone = len(self.healthy) == len(self.nodes)
-        viewers = self.healthy & self.of_base
-        return is_everyone or all(self._is_quorum_for(n, self.healthy) for n in viewers)
-
-    def list_members(self) -> set[int]:
-        """Return the healthy nodes on which some quorum depends, in the view of each of them."""
-        sizes = range(1, len(self.nodes) + 1)
-        groups = [frozenset(x) for size in sizes for x in combinations(self.nodes, size)]
-
-        def is_member(n: int, viewer: int) -> bool:
-            quorums = (x for x in groups if self._is_quorum_for(viewer, x))
-            return any(not self._is_quorum_for(viewer, x - {n}) for x in quorums)
-
-        viewers = self.healthy & self.of_base
-        return {n for n in self.healthy if all(is_member(n, x) for x in viewers)}
-
-    def _has_caught_up(self) -> bool:
-        is_behind, servers = self.goal.is_behind, self.servers
-        assert is_behind is not None
-        pairs = product(self.healthy & self.of_base, repeat=2)
-        behind = {a for a, b in pairs if is_behind(servers[a], servers[b])}
-        return not behind or behind.isdisjoint(self.list_members())
-
-    def _is_applied_everywhere(self) -> bool:
-        kinds = {self.roles[n].cls for n in self.served}
-        waiting = {n for n in self.healthy - self.served if self.roles[n].cls in kinds}
-        return not waiting or waiting.isdisjoint(self.list_members())
-
-    def recover_after_faults(self, recovery: _Recovery) -> str | None:
-        """End the faults, and return the goal that a quorum then misses, if any."""
-        self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
-        end_faults(self, DOWN)
-        self.events = []
-        for key in [*self.timers]:  # so the stall depends on nothing but the recorded steps
-            self.emit(self.code.ids[key[0]], self.delays[key])
-        try:
-            if recovery.is_idle:
-                self.run(IDLE_TIMEOUTS * self.timeout)
-                self.reach("catch up while no client asks for anything", self._has_caught_up)
-            elif self.goal.goal == "apply":
-                self.reach("output a new command", lambda: self.served, self.retry)
-                self.reach("all output a new command", self._is_applied_everywhere, self.retry)
-            else:
-                self.serve()
-        except Stalled as stall:
-            return str(stall) if self.has_healthy_quorum() else None
-        return None
-
-
-def _has_kind(value: Any, kinds: Sequence[Any]) -> bool:
-    return any(not isinstance(x, type) or isinstance(value, x) for x in kinds)
 
 
 def instance_for_recovery(model: Model) -> Model:
@@ -267,19 +64,16 @@ def _keeping_random_state() -> Iterator[None]:
         random.setstate(state)
 
 
-def _list_recoveries(
-    make: Callable[[Random], _VariantCluster], seed: int
-) -> Iterator[tuple[_VariantCluster, _Recovery]]:
+def _list_recoveries(make: Callable[[Random], C], seed: int) -> Iterator[tuple[C, Aftermath]]:
     """Each moment of a past gets a bare majority in turn, and all nodes."""
     for past in count(seed << 32):
         cluster = make(Random(past))
         majorities, has_idle_goal = len(cluster.list_bare_majorities()), cluster.goal.is_behind
         for i, future in enumerate(list_futures(cluster)):
-            assert isinstance(future, _VariantCluster)
             moment, turn = divmod(i, majorities)
             healthy = frozenset(future.nodes) if turn == moment % majorities else future.healthy
             is_idle = bool(has_idle_goal) and future.rng.random() < 0.5
-            yield future, _Recovery(healthy, is_idle, future.rng.getrandbits(32))
+            yield future, Aftermath(healthy, is_idle, future.rng.getrandbits(32))
 
 
 def find_stall(
@@ -290,15 +84,27 @@ def find_stall(
     seed: int,
     report: Callable[[float], object],
     base_roles: tuple[type, ...] = (),
+    *,
+    is_compiled: bool = False,
 ) -> Stall | None:
-    """Run so many recoveries, and report the share that is done.
+    """Run so many recoveries, and report the share that is done. If the code ``is_compiled``, they
+    run in machine code. Live nodes take over from the first that fails, so a stall is theirs.
 
     **Errors** UsageError if the code does not fit the test; whatever a handler raises.
     """
-    make = partial(_VariantCluster, model, goal, client_request, base_roles)
-    stalls: list[tuple[list[PlainStep], _Recovery, list[str]]] = []
-    with model.universe(), _keeping_random_state(), as_in_host():
-        for done, (cluster, recovery) in enumerate(_list_recoveries(make, seed)):
+    make = partial(VariantCluster, model, goal, client_request, base_roles)
+    stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
+    with model.universe() as universe, _keeping_random_state(), as_in_host():
+        succeeded = 0
+        if is_compiled:
+            with suppress(Unsupported):
+                node = CompiledNode(compile_steps(model), model, universe)
+                compiled = partial(CompiledCluster, CompiledHandlers(node, model), *make.args)
+                succeeded = _count_compiled_successes(compiled, make, recoveries, seed, report)
+        if succeeded == recoveries:
+            return None
+        futures = islice(_list_recoveries(make, seed), succeeded, None)
+        for done, (cluster, recovery) in enumerate(futures, succeeded):
             if done >= recoveries:
                 break
             report(done / recoveries)
@@ -319,10 +125,32 @@ def find_stall(
         return Stall(past, _describe(cluster, missed)) if missed else Stall([], lines)
 
 
+def _count_compiled_successes(
+    compiled: Callable[[Random], CompiledCluster],
+    live: Callable[[Random], VariantCluster],
+    recoveries: int,
+    seed: int,
+    report: Callable[[float], object],
+) -> int:
+    """Return how many recoveries succeed in machine code before one does not. The first must take
+    the same steps to the same states on live nodes, or none counts."""
+    first = islice(_list_recoveries(live, seed), COMPARED_RECOVERIES)
+    twins = [(x.recover_after_faults(recovery), x) for x, recovery in first]
+    futures = islice(_list_recoveries(compiled, seed), recoveries)
+    for done, (cluster, recovery) in enumerate(futures):
+        report(done / recoveries)
+        if cluster.recover_after_faults(recovery):
+            return done
+        for missed, twin in twins[done : done + 1]:
+            if missed or not cluster.is_same_run(twin):
+                return 0
+    return recoveries
+
+
 def _shorten(
     past: list[PlainStep],
-    replay: Callable[[list[PlainStep]], _VariantCluster],
-    recovery: _Recovery,
+    replay: Callable[[list[PlainStep]], VariantCluster],
+    recovery: Aftermath,
 ) -> list[PlainStep]:
     """Drop ever shorter stretches of a past, as long as the stall remains (delta debugging)."""
     attempts, size = 0, len(past) // 2
@@ -339,7 +167,7 @@ def _shorten(
     return past
 
 
-def _describe(cluster: _VariantCluster, missed: str) -> list[str]:
+def _describe(cluster: VariantCluster, missed: str) -> list[str]:
     """Say who misses which goal, what repeats meanwhile, and in which states the nodes wait."""
     ids, first, kinds = cluster.code.ids, len(cluster.steps), Counter[str]()
     cluster.run(OBSERVED_TIMEOUTS * cluster.timeout)

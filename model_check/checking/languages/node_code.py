@@ -35,7 +35,7 @@ from ...explore.search import (
 )
 from ...explore.system import OUT_OF_TIME, System, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ...nodes.effects import WorkersDisagree
+from ...nodes.effects import MachineCodeDisagrees, WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
 from ...nodes.packed_search import PackedSearch
@@ -64,6 +64,11 @@ SMALL_STATES, SMALL_STEPS = 50_000, 400_000
 GROWTH_S = 5.0
 """A reduced search waits at most so long, or half of its time, to hear what grows without bound."""
 
+SEARCHED_AGAIN: dict[type[Exception], str] = {
+    WorkersDisagree: "in one process, since a handler behaves differently in another",
+    MachineCodeDisagrees: "in Python, since a compiled handler behaves differently",
+}
+
 MOST_TRANSLATED_CALLS = 5
 """Six calls have 46,656 sequences."""
 LONG_HISTORY = SpecError(
@@ -81,7 +86,7 @@ class LoadedCluster(LoadedProtocol):
         self._reduced: ReducedSearch | None = None
         self._contexts = ExitStack()
         self._vacuous: list[str] = []
-        self._has_workers = plan.most_work is None
+        self._has_workers, self._compiles_handlers = plan.most_work is None, True
 
     def run(self, stages: Callable[[], T]) -> T:
         with self._contexts:
@@ -153,7 +158,16 @@ class LoadedCluster(LoadedProtocol):
             permutations=permutations,
         )
         self._contexts.enter_context(self._tables.graph.checks.applying())
+        self._use_compiled_handlers(self._tables)
         return self._tables
+
+    def _use_compiled_handlers(self, tables: TabulatedSystem) -> None:
+        """A search with a limit on its work follows the sampling, which has compiled them."""
+        if self._compiles_handlers and tables.graph.checks.is_translated:
+            from ...nodes.compiled_calls import use_compiled_handlers  # noqa: PLC0415  # only then
+
+            compiled = None if self.plan.most_work is None else self.model
+            use_compiled_handlers(tables.graph, self.model, self.universe, compiled)
 
     @property
     def _interpreter(self) -> Interpreter:
@@ -190,11 +204,12 @@ class LoadedCluster(LoadedProtocol):
                 found = self._choose_and_run_search()
         except TimeoutError:
             raise LimitReached(StopReason.TIME) from None
-        except WorkersDisagree:
+        except (WorkersDisagree, MachineCodeDisagrees) as difference:
             self._contexts.close()
-            self._tables, self._reduced, self._has_workers = None, None, False
+            self._tables, self._reduced = None, None
+            self._has_workers = self._compiles_handlers = False
             self.compile()
-            note = "searched again in one process, since a handler behaves differently in another"
+            note = f"searched again {SEARCHED_AGAIN[type(difference)]}"
             self.remarks = replace(self.remarks, notes=(*self.remarks.notes, note))
             return self.search()
         if found.stopped is StopReason.INTERRUPTED and deadline.left_s == 0:
@@ -278,6 +293,7 @@ class LoadedCluster(LoadedProtocol):
         places = order_dependent_spans(self._interpreter.inlined_spec)
         with self.universe:
             tables = tabulate(self.model, self.universe, is_translated=True, order_dependent=places)
+            self._use_compiled_handlers(tables)
             with tables.graph.checks.applying():
                 claims = PropertyChecker(tables, self.model.properties)
                 search = PackedSearch(tables, claims, self.context)
@@ -300,7 +316,8 @@ class LoadedCluster(LoadedProtocol):
         search.memory_bytes = self.plan.resources.memory_bytes
         search.most_work = self.plan.most_work
         search.threads = self.plan.resources.threads or count_processors()
-        if self._has_workers:  # a limit on memory would have to cover forked workers
+        if self._has_workers and tables.graph.handlers.compiled is None:
+            # A limit on memory would have to cover forked workers.
             search.start_workers = choose_workers(1 if search.memory_bytes else search.threads)
         if self._refusal is None:
             self._vacuous = list(self.claims.invariants_with_unmet_premise)

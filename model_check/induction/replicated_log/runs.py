@@ -13,8 +13,8 @@ from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model, constants_of
 from ....spec.lang.quorum import majority
 from ....spec.lang.values import TotalOrder
+from ...native.step.compiled_node import compile_steps
 from ...nodes.local_graph import NotLocal
-from ...rounds.compiled_steps import compile_steps
 from ...rounds.instances import Growth, is_admissible, needs_whole_states, why_not_sampled
 from ...rounds.search import RoundSearch
 from ...rounds.simulator import LocalStep, Reading, simulating

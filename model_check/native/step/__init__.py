@@ -11,6 +11,8 @@ compilation serves every instance of a protocol.
 * :mod:`.program` lowers a cluster's IR, with :mod:`.own_actions`, :mod:`.statements` and
   :mod:`.expressions`.
 * :mod:`.words` converts values, and :mod:`.linking` loads the code.
+* :mod:`.compiled_node` calls one handler at a time, through the kernel :mod:`.single_calls`.
 
-The compiled step is not trusted: :mod:`...rounds.comparison` repeats its runs in Python.
+The compiled step is not trusted: :mod:`...rounds.comparison` repeats its runs in Python, and
+:mod:`...nodes.compiled_calls` its calls.
 """

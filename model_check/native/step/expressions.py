@@ -32,7 +32,10 @@ def refuse(what: str, node: n.Node) -> Unsupported:
 def lower(e: n.Expr, f: FunctionWriter) -> str:
     """Return the word of an expression."""
     word = lower_for_reading(e, f)
-    return f.let(f"intern_row({word})") if e.sort in f.program.row_sorts else word
+    if e.sort not in f.program.row_sorts:
+        return word
+    f.note_whole_row(e.sort)
+    return f.let(f"intern_row({word})")
 
 
 def lower_for_reading(e: n.Expr, f: FunctionWriter) -> str:
@@ -104,6 +107,7 @@ def _field(e: n.Field | n.NextField, f: FunctionWriter) -> str:
     if e.name == program.network:
         return f"sent_as_set({_offset_of(e)}, {int(not is_record(program.item_sort('sent', 2)))})"
     if e.name in program.roles:
+        f.note_whole_row(program.roles[e.name].record)
         return f"rows_as_map({row_address(e, '0', f)}, {_size_of(program.roles[e.name].id, f)})"
     return f"M[{program.addresses[e.name] + _offset_of(e)}]"
 
@@ -195,6 +199,8 @@ def _attribute(e: n.Attr, f: FunctionWriter) -> str:
         for x in ir.record_alternatives(e.of.sort)
     }
     usual = next(iter(places.values()))
+    if e.of.sort in f.program.row_sorts:
+        f.note_access(usual - 2)
     others = (f" + (M[{record} + 1] == {t}) * {x - usual}" for t, x in places.items() if x != usual)
     return f"M[{record} + {usual}{''.join(others)}]"
 

@@ -26,6 +26,15 @@ def send(sender: int, recipient: int, payload: int) -> int:
     return 0
 
 
+def note_timer(timer: int, delay_ms: int) -> int:
+    changes = M[at.TIMER_CHANGE_COUNT]
+    if changes < at.MOST_TIMER_CHANGES:
+        M[at.TIMER_CHANGES + 2 * changes] = timer
+        M[at.TIMER_CHANGES + 2 * changes + 1] = delay_ms
+    M[at.TIMER_CHANGE_COUNT] = changes + 1
+    return 0
+
+
 def number_of_node(word: int) -> int:
     number = 0
     for node in range(M[at.NODE_COUNT]):

@@ -76,6 +76,18 @@ INTERNED_ROOM = reserve()  # how many more values it takes
 ITERATIONS_LEFT = reserve()
 PATH = reserve()  # a bit for each branch that the latest step took, modulo MOST_MEMBERS
 
+# ------------------------------------------------------------------------------------------ journal
+# What a step has done to its node, for `.single_calls`, which alone clears and reads these words.
+MOST_TRACKED_FIELDS = 62
+TOUCHED = reserve()  # a bit for each field that was read or assigned
+WRITTEN = reserve()  # a bit for each that was assigned
+TOUCHES = reserve(
+    MOST_TRACKED_FIELDS + 1
+)  # their indices in order; ~index if it was assigned first
+MOST_TIMER_CHANGES = 64
+TIMER_CHANGE_COUNT = reserve()
+TIMER_CHANGES = reserve(2 * MOST_TIMER_CHANGES)  # each timer with its delay, or NONE if cancelled
+
 # ------------------------------------------------------------------------------------------- events
 # An event is `payload << PAYLOAD_SHIFT | action << ACTION_SHIFT | sender << SENDER_SHIFT | node`.
 # Nodes are numbered through all roles. The payload of a tick is its length in ms. That of a

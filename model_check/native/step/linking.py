@@ -205,6 +205,10 @@ class Machine:
         """Call an exported function of the kernel. **Errors** those of the callback."""
         return self._interruption.call(self._functions[name], *arguments)
 
+    def function(self, name: str) -> Callable[..., int]:
+        """Return an exported function of a machine that has no callback."""
+        return self._functions[name]
+
     def close(self) -> None:
         """Free the memory now. A callback refers to its machine, so a collection would be
         needed."""

@@ -118,6 +118,12 @@ def _lower_assignment(s: n.Assign, f: FunctionWriter) -> None:
             descriptor = program.parameter(ParameterKind.DESCRIPTOR, program.item_sort(s.field, -1))
             f.write(f"M[{address}] = with_element(M[{address}], {word}, 0)")
             f.write(f"announce(pair({descriptor}, M[{word} + M[{word}]]))")
+        case n.WithElement(whole, n.Tuple((_, timer))) | n.WithoutElement(
+            whole, n.Tuple((_, timer))
+        ) if s.field == "timers" and program.roles and whole == old:
+            delay_ms = f.delay_ms if isinstance(s.value, n.WithElement) else at.NONE
+            f.write(f"note_timer({lower(timer, f)}, {delay_ms})")
+            f.write(f"M[{program.addresses[s.field]}] = {lower(s.value, f)}")
         case _:
             f.write(f"M[{program.addresses[s.field]}] = {lower(s.value, f)}")
 
@@ -133,8 +139,11 @@ def _store_row(place: n.MapGet, record: n.Expr, f: FunctionWriter) -> None:
         words = {i: lower(x, f) for (i, field), x in pairs if x != n.Attr(place, *field)}
     else:
         other = lower_for_reading(record, f)
+        f.note_whole_row(place.sort)
         words = {i: f.let(f"M[{other} + {i}]") for i, _ in fields}
     for i, word in words.items():
+        if i > 2:  # the cluster model assigns `me` in every step, but never changes it
+            f.note_access(i - 2, is_write=True)
         f.write(f"M[{row} + {i}] = {word}")
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Generator, Sequence
 from contextlib import contextmanager
 from enum import Enum, auto
@@ -21,11 +22,14 @@ __all__ = [
     "Role",
     "is_mask",
     "is_record",
+    "item_sort",
     "list_fields_read",
 ]
 
 MOST_INDENTS, MOST_LOOPS = 90, 18
 """Python's parser allows 100 levels of blocks, and its compiler 20 nested loops."""
+DELAY = re.compile(r"delay_ms(_\d+)?")
+"""An inlined call numbers its parameters, and binds them just before its body."""
 
 
 def is_mask(sort: ir.Sort) -> bool:
@@ -46,6 +50,14 @@ def list_fields_read(body: Sequence[n.Stmt], spec: n.Spec) -> list[str]:
     """Return the fields that some statements read, also through the helpers that they call."""
     calls = (x for x in walk.subexpressions(body) if isinstance(x, n.Call))
     return sorted(walk.fields_read(body).union(*(spec.function(x.function).reads for x in calls)))
+
+
+def item_sort(spec: n.Spec, field: str, index: int) -> ir.Sort:
+    """Return the sort of one item of the tuples in a field such as ``sent``."""
+    sort = spec.field(field).sort
+    assert isinstance(sort, ir.SetSort)
+    assert isinstance(sort.of, ir.TupleSort)
+    return sort.of.items[index]
 
 
 class ParameterKind(Enum):
@@ -113,11 +125,7 @@ class ProgramWriter:
         return self.parameter(ParameterKind.FIRST_NODE, role) if len(self.roles) > 1 else "0"
 
     def item_sort(self, field: str, index: int) -> ir.Sort:
-        """Return the sort of one item of the tuples in a field such as ``sent``."""
-        sort = self.spec.field(field).sort
-        assert isinstance(sort, ir.SetSort)
-        assert isinstance(sort.of, ir.TupleSort)
-        return sort.of.items[index]
+        return item_sort(self.spec, field, index)
 
     @contextmanager
     def function(self, name: str, parameters: Sequence[str]) -> Generator[FunctionWriter]:
@@ -145,6 +153,9 @@ class FunctionWriter:
         self.names: dict[str, str] = {}
         self._locals: dict[str, str] = {}
         self._depth = self._loops = self._temporaries = 0
+        self._touched = set[int]()  # the fields that every path to this line has noted
+        self.delay_ms = "0"
+        """The local for the latest argument ``delay_ms`` of the cluster model's ``set_timer``."""
 
     def write(self, line: str) -> None:
         self.lines.append("    " * self._depth + line)
@@ -158,7 +169,27 @@ class FunctionWriter:
     def local(self, name: str) -> str:
         """Return the local for a variable that statements assign."""
         self.names[name] = self._locals.setdefault(name, f"v_{len(self._locals)}")
+        if DELAY.fullmatch(name):
+            self.delay_ms = self.names[name]
         return self.names[name]
+
+    def note_access(self, field: int, *, is_write: bool = False) -> None:
+        """Record in the journal that a field of a node is read or assigned. If it is not the first
+        access, the store goes just beyond the end of ``TOUCHES``, which saves a branch."""
+        if field >= at.MOST_TRACKED_FIELDS:
+            return
+        if is_write:
+            self.write(f"M[{at.WRITTEN}] |= {1 << field}")
+        if field not in self._touched:
+            self._touched.add(field)
+            entry = ~field if is_write else field
+            self.write(f"M[{at.TOUCHES} + popcount(M[{at.TOUCHED}])] = {entry}")
+            self.write(f"M[{at.TOUCHED}] |= {1 << field}")
+
+    def note_whole_row(self, record: ir.Sort) -> None:
+        assert isinstance(record, ir.RecordSort)
+        for field in range(len(record.fields)):
+            self.note_access(field)
 
     @contextmanager
     def block(self, head: str) -> Generator[None]:
@@ -168,8 +199,9 @@ class FunctionWriter:
         self._loops += is_loop
         if self._depth > MOST_INDENTS or self._loops > MOST_LOOPS:
             raise Unsupported("its blocks nest too deeply")
-        length = len(self.lines)
+        length, touched = len(self.lines), {*self._touched}
         yield
+        self._touched = touched
         if len(self.lines) == length:
             self.write("pass")
         self._depth -= 1

@@ -87,6 +87,14 @@ class NodeGrowth:
         """False for a cluster that the search by rounds cannot run."""
         return self._campaign.sampling.runs > 0
 
+    @property
+    def is_compiled(self) -> bool:
+        """Whether the sampling has run the handlers in machine code."""
+        campaign = self._campaign
+        return (
+            self.has_sampled and campaign.reading.is_translated and not campaign.sampling.fallback
+        )
+
     def _choose_spread(self) -> Spread:
         options = self._options
         if options.cluster is not None:

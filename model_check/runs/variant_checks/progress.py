@@ -325,7 +325,10 @@ class ProgressCheck:
 
     def _try_on_tables(self, model: Model) -> NoStall | None:
         context = SearchContext(self._limits(), report=CpuLimit(MOST_S))
-        return None if _find_clash(model) else look_for_stall_on_tables(model, context)
+        if _find_clash(model):
+            return None
+        compiled = self._found[0].model if self._subject.is_compiled else None
+        return look_for_stall_on_tables(model, context, compiled)
 
     def _limits(self) -> Limits:
         return Limits(states=MOST_STATES, seconds=self._deadline.cap(MOST_WALL_S))

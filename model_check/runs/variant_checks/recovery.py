@@ -70,7 +70,9 @@ def check_recovery_on_a_clock(
             raise UsageError("the cluster takes no request")
         request = None if base is None else description_of(base).types.request
         roles = () if base is None else description_of(base).roles
-        search = partial(find_stall, model, goal, request, base_roles=roles)
+        search = partial(
+            find_stall, model, goal, request, base_roles=roles, is_compiled=subject.is_compiled
+        )
         stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
     except TimeoutError:
         raise

@@ -172,6 +172,7 @@ class StagedCheck:
 
     def _sample_without_shrinking(self, found: Findings) -> None:
         self._growth.sample(found)
+        self.subject.is_compiled = self._growth.is_compiled
 
     def _search_larger(self, found: Findings) -> None:
         subject, instances = self.subject, LargerInstances(self.subject, found)

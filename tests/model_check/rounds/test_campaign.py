@@ -8,8 +8,8 @@ from functools import partial
 import pytest
 
 from ballotproof.model_check.answers.replay import replay
+from ballotproof.model_check.native.step.compiled_node import compile_steps
 from ballotproof.model_check.rounds.campaign import Campaign, search_by_rounds
-from ballotproof.model_check.rounds.compiled_steps import compile_steps
 from ballotproof.model_check.rounds.confirmation import confirm
 from ballotproof.model_check.rounds.instances import Growth
 from ballotproof.model_check.rounds.scripts import format_script, parse_script, play, write_script

@@ -8,9 +8,9 @@ import pytest
 from ballotproof import Cluster, Durable, Model, Node, Sort, invariant
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.step import expressions
+from ballotproof.model_check.native.step.compiled_node import compile_steps
 from ballotproof.model_check.rounds import search as search_module
 from ballotproof.model_check.rounds.campaign import search_by_rounds
-from ballotproof.model_check.rounds.compiled_steps import compile_steps
 from ballotproof.model_check.rounds.instances import Growth
 from ballotproof.model_check.rounds.search import RoundSearch
 from ballotproof.model_check.rounds.simulator import Reading, simulating

@@ -1,0 +1,256 @@
+"""A model's cluster in the recovery test, with the goal of its base.
+
+It differs from ``check_recovery`` in three ways. The requests of the past are those that the
+cluster allows. The nodes say themselves who is a member. And an idle cluster has to catch up too.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from itertools import combinations, product
+from operator import itemgetter
+from random import Random
+from typing import Any, NamedTuple, Self, TypeVar
+
+from ....model_check.answers.value_formatting import sort_key
+from ....model_check.rounds.scripts import PlainStep
+from ....spec.lang.errors import UsageError
+from ....spec.lang.model import Model
+from ....spec.lang.node import durable_fields, node_types
+from ....spec.lang.nodes.description import description_of
+from ....spec.lang.nodes.roles import split_nodes
+from ....spec.lang.recovery_goal import RecoveryGoal
+from ....spec.lang.stored_types import alternatives
+from ....spec.lang.values import Sort
+from ...core import Receive, TimerExpired
+from .node_code import Clients, NodeCluster, detach, list_atoms
+from .timed_cluster import Limits, Stalled
+from .trials import DOWN, end_faults
+
+__all__ = ["VALUES", "Aftermath", "Role", "VariantCluster", "sort_sends"]
+
+M = TypeVar("M")
+
+VALUES = 4
+"""The elements of a sort such as ``Command``. Only the request after the faults has the last."""
+IDLE_TIMEOUTS = 4
+"""An idle cluster first gets this long, in which it has usually elected a leader."""
+
+
+class Role:
+    """What :class:`NodeCluster` reads of a ``NodeClass``. Use it inside the model's universe."""
+
+    def __init__(self, model: Model, cls: Any) -> None:
+        description = description_of(model.protocol)
+        self.cls, self.classes, self.timing = cls, description.roles, description.timing
+        self.types, self.durable = node_types(cls), durable_fields(cls)
+        self.ids = [x for role in self.classes for x in node_types(role).id]
+        self.places = {x: i for i, x in enumerate(self.ids)}
+
+
+class Aftermath(NamedTuple):
+    """What happens when the faults end. The seed decides all delays."""
+
+    healthy: frozenset[int]
+    is_idle: bool
+    seed: int
+
+
+class VariantCluster(NodeCluster):
+    """``steps`` records each input of a node. ``client_request`` is the type of the base's, and
+    ``base_roles`` are its node classes, or none to mean all."""
+
+    def __init__(
+        self,
+        model: Model,
+        goal: RecoveryGoal,
+        client_request: Any,
+        base_roles: tuple[type, ...],
+        rng: Random,
+    ) -> None:
+        self.model, self.goal, self.client_request = model, goal, client_request
+        self.steps: list[PlainStep] = []
+        self.allowed: dict[int, list[Any]] = {}
+        self.posted: list[tuple[Any, Any, Any]] = []
+        self.outbox: list[tuple[int, Any]] = []
+        self.delays: dict[tuple[int, Any], tuple[int, int]] = {}
+        description = description_of(model.protocol)
+        self.actions, self.lists_requests = description.actions, "requests" in description.overrides
+        roles: Any = [Role(model, x) for x in description.roles]
+        each = tuple(role for role in roles for _ in role.types.id)
+        self.of_base = {n for n, x in enumerate(each) if issubclass(x.cls, base_roles or object)}
+        """The nodes that the goal's functions can read. A variant may add other roles."""
+        super().__init__(each, Clients(goal.goal, goal.timeout_ms, None), rng)
+
+    # -------------------------------------------------------------------------------------- steps
+    def restart(self, n: int, lost: bool = False) -> None:
+        action = "restart" if n in self.servers else "start"
+        if action == "start" or action in self.actions:
+            if action in self.actions:
+                self.steps.append(PlainStep(action, (self.code.ids[n],)))
+            super().restart(n)
+
+    def step(self, n: int, given: Any) -> tuple[Any, tuple[()]]:
+        me = self.code.ids[n]
+        if type(given) is Receive:
+            taken = PlainStep("receive", (me, self.code.ids[given.sender], given.message))
+        elif type(given) is TimerExpired:
+            taken = PlainStep("timeout", (me, given.timer))
+        else:
+            taken = PlainStep("request", (me, given))
+        if taken.action not in self.actions:
+            return self.servers[n], ()
+        self.steps.append(taken)
+        return self.run_handler(n, given)
+
+    def run_handler(self, n: int, given: Any) -> tuple[Any, tuple[()]]:
+        return super().step(n, given)
+
+    def call(self, n: int, handler: Callable[..., None], *given: Any) -> tuple[Any, tuple[()]]:
+        result = super().call(n, handler, *given)
+        waiting, self.outbox = self.outbox, []
+        for to, message in sort_sends(waiting, lambda x: x):
+            self.post(n, to, message)
+        return result
+
+    def send(self, node: Any, to: Any, message: Any) -> None:
+        self.outbox.append((self.code.places[to], detach(message)))
+
+    def post(self, n: int, to: int, message: Any) -> None:
+        self.posted.append((self.code.ids[n], self.code.ids[to], message))
+        self.transmit(n, to, message)
+
+    def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
+        n, least, most = self.code.places[node], max(1, delay_ms), max(1, 2 * delay_ms)
+        self.timeout = max(self.timeout, least)  # a variant may wait for longer than its base
+        self.delays[n, timer] = least, most
+        self.start_timer(n, timer, least, most)
+
+    def replay(self, steps: Sequence[PlainStep]) -> Self:
+        """Take those steps that are possible. In place of a message that has not been sent, take
+        the latest of its class, so that a past stays meaningful when its terms fall."""
+        for action, (me, *rest) in steps:
+            n = self.code.places[me]
+            if action == "restart":
+                self.restart(n)
+            elif action == "timeout" and (n, *rest) in self.timers:
+                self.fire(n, *rest)
+            elif action == "request" and rest[0] in self._allowed(n):
+                self.give(n, *rest)
+            elif action == "receive":
+                sent = [x for a, b, x in self.posted if a is rest[0] and b is me]
+                alike = (
+                    [rest[1]] if rest[1] in sent else [x for x in sent if type(x) is type(rest[1])]
+                )
+                if alike:
+                    self.give(n, Receive(self.code.places[rest[0]], alike[-1], self.now))
+        return self
+
+    # ------------------------------------------------------------------------------------ clients
+    def _allowed(self, n: int) -> list[Any]:
+        """Return the requests that the cluster allows a node now."""
+        if self.lists_requests or n not in self.allowed:
+            whole: Any = object.__new__(self.model.protocol)
+            nodes = {self.code.ids[i]: x for i, x in self.servers.items()}
+            vars(whole).update(split_nodes(self.code.classes, nodes))
+            kinds = alternatives(self.roles[n].types.request)
+            listed = (x for x in whole.requests(self.code.ids[n]) if _has_kind(x, kinds))
+            self.allowed[n] = sorted(listed, key=sort_key)
+        return self.allowed[n]
+
+    def _is_new(self, atom: Any) -> bool:
+        return isinstance(atom, Sort) and atom not in self.code.places and atom.index == VALUES - 1
+
+    def request_at_random(self) -> None:
+        n = self.rng.choice(self.askable)
+        by_class = defaultdict[type, list[Any]](list)  # so that a class with few values is not rare
+        for request in self._allowed(n):
+            if not any(map(self._is_new, list_atoms(request))):
+                by_class[type(request)].append(request)
+        if by_class:
+            self.give(n, self.rng.choice(self.rng.choice([*by_class.values()])))
+
+    def _new_request(self, n: int) -> Any:
+        """Return a request of the base's kind with data that no earlier one had, if possible."""
+        kind = self.client_request or self.roles[n].types.request
+        options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
+        new = [x for x in options if any(map(self._is_new, list_atoms(x)))]
+        if self.goal.goal == "apply" and options and not new:
+            raise UsageError("no request has data that could tell it from the earlier ones")
+        return self.rng.choice(new or options) if options else None
+
+    def retry(self) -> None:
+        for n in self.askable:
+            if n in self.up and (request := self._new_request(n)) is not None:
+                self.asked.add(n)
+                self.marks += filter(self._is_new, list_atoms(request))
+                self.give(n, request)
+                self.run(4 * self.longest_delay)
+
+    # -------------------------------------------------------------------------------------- goals
+    def _is_quorum_for(self, n: int, servers: frozenset[int]) -> bool:
+        if self.goal.is_quorum is None:
+            return self.suffices(servers)
+        return self.goal.is_quorum(self.servers[n], frozenset(self.code.ids[x] for x in servers))
+
+    def has_healthy_quorum(self) -> bool:
+        """Whether the healthy nodes may decide in the view of each, or are all nodes."""
+        is_everyone = len(self.healthy) == len(self.nodes)
+        viewers = self.healthy & self.of_base
+        return is_everyone or all(self._is_quorum_for(n, self.healthy) for n in viewers)
+
+    def list_members(self) -> set[int]:
+        """Return the healthy nodes on which some quorum depends, in the view of each of them."""
+        sizes = range(len(self.nodes) + 1)
+        groups = [frozenset(x) for size in sizes for x in combinations(self.nodes, size)]
+
+        members = set(self.healthy)
+        for viewer in self.healthy & self.of_base:
+            quorums = {x for x in groups if self._is_quorum_for(viewer, x)}
+            members = {n for n in members if any(x - {n} not in quorums for x in quorums)}
+        return members
+
+    def _has_caught_up(self) -> bool:
+        is_behind, servers = self.goal.is_behind, self.servers
+        assert is_behind is not None
+        pairs = product(self.healthy & self.of_base, repeat=2)
+        behind = {a for a, b in pairs if is_behind(servers[a], servers[b])}
+        return not behind or behind.isdisjoint(self.list_members())
+
+    def _is_applied_everywhere(self) -> bool:
+        kinds = {self.roles[n].cls for n in self.served}
+        waiting = {n for n in self.healthy - self.served if self.roles[n].cls in kinds}
+        return not waiting or waiting.isdisjoint(self.list_members())
+
+    def recover_after_faults(self, recovery: Aftermath) -> str | None:
+        """End the faults, and return the goal that a quorum then misses, if any."""
+        self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
+        end_faults(self, DOWN)
+        self.events = []
+        for key in [*self.timers]:  # so the stall depends on nothing but the recorded steps
+            self.start_timer(*key, *self.delays[key])
+        try:
+            if recovery.is_idle:
+                self.run(IDLE_TIMEOUTS * self.timeout)
+                self.reach("catch up while no client asks for anything", self._has_caught_up)
+            elif self.goal.goal == "apply":
+                self.reach("output a new command", lambda: self.served, self.retry)
+                self.reach("all output a new command", self._is_applied_everywhere, self.retry)
+            else:
+                self.serve()
+        except Stalled as stall:
+            return str(stall) if self.has_healthy_quorum() else None
+        return None
+
+
+def sort_sends(sends: Sequence[tuple[int, M]], decode: Callable[[M], Any]) -> list[tuple[int, M]]:
+    """Put the recipients and messages of one call into an order that does not depend on that of a
+    set or dict, since each then draws its delay."""
+    if len({to for to, _ in sends}) == len(sends):
+        return sorted(sends, key=itemgetter(0))
+    return sorted(sends, key=lambda x: (x[0], sort_key(decode(x[1]))))
+
+
+def _has_kind(value: Any, kinds: Sequence[Any]) -> bool:
+    return any(not isinstance(x, type) or isinstance(value, x) for x in kinds)
