@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 
 import pytest
 
@@ -185,3 +186,22 @@ def test_sampling_finds_the_lost_disk_of_the_guide(tmp_path):
     save_page("faults", tmp_path / "disks.py")
     code, said = run_here(["check", "disks.py", "--effort", "0.1"], tmp_path)
     assert (code, "Id=3" in said, "an earlier disk" in said) == (12, True, True), said
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("place", "lemmas"),
+    [(0, ()), (1, ("commits_have_quorums", "replies_are_answers", "answers_are_ordered"))],
+)
+def test_the_proof_by_hand_is_open_as_its_guide_shows(place, lemmas, tmp_path):
+    folder = DOCS / "how_to" / "argument"
+    shutil.copy(folder / "dependencies.py", tmp_path)
+    proof = re.sub(
+        r"(?s)    @invariant\n    def (\w+).*?\n\n",
+        lambda x: x[0] * (x[1] in lemmas),
+        (folder / "dependencies_proof.py").read_text("utf-8"),
+    )
+    (tmp_path / "dependencies_proof.py").write_text(proof, "utf-8")
+    code, said = run_here(["prove", "dependencies_proof.py"], tmp_path)
+    shown = [x.text for x in blocks(DOCS / "how_to" / "argument.md") if x.language == "text"]
+    assert (code, shown[place] in said) == (14, True), said

@@ -40,7 +40,7 @@ measured.json_report(outfile=sys.argv[2])
 
 
 NOT_CALLED = {
-    "raft": {"send_to_all"},
+    "raft": {"send_to_all", "may_stop"},
     "paxos.multi": {"send_to_all", "append_chosen_entry", "compute_acceptor_sets_after_slot"},
     "paxos.single_decree": set(),
 }

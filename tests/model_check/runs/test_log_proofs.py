@@ -103,6 +103,18 @@ def test_a_bug_beyond_the_samples_is_shown_as_a_step_of_its_handler(few_runs, tm
     assert any("node before" in x and "node after" in x for x in made.report.state)
 
 
+@pytest.mark.slow
+@pytest.mark.nightly
+def test_a_lemma_is_missing_as_the_guide_shows(tmp_path):
+    """The solver chooses the numbers."""
+    ahead = "theirs.term > after.term"
+    made = attempt(file := copy("mongodb", tmp_path, f"{ahead}:", f"({ahead} or self.term > 99):"))
+    said = " ".join((*made.report.failure, *made.report.state)).replace(str(file), "my_log.py")
+    page = (ROOT / "docs/how_to/logs.md").read_text("utf-8")
+    shown = re.findall(r"(?s)```text\n(.*?)```", page)[-1]
+    assert re.sub(r"\d+", "1", said).split() == re.sub(r"\d+", "1", shown).split()
+
+
 def test_the_lines_of_a_handler_that_change_a_field_are_found(tmp_path):
     (cluster, *_) = (
         x.model.protocol for x in find_models(copy("variant_raft_noop_notice", tmp_path))
