@@ -116,6 +116,8 @@ def format_junit(entries: Sequence[ReportEntry]) -> str:
                 failure.text = _truncate_middle(e.text, room)
             elif e.unearned:
                 ElementTree.SubElement(case, "skipped", message=e.headline)
+            if warnings := _list_warnings_of_pass(e):
+                ElementTree.SubElement(case, "system-out").text = "\n".join(warnings)
     ElementTree.indent(root)
     text = ElementTree.tostring(root, encoding="unicode")
     return f'<?xml version="1.0" encoding="UTF-8"?>\n{_replace_invalid_xml_characters(text)}\n'
@@ -132,6 +134,12 @@ def _truncate_middle(text: str, most: int) -> str:
 
 def _truncated_headline(e: ReportEntry) -> str:
     return _truncate_middle(e.headline, LINE_CHARACTERS)
+
+
+def _list_warnings_of_pass(e: ReportEntry) -> list[str]:
+    """A pass may cover less than its headline says, as when the time limit has cut a stage short.
+    The report of a failure has its warnings in its text."""
+    return [_truncate_middle(f"warning: {x}", LINE_CHARACTERS) for x in e.warnings if not e.code]
 
 
 def _junit_suite_attributes(entries: Sequence[ReportEntry]) -> dict[str, str]:
@@ -262,13 +270,12 @@ def format_github_annotations(entries: Iterable[ReportEntry]) -> str:
     """
     lines = []
     for e in entries:
-        if e.code:
-            file = _escape_github_property(e.at.file)
-            title = _escape_github_property(_truncate_middle(e.headline, TITLE_CHARACTERS))
-            place = f"file={file},line={e.at.line},title={title}"
-            lines.append(
-                f"::error {place}::{_escape_github_message(f'{e.name}: {_truncated_headline(e)}')}"
-            )
+        file = _escape_github_property(e.at.file)
+        title = _escape_github_property(_truncate_middle(e.headline, TITLE_CHARACTERS))
+        place = f"file={file},line={e.at.line},title={title}"
+        said = [_truncated_headline(e)] if e.code else _list_warnings_of_pass(e)
+        level = "error" if e.code else "warning"
+        lines += [f"::{level} {place}::{_escape_github_message(f'{e.name}: {x}')}" for x in said]
     return "\n".join(lines)
 
 
@@ -288,8 +295,9 @@ def format_markdown_summary(entries: Sequence[ReportEntry]) -> str:
     lines += ["| | model | result | time | states cross-checked |", "| --- " * 5 + "|"]
     for e in [*wrong, *(e for e in entries if not e.code)]:
         took = "cached" if e.known else f"{e.seconds:.1f} s"
-        mark = "❌" if e.code else "⚠️" if e.unearned else "✅"
-        name, headline = map(_escape_markdown_cell, (e.name, _truncated_headline(e)))
+        mark = "❌" if e.code else "⚠️" if e.unearned or e.warnings else "✅"
+        result = "; ".join([_truncated_headline(e), *_list_warnings_of_pass(e)])
+        name, headline = map(_escape_markdown_cell, (e.name, result))
         lines.append(f"| {mark} | {name} | {headline} | {took} | {e.cross_checked:,} |")
     for e in wrong:
         text = _truncate_middle(e.text, TEXT_CHARACTERS).rstrip()

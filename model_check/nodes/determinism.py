@@ -6,9 +6,10 @@ raise an error in only some orders of a set. :mod:`.any_python` has the checks f
 
 from __future__ import annotations
 
+import ast
 import dataclasses
 from collections.abc import Callable, Hashable, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from types import CodeType, FunctionType
 from typing import Any
@@ -18,7 +19,7 @@ from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.instrumentation import instrumented_code
 from ...spec.lang.nodes.description import roles_of
-from ...spec.lang.source import class_span, span_of, suggest_close_name
+from ...spec.lang.source import class_ast, class_span, span_in, span_of, suggest_close_name
 from .effects import Call, Effects, Fields, Surroundings
 from .iteration_orders import ORDERS, Orders, ask_for_order_at
 from .recompilation import replacing_code
@@ -99,7 +100,17 @@ class DeterminismChecks:
         declared = (x.name for x in dataclasses.fields(self.node_class))
         guess = suggest_close_name(name, declared, "did you mean `{}`? If not, ") or ""
         advice = f"{guess}add `{name}: ... = ...` to the class"
-        return self.error(problem, advice, self._span(handler))
+        return self.error(problem, advice, self._find_assignment(name) or self._span(handler))
+
+    def _find_assignment(self, name: str) -> Span | None:
+        """Return the first place in the node's classes that assigns an attribute of this name."""
+        for cls in self.node_class.__mro__:
+            with suppress(SpecError):  # it has no source
+                file, tree = class_ast(cls)
+                for x in ast.walk(tree):
+                    if isinstance(x, ast.Attribute) and (x.attr, type(x.ctx)) == (name, ast.Store):
+                        return span_in(file, x)
+        return None
 
 
 class OrderChecks(DeterminismChecks):

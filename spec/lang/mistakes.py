@@ -13,7 +13,7 @@ from typing import Any
 
 from .diagnostics import Diagnostic
 from .errors import Span, SpecError
-from .source import innermost_frame, node_at, span_in, text_of, tree_of
+from .source import innermost_frame, node_at, span_in, suggest_close_name, text_of, tree_of
 
 __all__ = [
     "NegativeBound",
@@ -39,7 +39,8 @@ def none_used(expression: Span) -> SpecError:
     name, first = text, "test it first"
     if not text.replace(".", "").isidentifier():
         name, first = "x", f"give it a name, `x = {text}`, and test that first"
-    advice = f"{first}: `{name} is not None and ...`, or `require({name} is not None)` in an action"
+    tests = f"`{name} is not None and ...` or `{name} is None or ...`"
+    advice = f"{first}: {tests}; in an action, `require({name} is not None)`"
     return Diagnostic.NONE_USED.error(expression, expression=text, advice=advice)
 
 
@@ -121,7 +122,10 @@ def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecE
             return none_used(span_in(span.file, missing))
         case AttributeError() if getattr(error.obj, "__record__", False):
             found = type(error.obj).__name__
-            return Diagnostic.WRONG_RECORD.error(span, found=found, name=error.name)
+            wrong = Diagnostic.WRONG_RECORD.error(span, found=found, name=error.name)
+            known = (x for x in dir(error.obj) if not x.startswith("_"))
+            guess = suggest_close_name(error.name or "", known, "did you mean `{}`? If not, ")
+            return wrong.advised(f"{guess or ''}{wrong.advice}")
         case ZeroDivisionError() if isinstance(node, ast.BinOp):
             return divided_by_zero(span, span_in(span.file, node.right))
         case ValueError() if text.startswith(("min()", "max()")):

@@ -119,6 +119,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
         key = _identify(item, getattr(item, "callspec", None))
         if key is not None and key in checked:
             items.remove(item)
+            item.config.hook.pytest_deselected(items=[item])
 
 
 def _is_slow(item: pytest.Item) -> bool:

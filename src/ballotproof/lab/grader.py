@@ -108,6 +108,11 @@ def grade(stage: Model, seed: int, effort: float) -> Verdict:
         iteration_limit.reset(token)
 
 
+IN_PYTHON = (
+    "  that is fewer than usual, since the code runs as plain Python, as it does with a print"
+)
+
+
 class _Grader:
     def __init__(self, stage: Model, seed: int, effort: float) -> None:
         self._stage, self._seed, self._effort = stage, seed, effort
@@ -259,6 +264,7 @@ class _Grader:
         sampling = self._campaign.sampling
         notes = (
             f"safety: {sampling.describe()}",
+            *([] if self._is_translated else [IN_PYTHON]),
             f"safety and progress: {self._trials:,} runs in which the faults end",
             *self._describe_costs(),
         )

@@ -446,3 +446,34 @@ def test_a_slip_in_plain_python_gets_the_right_advice(old, new, advice, run):
     result = run(VOTE.replace(old, new).replace("    backers:", UNTRANSLATED), nodes=1)
     assert result.exit_code == 65
     assert advice in result.output
+
+
+TYPOS = """
+from ballotproof import Cluster, Model, Node, Sort, invariant, record
+class Id(Sort): ...
+@record
+class Ask:
+    value: bool
+class Peer(Node[Id, int]):
+    wanted: bool = False
+    def on_request(self, request: Ask) -> None:
+        self.keep(request)
+    def keep(self, request: Ask) -> None:
+        {line}
+class Whole(Cluster[Peer]):
+    @invariant
+    def safe(self) -> bool: return len(self.sent) == 0
+MODELS = [Model(name="one", protocol=Whole, sizes={{Id: 1}})]
+"""
+
+
+@pytest.mark.parametrize(
+    ("line", "meant"),
+    [("self.wnated = request.value", "wanted"), ("self.wanted = request.valeu", "value")],
+)
+def test_a_misspelt_field_is_shown_at_its_line_with_the_right_name(line, meant, tmp_path):
+    (file := tmp_path / f"typo_{meant}.py").write_text(TYPOS.format(line=line), "utf-8")
+    run = CliRunner().invoke(main, ["check", str(file), "--no-grow"])
+    assert run.exit_code == 65
+    assert f"{file.name}:12:" in run.output
+    assert f"did you mean `{meant}`" in run.output
