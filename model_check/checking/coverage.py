@@ -21,6 +21,7 @@ from ...spec.lang.errors import BallotproofError, Span, SpecError, shown_path
 from ...spec.lang.execute import Snapshot
 from ...spec.lang.mistakes import none_used
 from ...spec.lang.model import Model, constants_of
+from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.protocol import can_restart
 from ...spec.lang.source import class_ast, text_of
 from ...spec.lang.values import SubsetOf
@@ -205,7 +206,8 @@ def unreached_line_warnings(
         shown = text if len(text) <= LONGEST_TEXT else f"{text[:LONGEST_TEXT]}..."
         larger = instances.get(place.span)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"
-        found.append(UnusedCodeWarning(f"`{shown}` is never reached", place.span, advice))
+        where = " in this model" * is_cluster(model.protocol)  # later stages take larger ones
+        found.append(UnusedCodeWarning(f"`{shown}` is never reached{where}", place.span, advice))
     return found
 
 

@@ -29,6 +29,13 @@ from .arguments import (
 from .main_command import main
 
 
+def _take_last_rule(_: click.Context, __: click.Parameter, rules: tuple[str, ...]) -> str | None:
+    if left_out := [x for x in rules if x != rules[-1]]:
+        names = ", ".join(left_out)
+        click.echo(f"warning: only the last --change is copied; override {names} by hand", err=True)
+    return rules[-1] if rules else None
+
+
 @main.command(short_help="Create a protocol or a variant, with a test.")
 @click.argument("name")
 @click.option(
@@ -38,7 +45,11 @@ from .main_command import main
     help="Create a variant of this protocol. [default: a small new protocol]",
 )
 @click.option(
-    "--change", metavar="RULE", help="The action or helper to change. [default: the first]"
+    "--change",
+    metavar="RULE",
+    multiple=True,
+    callback=_take_last_rule,
+    help="The action or helper to change. [default: the first]",
 )
 @click.option("--node", is_flag=True, help="Create node code, which can also be run.")
 @click.option(

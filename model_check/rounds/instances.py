@@ -15,7 +15,7 @@ from typing import Any
 from ...spec.lang.callees import names_in
 from ...spec.lang.errors import SpecError
 from ...spec.lang.execute import parameter_names
-from ...spec.lang.model import Model, constants_of, evaluate_assumptions
+from ...spec.lang.model import Model, constants_of, evaluate_assumptions, is_class
 from ...spec.lang.network import SetNetwork
 from ...spec.lang.node import node_types
 from ...spec.lang.nodes.description import description_of, roles_of
@@ -191,7 +191,8 @@ class Growth:
         for name, value in self.parameters.items():
             kind = constants_of(model.protocol)[name].annotation()
             has_nodes = kind not in self.roles and any(x in self.roles for x in nested_types(kind))
-            may_count = type(value) is int and 0 < value <= self.count_nodes(model)
+            is_number = type(value) is int and not is_class(kind, Sort)  # else it is an index
+            may_count = is_number and 0 < value <= self.count_nodes(model)
             if name not in assumed and (has_nodes or may_count):
                 return name
         return None

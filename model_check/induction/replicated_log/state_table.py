@@ -51,6 +51,8 @@ def _draw(
     known = [x for x in before if before[x] != "..."]
     ranked = sorted(known, key=lambda x: (x not in fields, x not in changed))
     shown = [x for x in before if x in ranked[:MOST_ROWS] and (x in fields or x in changed)]
+    if not shown:
+        return
     rows = [["", f"{node} before", f"{node} after", *others]]
     for x in shown:
         cells = before[x], after[x] * (x in changed), *(y.get(x, "") for y in others.values())

@@ -88,7 +88,8 @@ def explain_stop(said: LogReport, history: History, selection: Selection) -> Log
     """Add the fact that the search was working on when a limit or Ctrl-C ended it."""
     if (part := selection.current) is None:
         return said
-    line = f"This was still open, and may only need more time: {_describe_part(selection, part)}"
+    doubt = _describe_part(selection, part)
+    line = f"The search stopped before it could exclude this, so it is no sign of a bug: {doubt}"
     return said._replace(failure=(line,), state=(*_quote_part(history, selection, part),))
 
 

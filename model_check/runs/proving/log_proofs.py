@@ -111,7 +111,10 @@ def explain_other_argument(start: StartingProof) -> tuple[str, bool]:
             "it, number the ballots, and let only `sorted(Id)[n % len(Id)]` lead ballot n"
         )
     else:
-        why = "needs a leader with one log, or acceptors with one promise, and neither was found"
+        why = (
+            "needs a leader with one log, or acceptors whose promise is a pair of a round and a "
+            "node, and neither was found"
+        )
     said = (
         f"The protocol is read, but it needs another argument: the theorem of replicated logs "
         f"{why}. General inference looks for one, and finishes mostly for small protocols. "

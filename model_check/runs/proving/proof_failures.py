@@ -309,6 +309,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
     elif answer.timed_out and not (answer.inference and answer.inference.is_exhausted):
         if answer.inference and answer.cti:
             yield "  If its first state is unreachable, a lemma that says why shortens the search."
+        if answer.inference and answer.inference.log:
+            yield "  The next run continues from the solver's cached answers."
         yield "  next: run this again with a larger --time"
     elif answer.inference and (log := answer.inference.log) and log.failure:
         yield f"  next: {_advise_on_log(log)}, and run this again"

@@ -133,3 +133,12 @@ def test_a_core_as_the_base_says_how_to_change_the_core(core, change, tmp_path):
     assert f"edit {core.replace('.', '/')}" in text
     assert f"ballotproof prove {core}" in text
     assert "prove mine.py" not in text
+
+
+def test_a_rule_that_is_not_copied_is_named(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    rules = ["--change", "promise", "--change", "accept"]
+    run = CliRunner().invoke(main, ["new", "two_rules", "--base", "paxos.single_decree", *rules])
+    assert run.exit_code == 0, run.output
+    assert "override promise by hand" in run.stderr
+    assert "def accept(" in (tmp_path / "two_rules.py").read_text("utf-8")

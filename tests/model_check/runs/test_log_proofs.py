@@ -157,7 +157,7 @@ def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypa
     said = " ".join(run.stdout.split())
     assert run.exit_code == 130
     assert "interrupted while applying the theorem of logs: proving 0 of" in said
-    assert "may only need more time: The lemmas do not imply same_order" in said
+    assert "no sign of a bug: The lemmas do not imply same_order" in said
     assert "term_of(s): self.nodes[s].view" in said
     assert "next: run this again, and let it finish" in said
 
