@@ -212,7 +212,7 @@ ci-quick: test
 ci-slow: player docs test-chosen
 
 # What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
-PARTS := lint mypy pyright player docs survey test-wheel test-all test-old-data test-wheel-versions test-nightly
+PARTS := lint mypy pyright player docs check test-wheel test-all test-old-data test-wheel-versions test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
 test-release: $(READY_DEV)  ## everything that a release must pass; resumes (hours; PARTS= takes some)

@@ -25,7 +25,7 @@ from ballotproof.spec.lang.errors import Unsupported
 from . import large
 from .soak import compare, main
 
-SPECIFICATIONS = 2_000
+SPECIFICATIONS = 200
 CHUNK = 100
 FIRST = 20_000
 

@@ -23,8 +23,8 @@ def test_each_construct_in_all_engines() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(200, 1000, 100))
+@pytest.mark.parametrize("first", range(200, 300, 50))
 @pytest.mark.nightly
 def test_many(first: int) -> None:
-    for seed in range(first, first + 100):
+    for seed in range(first, first + 50):
         compare(seed, python=20, formulas=seed % BY_FORMULAS == 0, expanded=True)

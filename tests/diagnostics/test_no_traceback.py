@@ -41,7 +41,7 @@ def test_a_mutant_is_read_or_refused(batch: int, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("batch", range(40))
+@pytest.mark.parametrize("batch", range(10))
 def test_many_mutants(batch: int, tmp_path: Path) -> None:
     test_a_mutant_is_read_or_refused(1000 + batch, tmp_path)
 

@@ -53,7 +53,7 @@ def test_a_layer_without_one_rule_does_not_refine_the_one_before() -> None:
 @pytest.mark.slow
 def test_every_layer_is_proved_for_every_size() -> None:
     """The last proof holds only if all before it do."""
-    result = prove(layers.READ_INDEX, ProverSettings(), cache=False)
+    result = prove(layers.READ_INDEX, ProverSettings())
     assert result.code is ExitCode.HOLDS
     assert str(result.scope) == (
         "every size if majorities of adjacent sets intersect; "

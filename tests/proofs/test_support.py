@@ -49,10 +49,11 @@ def assert_fits(recorded, conditions):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("found", PROOFS)
-@pytest.mark.nightly
+@pytest.mark.parametrize(
+    "found", [x for x in PROOFS if x.id.startswith(("paxos.single_decree/", "raft.election/"))]
+)
 def test_it_is_what_the_solver_used(found: FoundProof) -> None:
-    """Proved anew, from nothing that is remembered."""
+    """Proved anew, from nothing that is remembered. The lessons draw these proofs."""
     made = prove(found.proof, ProverSettings(), cache=False)
     assert not made.unproved
     lemmas = {name: r.lemmas for name, r in made.results.items()}

@@ -104,6 +104,7 @@ def test_latex_says_what_the_text_says():
 
 @pytest.mark.parametrize("target", ["raft.history", pytest.param("", marks=pytest.mark.slow)])
 @pytest.mark.nightly
+@pytest.mark.skipif(not shutil.which("pdflatex"), reason="needs pdflatex")
 def test_pdflatex_sets_it(target):
     models = {
         f.model.protocol: f.model for f in (find_models(target) if target else shipped_models())

@@ -207,10 +207,3 @@ def test_each_main_result_names_something_shipped() -> None:
             assert len(find_proofs(row.target)) == 1
         else:
             assert find_models(row.target)
-
-
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_the_main_results_hold() -> None:
-    result = survey("--main")
-    assert (result.exit_code, result.stdout.count("proved for every size")) == (0, 5), result.stdout

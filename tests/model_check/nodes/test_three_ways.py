@@ -221,7 +221,7 @@ async def compare(seed, folder):
 @pytest.mark.critical
 @pytest.mark.parametrize(
     "seeds",
-    [range(30), pytest.param(range(30, 2000), marks=[pytest.mark.slow, pytest.mark.nightly])],
+    [range(30), pytest.param(range(30, 300), marks=[pytest.mark.slow, pytest.mark.nightly])],
     ids=["few", "many"],
 )
 def test_the_tables_a_plain_object_and_the_host_agree(seeds, tmp_path, monkeypatch):

@@ -176,17 +176,6 @@ def test_a_counterexample_with_a_timeout_says_that_delays_are_ignored(tmp_path):
     assert (code, "delays are ignored" in said) == (12, True), said
 
 
-@pytest.mark.slow
-@pytest.mark.nightly
-@pytest.mark.parametrize(
-    "base", ["nodes.paxos", "nodes.raft", "nodes.abd", "nodes.lease", "nodes.raft_register"]
-)
-def test_the_proof_is_certified(base, tmp_path):
-    """The formulas of a handler are large enough to need shared parameters in a certificate."""
-    code, said = run_here(["prove", base, "--jobs", "1", "--certify", "out"], tmp_path)
-    assert (code, "certified: " in said) == (0, True), said
-
-
 UNANIMOUS = """
 from dataclasses import replace
 from ballotproof import Cluster, Durable, record

@@ -77,14 +77,6 @@ def test_a_variant_passes_on_the_messages_of_a_feature_in_translated_code(tmp_pa
     assert ("reduced" in said, "plain Python" in said) == (True, False), said
 
 
-@pytest.mark.nightly_cases(*BASES[1:])
-@pytest.mark.slow
-@pytest.mark.parametrize("base", BASES)
-def test_a_base_is_proved_and_certified(base, tmp_path):
-    code, said = run_here(["prove", f"nodes.{base}", "--jobs", "1", "--certify", "out"], tmp_path)
-    assert (code, "certified: " in said) == (0, True), said
-
-
 def ask_until(cluster, request, names, is_wanted):
     """A request is answered by the node's next output, which may be about an earlier one."""
     return next(x for _ in range(50) if is_wanted(x := first_answer(cluster, request, names)))

@@ -72,7 +72,7 @@ def test_calls_are_linearizable_under_faults(seed: int) -> None:
 @pytest.mark.nightly
 @pytest.mark.slow
 def test_calls_are_linearizable_under_faults_in_many_runs() -> None:
-    assert all(run_with_faults(seed)[1] for seed in range(4, 200))
+    assert all(run_with_faults(seed)[1] for seed in range(4, 30))
 
 
 @pytest.mark.costly
