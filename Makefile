@@ -212,15 +212,20 @@ ci-quick: test
 ci-slow: player docs test-chosen
 
 # What has passed is kept in a folder that is named after the sources. Without git, nothing resumes.
-PARTS := lint mypy pyright player docs check test-wheel test-all test-old-data test-wheel-versions test-nightly
+# The first parts use one processor each, so two run at a time, the longest first.
+PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey test-all test-nightly
+ON_ALL_PROCESSORS := survey test-all test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
-test-release: $(READY_DEV)  ## everything that a release must pass; resumes (hours; PARTS= takes some)
-	@passed=build/release/$$($(SOURCES_SUM)); mkdir -p $$passed; \
-	for part in $(PARTS); do \
-		test -f $$passed/$$part || $(MAKE) --no-print-directory $$part RESUME="--resume $$passed/cases" || exit; \
-		touch $$passed/$$part; echo "passed: $$part"; \
-	done
+test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (two hours; PARTS= takes some)
+	@export PASSED=build/release/$$($(SOURCES_SUM)); mkdir -p $$PASSED; \
+	$(MAKE) --no-print-directory --jobs 2 --output-sync=recurse kernels \
+		$(addprefix pass-,$(filter-out $(ON_ALL_PROCESSORS),$(PARTS))) && \
+	$(MAKE) --no-print-directory kernels $(addprefix pass-,$(filter $(ON_ALL_PROCESSORS),$(PARTS)))
+
+pass-%:
+	@test -f $(PASSED)/$* || $(MAKE) --no-print-directory $* RESUME="--resume $(PASSED)/cases"
+	@touch $(PASSED)/$*; echo "passed: $*"
 
 test-all: $(READY_DEV) kernels
 	$(PYTEST) $(NOT_NIGHTLY) $(RESUME)

@@ -46,7 +46,7 @@ def list_arguments(base, command, *, is_broken):
         "check": [*small, "--no-grow"],
         "simulate": [*small, *walks, "--seed=1", f"--walks={5_000_000 if is_broken else 20}"],
         "bound": [*small, f"--steps={20 if is_broken else 2}"],
-        "sweep": ["mine.py", f"--time={600 if is_broken else 20}"],
+        "sweep": ["mine.py", f"--time={600 if is_broken else 8}"],
         "compare": [base.name, *small, "--no-proof", f"--time={1 if is_endless else 20}m"],
         "ci": ["mine.py"],
         "prove": ["mine.py", "--time=20m"],

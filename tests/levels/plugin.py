@@ -13,6 +13,8 @@ from .selection import Case, Changes, choose
 DEFERRED = Path(__file__).with_name("deferred.txt")
 """The cases of the sample that `make test` leaves to CI. `cover.py` chooses them."""
 LEFT_OUT = Path(".pytest_cache", "left-out.txt")
+VERY_LONG_S = 120
+"""A release starts with such tests, so that none runs alone at the end."""
 OUT_OF_TIME = "CI is out of time"
 OPTIONAL_S = pytest.StashKey[float]()
 HAS_PASSED = pytest.StashKey[bool]()
@@ -60,6 +62,9 @@ def pytest_collection_modifyitems(config, items):
     if config.option.resume and config.option.resume.exists():
         passed = set(config.option.resume.read_text("utf-8").splitlines())
         kept = [x for x in kept if x.nodeid not in passed]
+    if config.option.resume:
+        durations = Durations()
+        kept.sort(key=lambda x: -(durations.estimate(x.nodeid, speed_of(x)) // VERY_LONG_S))
     config.hook.pytest_deselected(items=list({*items} - {*kept}))
     items[:] = kept
 

@@ -85,4 +85,6 @@ def test_a_release_has_every_stage_of_ci() -> None:
         for name in ("CI_STAGES", "PARTS")
     )
     assert stages == {"docs", "player", "survey", "test-wheel"}
-    assert {*stages, "lint", "mypy", "pyright", "test-all", "test-nightly"} <= parts
+    wanted = {*stages, "lint", "mypy", "pyright", "test-all", "test-nightly"}
+    assert wanted - parts == {"test-wheel"}
+    assert "test-wheel-versions" in parts  # the same tests and more, on two versions of Python

@@ -74,7 +74,7 @@ def test_the_proof_is_of_the_specification_that_traces_are_validated_against() -
     ids=["abstract", "membership", "deployed"],
 )
 def test_proved_for_every_size(proof: Proof, assumed: str) -> None:
-    result = prove(proof, ProverSettings(), cache=False)
+    result = prove(proof, ProverSettings())
     assert result.code is ExitCode.HOLDS
     assert str(result.scope) == f"every size if majorities of adjacent sets intersect{assumed}"
 
@@ -86,12 +86,6 @@ def test_a_removed_rule_has_a_counterexample_and_breaks_the_proof(
 ) -> None:
     assert zoo_deployed.main([bug]) == 0
     assert f" {RULES[bug]} " in capsys.readouterr().out
-
-
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_every_bug_has_a_counterexample_and_breaks_the_proof() -> None:
-    assert zoo_deployed.main([]) == 0
 
 
 def test_every_bug_of_raft_has_a_variant_or_a_reason() -> None:

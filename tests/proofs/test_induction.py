@@ -140,13 +140,16 @@ def said(conditions: VerificationConditions) -> dict[str, object]:
     return {**claims, "init": conditions.spec.init.body}
 
 
-@pytest.mark.sampled(6, "byzantine.bracha, 4 replicas")
-@pytest.mark.nightly_cases(
+HARD = (
     "raft.history, 3 servers, 2 terms with leaders, log 2, 1 value",
     "raft.live, 2 servers, 2 terms with leaders, log 2, 1 value",
     "raft.replication, 3 servers, 2 terms with leaders, log 2, 1 value",
     "raft.replication, 3 servers, 3 terms with leaders, log 2, 1 value",
 )
+"""These instances take minutes. Other tests prove the same invariants for every size."""
+
+
+@pytest.mark.sampled(6, "byzantine.bracha, 4 replicas")
 @pytest.mark.parametrize(
     ("proof", "model"),
     [
@@ -160,7 +163,7 @@ def said(conditions: VerificationConditions) -> dict[str, object]:
         )
         for found in shipped_proofs()
         for model in found.proof.instances
-        if found.module not in UNBOUNDED
+        if found.module not in UNBOUNDED and f"{found.module}, {model.name}" not in HARD
     ],
 )
 def test_inductive_on_its_instances(proof: Proof, model: Model) -> None:

@@ -72,7 +72,7 @@ def small_model(proof: Proof) -> Model:
     ids=["paxos", "election", "commit"],
 )
 def test_the_verdict_states_the_assumptions(proof: Proof, scope: str) -> None:
-    made = prove(proof, ProverSettings(), cache=False)
+    made = prove(proof, ProverSettings())
     assert (made.code, str(made.scope)) == (ExitCode.HOLDS, scope)
 
 

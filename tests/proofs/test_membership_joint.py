@@ -53,7 +53,7 @@ def test_the_proof_is_of_the_specification_that_the_core_refines() -> None:
 @pytest.mark.nightly
 @pytest.mark.slow
 def test_proved_for_every_size() -> None:
-    result = prove(PROOF, ProverSettings(), cache=False)
+    result = prove(PROOF, ProverSettings())
     assert result.code is ExitCode.HOLDS
     assert str(result.scope) == "every size if majorities of adjacent sets intersect"
 

@@ -57,7 +57,7 @@ def test_the_handlers_come_from_the_files_that_the_hosts_import():
 
 @pytest.mark.slow
 def test_the_core_is_proved_for_every_size():
-    result = prove(proof.PROOFS[0], ProverSettings(), cache=False)
+    result = prove(proof.PROOFS[0], ProverSettings())
     assert not result.unproved
     assert result.witnesses.is_vacuity_ruled_out
     assert result.validated.states

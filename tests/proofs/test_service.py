@@ -34,7 +34,7 @@ from .changed_files import edit
 
 @pytest.mark.slow
 def test_the_service_is_proved():
-    result = prove(lemmas.SERVICE, ProverSettings(), cache=False)
+    result = prove(lemmas.SERVICE, ProverSettings())
     assert result.code is ExitCode.HOLDS
     assert "refines Service" in str(result.scope)
     assert result.validated.states

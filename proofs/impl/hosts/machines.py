@@ -192,6 +192,10 @@ def check_key_snapshots(chance: Random) -> None:
     """A restored store has the history and leases of that moment, even if it was encoded later."""
     assert not StateMachine(1).state.held, "a new group serves keys"
     machine = StateMachine(0)
+    assert machine.state.held, "the first group serves no keys"
+    for lease in chance.sample((3, 4), k=chance.randrange(3)):  # a key that moves to another lease
+        machine.execute_command(Grant(lease, 5))
+        machine.execute_command(requests.Put(b"0", b"", lease=lease))
 
     def change() -> None:
         for _ in range(chance.choice((2, 12))):

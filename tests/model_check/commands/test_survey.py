@@ -165,15 +165,6 @@ def test_every_shipped_proof_has_a_row() -> None:
     ]
 
 
-@pytest.mark.slow
-@pytest.mark.nightly
-def test_all_that_is_shipped_is_as_it_should_be() -> None:
-    result = survey("--quiet")
-    assert result.exit_code == 0, result.stdout
-    assert cells(result, "raft.replication")[3] == "1 proved"
-    assert len(result.output.splitlines()) <= 30
-
-
 def test_a_model_that_claims_only_liveness_is_explored_and_not_bounded() -> None:
     result = CliRunner().invoke(main, ["survey", "detector"])
     assert result.exit_code == 0, result.output

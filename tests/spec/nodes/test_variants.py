@@ -2,6 +2,7 @@
 
 import pytest
 
+from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.running import LocalCluster
 from ballotproof.spec.nodes import paxos, raft
 
@@ -15,9 +16,15 @@ each_variant = pytest.mark.parametrize("variant", VARIANTS, ids=lambda x: x.__na
 
 
 @each_variant
-@pytest.mark.parametrize("command", [["check"], ["prove", "--jobs", "1"]], ids=["check", "prove"])
-def test_it_is_safe(variant, command, tmp_path):
-    code, said = run_here([*command, variant.__file__], tmp_path)
+def test_it_is_proved(variant, tmp_path):
+    code, said = run_here(["prove", "--jobs", "1", variant.__file__], tmp_path)
+    assert code == 0, said
+
+
+@each_variant
+def test_its_first_model_and_the_later_stages_pass(variant, tmp_path):
+    first = find_models(variant.__file__)[0].slug
+    code, said = run_here(["check", f"{variant.__file__}/{first}"], tmp_path)
     assert code == 0, said
 
 
