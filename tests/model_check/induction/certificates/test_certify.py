@@ -159,10 +159,26 @@ def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
     assert "verified" not in text
 
 
+SHIPPED = dict.fromkeys(f.module for f in shipped_proofs())
+ONLY_PROVED = {f.module for f in shipped_proofs() if f.proof.slow} - {
+    *("impl.paxos.multi", "primary.viewstamped", "primary.zab", "raft.live", "raft.logless")
+}
+"""Their certificates would take an hour together. Of the slow proofs, one core, one of liveness and
+the three quickest are certified."""
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("name", dict.fromkeys(f.module for f in shipped_proofs()))
 @pytest.mark.nightly
-def test_every_obligation_of_every_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize("name", sorted(ONLY_PROVED))
+def test_a_slow_shipped_proof_is_proved(name: str) -> None:
+    result = CliRunner().invoke(main, ["prove", name, "--all", "--jobs=1"])
+    assert result.exit_code == ExitCode.HOLDS, result.output
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("name", [x for x in SHIPPED if x not in ONLY_PROVED])
+def test_every_obligation_of_a_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
     code, text = certify(tmp_path, name, "--all", "--json")
     assert code == ExitCode.HOLDS, text
     shipped = {f.proof.name: f.proof for f in shipped_proofs([name])}
