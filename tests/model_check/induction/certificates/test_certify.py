@@ -7,10 +7,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.backends.fol.execute import SymbolicActionResult
 from ballotproof.model_check.backends.fol.terms import FALSE
+from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import shipped_proofs
 from ballotproof.model_check.induction.certificates import checker, produce, transition_system
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
