@@ -248,7 +248,7 @@ def forked_pool_calling(
     outer, pool = _tasks[:], create_forked_process_pool(jobs)
     _tasks[:] = [function]
     try:
-        yield partial(pool.submit, _run_task_by_index, 0)
+        yield lambda argument: pool.submit(_run_task_by_index, 0, argument)
     finally:
         _tasks[:] = outer
         pool.__exit__(_Abandoned, None, None)

@@ -100,7 +100,8 @@ def find_stall(
             with suppress(Unsupported):
                 node = CompiledNode(compile_steps(model), model, universe)
                 compiled = partial(CompiledCluster, CompiledHandlers(node, model), *make.args)
-                succeeded = _count_compiled_successes(compiled, make, recoveries, seed, report)
+                counted = _count_compiled_successes(compiled, make, recoveries, seed, report)
+                succeeded = 0 if node.is_full else counted
         if succeeded == recoveries:
             return None
         futures = islice(_list_recoveries(make, seed), succeeded, None)

@@ -148,7 +148,7 @@ class CompiledNode:
         self.timer = convert_last_item("timers", types.timer)
         self.output = convert_last_item("outputs", types.output)
         self.reply = convert_last_item("returns", result)
-        request = convert(program.payload_sorts.get(at.REQUEST, ir.NEVER), types.request)
+        request = convert(program.payload_sorts.get(at.REQUEST) or ir.NEVER, types.request)
         given = {"on_message": self.message, "on_timeout": self.timer, "on_request": request}
         actions = {x.name for x in program.spec.actions}
         self.inputs = {

@@ -227,8 +227,7 @@ class TypedJson:
             pairs = [[self.encode(k, parts[0]), self.encode(x, parts[1])] for k, x in value.items()]
             return dict(pairs) if all(isinstance(k, str) for k, _ in pairs) else pairs
         if cls is tuple and self.is_padded(value, kind):
-            filler, rest = self.encode(value.filler, parts[0]), self.encode(value.rest, kind)
-            return {"filler": filler, "padding": value.padding, "rest": rest}
+            return self._encode_padded(value, kind, parts[0])
         if cls in (*SETS, *SEQUENCES) and isinstance(value, SETS if cls in SETS else cls):
             items = [*map(self.encode, value, _item_types(kind, value))]
             return sorted(items, key=json.dumps) if cls in SETS else items
@@ -264,6 +263,10 @@ class TypedJson:
                 raise ValueError(
                     f"{type(value).__name__}.{name} would be lost; declare it as a field"
                 )
+
+    def _encode_padded(self, value: Any, kind: Any, item_kind: Any) -> dict[str, Any]:
+        filler, rest = self.encode(value.filler, item_kind), self.encode(value.rest, kind)
+        return {"filler": filler, "padding": value.padding, "rest": rest}
 
     def _encode_alternative(self, value: Any, kind: Any) -> Any:
         options = split_type(kind)[1]
