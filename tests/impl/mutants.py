@@ -683,7 +683,7 @@ MUTANTS = (
     ),
     store("impl-bit-flip-elected", "!= checksum:", "== -1:", "frames"),
     store("impl-damage-cut-off", "if later or group is not None:", "if group is not None:"),
-    store("impl-snapshot-renamed-before-sync", "                self.files.sync(draft)\n", ""),
+    store("impl-snapshot-renamed-before-sync", "if unsynced > 0:", "if False:"),
     store(
         "impl-name-not-synced",
         "        self.files.sync(name)\n        self.files.sync_names()\n",
