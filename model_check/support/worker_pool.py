@@ -14,7 +14,6 @@ import time
 from collections.abc import Callable, Generator, Iterator, Sequence
 from concurrent.futures import BrokenExecutor, Executor, Future, wait
 from contextlib import ExitStack, contextmanager, suppress
-from functools import partial
 from queue import Empty, SimpleQueue
 from threading import Thread, main_thread
 from types import FrameType, TracebackType
