@@ -20,7 +20,7 @@ from ..explore.property_checks import PropertyChecker
 from ..explore.search import RuntimeErrorFound, SearchContext, StopReason
 from ..explore.system import State
 from ..nodes.compiled_calls import use_compiled_handlers
-from ..nodes.effects import MachineCodeDisagrees
+from ..nodes.effects import NativeCodeDisagrees
 from ..nodes.loading import tabulate, why_not_tabulated
 from ..nodes.packed_search import PackedSearch
 from ..nodes.system import ClusterState, TabulatedSystem
@@ -66,7 +66,7 @@ def look_for_stall_on_tables(
             if compiled is not None and roles_of(compiled.protocol) == roles_of(model.protocol):
                 use_compiled_handlers(graph, model, universe, compiled)
             return _search(model, _PastGraph(graph, universe), context)
-    except (SpecError, Unsupported, RuntimeErrorFound, MachineCodeDisagrees):
+    except (SpecError, Unsupported, RuntimeErrorFound, NativeCodeDisagrees):
         return None
 
 

@@ -1,6 +1,6 @@
 """Fill the tables of translated code from its compiled handlers.
 
-Machine code is trusted only to repeat what Python has done. A call is made in Python too if it is
+Native code is trusted only to repeat what Python has done. A call is made in Python too if it is
 the first to take its path through the handler, or the first to produce one of its values. The two
 must then agree, and that is also how the tables learn the number of a word. Errors, starts and
 handlers that draw are left to Python.
@@ -18,7 +18,7 @@ from ...spec.lang.model import Model
 from ...spec.lang.values import Universe
 from ..native.step.compiled_node import Answer, CompiledNode, Converter, compile_steps
 from .determinism import DeterminismChecks
-from .effects import Call, Effects, Fields, Input, MachineCodeDisagrees
+from .effects import Call, Effects, Fields, Input, NativeCodeDisagrees
 from .handlers import EMPTY, NO_EFFECT
 from .local_graph import LocalGraph
 
@@ -33,9 +33,9 @@ CALLS_BEFORE_COMPILING = 5_000
 def use_compiled_handlers(
     graph: LocalGraph, model: Model, universe: Universe, compiled: Model | None = None
 ) -> None:
-    """Let machine code make the calls of these tables, unless each has to try several orders of a
+    """Let native code make the calls of these tables, unless each has to try several orders of a
     set. ``compiled`` is a model with the same node classes whose program has been compiled already.
-    With one, the search is taken to be brief, and machine code pays from the first call on."""
+    With one, the search is taken to be brief, and native code pays from the first call on."""
     if type(graph.checks) is not DeterminismChecks:
         return
     handlers, first = graph.handlers, CALLS_BEFORE_COMPILING if compiled is None else 0
@@ -93,7 +93,7 @@ class CompiledCalls:
     def call(self, fields: Fields, given: Input, in_python: Call) -> list[Effects]:
         """Return the effects of a call, and list the slots that it depends on in ``nodes.reads``.
 
-        **Errors** MachineCodeDisagrees.
+        **Errors** NativeCodeDisagrees.
         """
         place = self._places[fields[0]]
         if (answer := self._ask(place, fields, given)) is None:
@@ -106,11 +106,11 @@ class CompiledCalls:
             self._graph.nodes.reads += self._list_reads(place, answer)
             return found
         found = in_python()
-        with suppress(Unsupported):  # a value has no word, so machine code should not have answered
+        with suppress(Unsupported):  # a value has no word, so native code should not have answered
             if self._agree(place, fields, answer, found) or self._node.is_full:
                 self._compared_paths.add(path)
                 return found
-        raise MachineCodeDisagrees
+        raise NativeCodeDisagrees
 
     def _ask(self, place: int, fields: Fields, given: Input) -> Answer | None:
         node, (handler, sender, value) = self._node, given

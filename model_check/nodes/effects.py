@@ -67,6 +67,6 @@ class WorkersDisagree(Exception):
     The check has to start again, with new tables and without workers."""
 
 
-class MachineCodeDisagrees(Exception):
+class NativeCodeDisagrees(Exception):
     """A compiled handler has another result than Python. The check has to start again, with new
     tables that only Python fills."""

@@ -223,7 +223,7 @@ class Handlers:
         self.intercept: Callable[[Fields, Input, Call], list[Effects]] | None = None
         """Makes a call, or supplies its effects and ``nodes.reads`` (:mod:`.prefetching`)."""
         self.compiled: Callable[[Fields, Input, Call], list[Effects]] | None = None
-        """The same, from machine code (:mod:`.compiled_calls`)."""
+        """The same, from native code (:mod:`.compiled_calls`)."""
 
     def effects(self, fields: Fields, given: Input) -> list[Effects]:
         """Return what a handler can do: nothing if a ``require`` fails, and several things if it

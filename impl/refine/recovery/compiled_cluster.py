@@ -1,7 +1,7 @@
-"""A model's cluster in the recovery test, whose handlers run in machine code.
+"""A model's cluster in the recovery test, whose handlers run in native code.
 
 Nodes and messages stay words, since a conversion costs more than a Python handler does. A goal gets
-a *view* of a node, which converts a field when it is read. Python runs a handler where machine code
+a *view* of a node, which converts a field when it is read. Python runs a handler where native code
 does not: at a start, for a handler that draws, and after an error.
 """
 

@@ -87,8 +87,8 @@ def find_stall(
     *,
     is_compiled: bool = False,
 ) -> Stall | None:
-    """Run so many recoveries, and report the share that is done. If the code ``is_compiled``, they
-    run in machine code. Live nodes take over from the first that fails, so a stall is theirs.
+    """Run the recoveries, and report the share that is done. If the code ``is_compiled``, they
+    run in native code. Live nodes take over from the first that fails, so a stall is theirs.
 
     **Errors** UsageError if the code does not fit the test; whatever a handler raises.
     """
@@ -133,7 +133,7 @@ def _count_compiled_successes(
     seed: int,
     report: Callable[[float], object],
 ) -> int:
-    """Return how many recoveries succeed in machine code before one does not. The first must take
+    """Return how many recoveries succeed in native code before one does not. The first must take
     the same steps to the same states on live nodes, or none counts."""
     first = islice(_list_recoveries(live, seed), COMPARED_RECOVERIES)
     twins = [(x.recover_after_faults(recovery), x) for x, recovery in first]

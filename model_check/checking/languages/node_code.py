@@ -35,7 +35,7 @@ from ...explore.search import (
 )
 from ...explore.system import OUT_OF_TIME, System, Transition, UnusedCodeWarning
 from ...frontend.diagnostics.unused_code_warnings import warn_of_unused_code
-from ...nodes.effects import MachineCodeDisagrees, WorkersDisagree
+from ...nodes.effects import NativeCodeDisagrees, WorkersDisagree
 from ...nodes.loading import list_permutations, tabulate, why_not_tabulated
 from ...nodes.local_graph import NotLocal
 from ...nodes.packed_search import PackedSearch
@@ -66,7 +66,7 @@ GROWTH_S = 5.0
 
 SEARCHED_AGAIN: dict[type[Exception], str] = {
     WorkersDisagree: "in one process, since a handler behaves differently in another",
-    MachineCodeDisagrees: "in Python, since a compiled handler behaves differently",
+    NativeCodeDisagrees: "in Python, since a compiled handler behaves differently",
 }
 
 MOST_TRANSLATED_CALLS = 5
@@ -204,7 +204,7 @@ class LoadedCluster(LoadedProtocol):
                 found = self._choose_and_run_search()
         except TimeoutError:
             raise LimitReached(StopReason.TIME) from None
-        except (WorkersDisagree, MachineCodeDisagrees) as difference:
+        except (WorkersDisagree, NativeCodeDisagrees) as difference:
             self._contexts.close()
             self._tables, self._reduced = None, None
             self._has_workers = self._compiles_handlers = False

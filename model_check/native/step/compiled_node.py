@@ -1,7 +1,7 @@
 """Call the compiled handlers of single nodes, for a caller that has its own network and timers.
 
 The tables of a complete search and the recoveries on a clock use this. The search by rounds takes
-the same steps without leaving machine code.
+the same steps without leaving native code.
 """
 
 from __future__ import annotations
@@ -99,12 +99,12 @@ class CompiledNode:
         self, program: StepProgram, model: Model, universe: Universe, *, is_brief: bool = True
     ) -> None:
         if not has_llvm() or program.row_width - 2 > at.MOST_TRACKED_FIELDS:
-            raise Unsupported("its handlers cannot be called in machine code")
+            raise Unsupported("its handlers cannot be called in native code")
         self._program, description = program, description_of(model.protocol)
         self._ids = [x for cls in description.roles for x in node_types(cls).id]
         size = program.first_row + program.row_width * len(self._ids) - at.STATE
         if len(self._ids) > at.MOST_MEMBERS or size > at.MOST_STATE_WORDS:
-            raise Unsupported("the cluster is too large for machine code")
+            raise Unsupported("the cluster is too large for native code")
         values = FEW_VALUES if is_brief else MANY_VALUES
         self._machine = Machine(
             calls_kernel(),
@@ -204,7 +204,7 @@ class CompiledNode:
         return payload << at.PAYLOAD_SHIFT | action | sender << at.SENDER_SHIFT
 
     def call(self, node: int, fields: Sequence[int], event: int) -> Answer | None:
-        """Return None if the handler has a run-time error, or goes beyond machine code."""
+        """Return None if the handler has a run-time error, or goes beyond native code."""
         words, first = self._machine.words, self._first_fields[node]
         if words[at.STATUS]:
             return None

@@ -89,7 +89,7 @@ class NodeGrowth:
 
     @property
     def is_compiled(self) -> bool:
-        """Whether the sampling has run the handlers in machine code."""
+        """Whether the sampling has run the handlers in native code."""
         campaign = self._campaign
         return (
             self.has_sampled and campaign.reading.is_translated and not campaign.sampling.fallback

@@ -74,7 +74,7 @@ class Subject:
         """Those of the given models, once they are checked."""
         self.is_node_code = is_cluster(given[0].model.protocol)
         self.is_compiled = False
-        """Whether the sampling has run its handlers in machine code, which later stages share."""
+        """Whether the sampling has run its handlers in native code, which later stages share."""
 
     @cached_property
     def modules(self) -> list[ModuleType]:

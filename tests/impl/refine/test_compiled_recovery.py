@@ -1,4 +1,4 @@
-"""The recoveries take the same steps in machine code as on live nodes."""
+"""The recoveries take the same steps in native code as on live nodes."""
 
 from functools import partial
 from itertools import islice

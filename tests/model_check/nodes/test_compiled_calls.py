@@ -1,4 +1,4 @@
-"""Tables that machine code fills have the entries that Python gives."""
+"""Tables that native code fills have the entries that Python gives."""
 
 from dataclasses import replace
 from random import Random
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.critical
 
 def compare_entries(model, steps):
     """Walk at random, and compare each entry that is looked up with a new call in Python. Return
-    the number of entries from machine code, and the number that differ."""
+    the number of entries from native code, and the number that differ."""
     rng, wrong = Random(0), 0
     with model.universe() as universe:
         graph = tabulate(model, universe, is_translated=True).graph
@@ -79,7 +79,7 @@ def test_the_entries_of_a_base(base):
 @pytest.mark.parametrize("first", [0, LAYERED])
 def test_the_entries_of_generated_classes(first, tmp_path, sample):
     used = 0
-    for seed in range(first, first + (1 if sample else 8)):
+    for seed in range(first, first + (3 if sample else 8)):
         model = generate_model(seed, tmp_path)
         try:
             read(model.protocol, model)
