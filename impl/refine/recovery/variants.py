@@ -16,7 +16,7 @@ from ....model_check.answers.node_steps import render_abridged
 from ....model_check.answers.value_formatting import render
 from ....model_check.native.step.compiled_node import CompiledNode, compile_steps
 from ....model_check.rounds.scripts import PlainStep
-from ....spec.lang.errors import Unsupported
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.leniency import as_in_host
 from ....spec.lang.model import Model
 from ....spec.lang.node import node_types
@@ -97,7 +97,7 @@ def find_stall(
     with model.universe() as universe, _keeping_random_state(), as_in_host():
         succeeded = 0
         if is_compiled:
-            with suppress(Unsupported):
+            with suppress(SpecError, Unsupported):
                 node = CompiledNode(compile_steps(model), model, universe)
                 compiled = partial(CompiledCluster, CompiledHandlers(node, model), *make.args)
                 counted = _count_compiled_successes(compiled, make, recoveries, seed, report)

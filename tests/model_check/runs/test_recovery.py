@@ -37,7 +37,6 @@ def test_the_goal_of_a_base_is_tested_beside_a_further_role(tmp_path, condition,
     file.write_text(WITH_OBSERVER.format(condition=condition), "utf-8")
     options, found = Options(effort=0.5), Findings()
     subject = Subject(find_models(str(file)), options, Deadline(None), stands_for_file=False)
-    subject.is_compiled = True
     ProgressCheck(subject, found).run_on_a_clock()
     assert (found.reason, found.failure is not None) == ("", stalls)
     assert found.covered == ["no stall on a clock in 120 recoveries of 3 nodes"] * (not stalls)

@@ -68,7 +68,7 @@ def test_the_pre_vote_of_the_manual_is_safe_and_makes_progress(text, tmp_path):
 def test_pre_vote_stalls_if_a_poll_does_not_spread_its_term(tmp_path):
     text = PRE_VOTE.replace("request.term - 1 > self.current_term", "False")
     code, said = run_on(text, tmp_path, "check")
-    assert (code, " more ..., Entry(" in said) == (13, True), said
+    assert (code, "The nodes wait in these states" in said) == (13, True), said
 
 
 @pytest.mark.costly

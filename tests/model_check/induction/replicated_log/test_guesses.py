@@ -70,10 +70,15 @@ LEMMAS = {
 """What some local lemma of each protocol must speak of."""
 
 
+def plan_for(name):
+    """A few runs may not show which field says that a server has voted, so these get them all."""
+    return runs.PLAN if name in ("mongodb", "lab_raft_4") else FEW_RUNS
+
+
 @pytest.mark.sampled(1, "viewstamped")
 @pytest.mark.parametrize("name", GUESSES)
 def test_the_meaning_of_the_fields_is_guessed(name, monkeypatch, tmp_path):
-    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    monkeypatch.setattr(runs, "PLAN", plan_for(name))
     guess = describe_guess(guess_history(start_of(copy(name, tmp_path)))).meaning
     assert {x: guess[x].replace("self.nodes[s].", "") for x in GUESSES[name]} == GUESSES[name]
 
@@ -99,7 +104,7 @@ def test_the_ballot_of_a_vote_is_not_taken_for_the_promise(monkeypatch, tmp_path
     ids=["a role that is implicit", "a vote in two fields", "votes in two dicts"],
 )
 def test_a_style_gets_its_lemmas(name, lemmas, monkeypatch, tmp_path):
-    monkeypatch.setattr(runs, "PLAN", FEW_RUNS)
+    monkeypatch.setattr(runs, "PLAN", plan_for(name))
     start = start_of(copy(name, tmp_path))
     draft = Draft(start, guess_history(start))
     draft.enumerate_lemmas(())
