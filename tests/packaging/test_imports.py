@@ -46,6 +46,9 @@ ALLOWED = {
     "impl.refine": {"impl", "model_check", "spec"},
 }
 
+SAVED_PROOFS = {"proofs.replicated_log.nodes_raft"}
+"""These are as `prove --write` saves them, with absolute imports."""
+
 
 def within(module: str, part: str) -> bool:
     """Whether a dotted name is that part or lies in it."""
@@ -103,7 +106,6 @@ def violations(source: str, module: str, *, package: bool = False) -> list[str]:
     ]
 
 
-@pytest.mark.sampled(1)
 @pytest.mark.parametrize("room", ROOMS)
 def test_imports_point_along_the_road(room: str) -> None:
     back = []
@@ -111,7 +113,10 @@ def test_imports_point_along_the_road(room: str) -> None:
         parts = path.relative_to(PACKAGE).with_suffix("").parts
         package = parts[-1] == "__init__"
         module = ".".join(parts[:-1] if package else parts)
-        found = violations(path.read_text(encoding="utf-8"), module, package=package)
+        source = path.read_text(encoding="utf-8")
+        if module in SAVED_PROOFS:
+            source = source.replace("from ballotproof.", "from " + "." * len(parts))
+        found = violations(source, module, package=package)
         back += [f"{path.relative_to(PACKAGE)}:{violation}" for violation in found]
     assert back == []
 

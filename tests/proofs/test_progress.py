@@ -17,8 +17,9 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.induction.obligations.ranking import add_ranking_obligations
 from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
 from ballotproof.proofs.impl import raft as safety
+from ballotproof.proofs.impl.hosts import multi_paxos_settings, raft_settings
 from ballotproof.proofs.impl.paxos import multi_servers
-from ballotproof.proofs.impl.progress import multi_paxos_settings, raft_bounds, raft_settings
+from ballotproof.proofs.impl.progress import raft_bounds
 from ballotproof.proofs.impl.raft_core.instance import Choices
 from ballotproof.spec.lang import explicit
 from ballotproof.spec.lang.instantiation import instantiate

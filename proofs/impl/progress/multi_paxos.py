@@ -28,12 +28,12 @@ from dataclasses import replace
 
 from ....spec.lang import Ranking, action, invariant
 from ....spec.lang.protocol import methods_of
+from ..hosts.multi_paxos_settings import paxos_hosts_are_covered
 from ..paxos.multi import DEFINED
 from ..paxos.multi import PROOFS as SAFETY_PROOFS
 from ..paxos.multi_servers import Group, Id, ballot, core, queue_of, wire
 from .multi_paxos_failover import FailoverLemmas, round_of
 from .multi_paxos_model import FAIRNESS, PATIENCE, Packets, SettlingMultiPaxos
-from .multi_paxos_settings import paxos_hosts_are_covered
 
 PERIODS = 6
 """The rest of the current period, one for a timer, and four for messages."""

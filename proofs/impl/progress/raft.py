@@ -29,6 +29,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ....spec.lang import Ranking
+from ..hosts.raft_settings import raft_hosts_are_covered
 from ..raft import PROOFS as SAFETY_PROOFS
 from ..raft_core.cluster import Role, Timer
 from ..raft_core.instance import Id, core
@@ -36,7 +37,6 @@ from .raft_bounds import lower_bounds
 from .raft_hints import list_hints
 from .raft_model import FAIRNESS, SettlingRaft
 from .raft_repair import Packets, RepairLemmas, Stage
-from .raft_settings import raft_hosts_are_covered
 
 Servers = frozenset[Id]
 

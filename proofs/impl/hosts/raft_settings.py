@@ -9,9 +9,9 @@ from typing import Any
 from ....impl.cluster.settings import Tuning
 from ....impl.host.live.host import CONFIG, PIPELINED
 from ....impl.raft.config import Config
+from ..progress.raft_model import PATIENCE, is_covered
 from ..raft_core.cluster import RaftCore
 from ..side_by_side import seeds
-from .raft_model import PATIENCE, is_covered
 
 __all__ = ["RAFT_HOSTS", "raft_hosts_are_covered"]
 

@@ -7,8 +7,8 @@ from typing import Any
 
 from ....impl.host.live.multi_paxos_host import OPTIONS
 from ....impl.paxos.multi.server import Options
+from ..progress.multi_paxos_model import PATIENCE, SettlingMultiPaxos
 from ..side_by_side import seeds
-from .multi_paxos_model import PATIENCE, SettlingMultiPaxos
 
 __all__ = ["PAXOS_HOSTS", "paxos_hosts_are_covered"]
 
