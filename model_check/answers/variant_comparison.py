@@ -169,6 +169,8 @@ class ProofReuseResult(msgspec.Struct, frozen=True, kw_only=True):
             yield f"  and {len(self.unproved) - MOST_NAMED} more, which --json names"
         if self.waiting:
             yield f"  {len(self.waiting):,} not decided in that time; --proof-time gives more"
+        if self.unproved:
+            yield "  Only the base's lemmas were tried. `prove` also searches for new ones."
 
 
 class Comparison(msgspec.Struct, kw_only=True):

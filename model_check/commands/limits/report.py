@@ -29,8 +29,10 @@ def report_overrun(command: str, given: Mapping[str, Any], facts: Facts, overrun
         shutil.rmtree(folder, ignore_errors=True)
     if facts.exit_code is not None:
         return facts.exit_code
+    summaries = [f"  finished: {text}" for *_, text in facts.results if text]
     if facts.draft is not None:
         facts.results.append(facts.draft)
+        summaries.append(f"  last attempt: {facts.draft[3]}")
     own = ExitCode.INCONCLUSIVE if command in INCONCLUSIVE_AT_LIMIT else ExitCode.LIMIT
     why = StopReason.MEMORY if overrun.is_memory else StopReason.TIME
     if overrun.is_interrupt:
@@ -64,5 +66,5 @@ def report_overrun(command: str, given: Mapping[str, Any], facts: Facts, overrun
         INVOCATION.has_printed = True
         click.echo(wrap_in_envelope(encode_json(document)))
     else:
-        click.echo("\n".join([*lines, *(f"  finished: {x[3]}" for x in facts.results if x[3])]))
+        click.echo("\n".join([*lines, *summaries]))
     return int(code)

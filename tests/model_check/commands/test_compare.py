@@ -95,6 +95,7 @@ def test_claims_gained_and_lost(compare):
         "Leaps does not refine Counter (instance 1).",
         "Counter does not refine Leaps (instance 1).",
         "not proved: up/small",
+        "Only the base's lemmas were tried. `prove` also searches for new ones.",
     } <= set(lines)
     assert "0 are untouched" in run.output  # nobody has shown this proof
 

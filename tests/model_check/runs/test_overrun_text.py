@@ -2,6 +2,7 @@
 
 import pytest
 
+from ballotproof.model_check.commands.limits import report
 from ballotproof.model_check.runs.limits import overrun_text
 from ballotproof.model_check.runs.limits.watch import Facts, Overrun
 from ballotproof.model_check.support.user_code import Call
@@ -23,3 +24,12 @@ def test_a_report_that_more_time_would_not_change_keeps_its_own_advice():
     facts = Facts(time_s=240, memory_bytes=None, draft=(14, "proofs", None, ""), next_step="fix it")
     *_, advice = overrun_text.describe_overrun(facts, Overrun(False, 242, []), is_proof=True)
     assert advice == "fix it"
+
+
+def test_the_proof_that_was_stopped_is_not_called_finished(capsys, monkeypatch):
+    monkeypatch.setattr(report.INVOCATION, "wants_json", False)
+    facts = Facts(time_s=240, memory_bytes=None, draft=(14, "proofs", None, "second: 1 open"))
+    facts.results.append((0, "proofs", None, "first: proved"))
+    assert report.report_overrun("prove", {}, facts, Overrun(False, 242, [])) == 14
+    lines = capsys.readouterr().out.splitlines()
+    assert lines[-2:] == ["  finished: first: proved", "  last attempt: second: 1 open"]
