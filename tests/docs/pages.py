@@ -15,13 +15,14 @@ GENERATED = {DOCS / "protocols": ROOT / "spec", DOCS / "proofs": ROOT / "proofs"
 FENCE = re.compile(r"^(?P<ticks>`{3,}|:{3,})(?P<info>.*)$")
 TIME = re.compile(
     r"(?:\b\d+ h \d+ min\b|\b\d+ min \d+ s\b|\b\d+(?:\.\d+)? s\b)"
-    r"(?: +\([\d,]+ (?:states|orbits|steps)/s\))?"
+    r"(?: +\([\d,]+ (?:states|orbits|steps)/s\)|, [\d,]+ events/s)?"
 )
 MEMORY = re.compile(
     r"\b[\d,]+ MiB of memory in all, [\d.,]+ bytes for each state(?:, and [\d,]+ MiB on disk)?"
 )
 LINE = re.compile(r"\.py:\d+(:\d+)?")
 TAKEOVER = re.compile(r"(?<=engine interpret), then native\b")
+NEW_STATES = re.compile(r"(?m)(?<=enabled in  new states\n)(?:.* [\d,]+$\n?)+")
 VERSIONS = re.compile(r"\bballotproof \d[\w.]*|\bPython 3\.\d+\.\d+")
 
 
@@ -96,7 +97,7 @@ def sessions(page: Path) -> Iterator[Session]:
 def normal(text: str) -> str:
     """The output without what differs from run to run, or with the lines of a specification: times,
     rates, memory, versions, line numbers, trailing space, and whether the search took so long that
-    machine code took over.
+    machine code took over. The column `new states` is left out too: it depends on the threads.
 
     >>> normal("9 states, 2 min 3 s (1,108 states/s)") == normal("9 states, 0.4 s (8 states/s)")
     True
@@ -108,6 +109,7 @@ def normal(text: str) -> str:
     text = LINE.sub(".py:LINE", VERSIONS.sub("VERSION", TIME.sub("TIME", text)))
     text = re.sub(r"(?m)^( +line )\d+:", r"\1LINE:", text)
     text = MEMORY.sub("MEMORY", text)
+    text = NEW_STATES.sub(lambda rows: re.sub(r"(?m) +[\d,]+$", "", rows[0]), text)
     text = TAKEOVER.sub("", text)
     lines = (re.sub(r" {2,}(?=TIME|time$)", " ", line.rstrip()) for line in text.splitlines())
     return "\n".join(lines).strip("\n")
@@ -128,6 +130,23 @@ def agrees(shown: str, real: str) -> bool:
             return False
         lines = lines[at + len(part) :]
     return lines[len(lines) - len(last) :] == last if parts else lines == last
+
+
+def agrees_but_for_numbers(shown: str, real: str) -> bool:
+    """Like `agrees`, for output with ports, process ids or servers that chance picks."""
+    return agrees(*(re.sub(r" *\d+", "0", text) for text in (shown, real)))
+
+
+def texts(page: Path, language: str) -> list[str]:
+    """The text of each block of a page in that language."""
+    return [block.text for block in blocks(page) if block.language == language]
+
+
+def apply_diff(diff: str, text: str) -> str:
+    """The text with the one hunk of a ``diff`` block applied, or unchanged if it does not fit."""
+    lines = diff.splitlines(keepends=True)
+    old, new = ("".join(x[1:] for x in lines if x[0] != other) for other in "+-")
+    return text.replace(old, new)
 
 
 def links(page: Path) -> Iterator[str]:

@@ -5,6 +5,8 @@
 - Every ``$ ballotproof ...`` of a ``console`` block is run in a folder that holds the histories
   beside the pages, and must print what the page shows, but for times. It may end in an error only
   if the paragraph above it says so.
+- The guides in ``WORKED_EXAMPLES`` are followed as a reader would: with the files and edits that
+  the page gives, in new processes, and at the default effort.
 - Links and included files exist.
 
 ``UPDATE_GOLDEN=1 pytest tests/docs`` rewrites the output in the pages instead.
@@ -19,6 +21,8 @@ import shlex
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from types import ModuleType
@@ -31,8 +35,21 @@ from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.system_loading import Engine
 from ballotproof.spec.lang import Model
 
-from .command import UPDATE, run_here
-from .pages import DOCS, GENERATED, ROOT, Session, agrees, blocks, included, links, pages, sessions
+from .command import COLUMNS, UPDATE, run, run_here
+from .pages import (
+    DOCS,
+    GENERATED,
+    ROOT,
+    Session,
+    agrees,
+    apply_diff,
+    blocks,
+    included,
+    links,
+    pages,
+    sessions,
+    texts,
+)
 
 FEW = 700
 """A model with so many states is checked by plain Python as well, which is slow."""
@@ -53,7 +70,26 @@ WITH_PYTHON = [
     if any(block.language == "python" for block in blocks(page))
     if name_of(page) not in AS_NEW_WRITES
 ]
-WITH_SESSIONS = [pytest.param(page, id=name_of(page)) for page in pages() if any(sessions(page))]
+WORKED_EXAMPLES = {
+    "how_to/bases": pytest.mark.costly,
+    "how_to/ci": pytest.mark.costly,
+    "how_to/explore": pytest.mark.costly,
+    "how_to/extend": pytest.mark.slow,
+    "how_to/faults": pytest.mark.costly,
+    "how_to/library": pytest.mark.costly,
+    "how_to/nodes": pytest.mark.costly,
+    "how_to/patterns": pytest.mark.costly,
+    "how_to/progress": pytest.mark.costly,
+    "how_to/scenarios": pytest.mark.costly,
+    "how_to/search_nodes": pytest.mark.costly,
+    "how_to/simulate": pytest.mark.costly,
+    "how_to/slow": pytest.mark.costly,
+}
+WITH_SESSIONS = [
+    pytest.param(page, id=name_of(page))
+    for page in pages()
+    if any(sessions(page)) and name_of(page) not in WORKED_EXAMPLES
+]
 
 
 # ------------------------------------------------------------------------------------- Python
@@ -135,6 +171,60 @@ def test_console(page: Path, tmp_path: Path) -> None:
         else:
             assert agrees(session.output, real), f"{session.place}: it prints\n{real}"
     rewrite(page, changed)
+
+
+@pytest.mark.parametrize("name", [pytest.param(x, marks=y) for x, y in WORKED_EXAMPLES.items()])
+def test_worked_example(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The prose explains these outputs step by step, so UPDATE_GOLDEN does not rewrite them."""
+    page = DOCS / f"{name}.md"
+    for variable in ("BALLOTPROOF_EFFORT", "GITHUB_ACTIONS", "GITHUB_STEP_SUMMARY"):
+        monkeypatch.delenv(variable, raising=False)
+    monkeypatch.setenv("COLUMNS", str(COLUMNS))
+    for file in (DOCS / name).glob("*.py"):
+        shutil.copy(file, tmp_path)
+    if name == "how_to/ci":
+        (tmp_path / "pyproject.toml").write_text(texts(page, "toml")[0], encoding="utf-8")
+        monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))  # or it says "cached"
+    code = None
+    for session in sessions(page):
+        save_python_above(session, tmp_path)
+        with edit_above(session, tmp_path):
+            match shlex.split(session.command):
+                case ["ballotproof", *arguments]:
+                    code, real = run(arguments, tmp_path)
+                case ["python", script]:
+                    command = [sys.executable, "-X", "utf8", script]
+                    code, real = 0, subprocess.check_output(command, cwd=tmp_path, encoding="utf-8")
+                case ["echo", "$?"]:
+                    real = str(code)
+                case _:
+                    pytest.fail(f"{session.place}: this command is not run")
+        assert code not in (ExitCode.INTERNAL, ExitCode.USAGE, ExitCode.SPEC), real
+        assert agrees(session.output, real), f"{session.place}: it prints\n{real}"
+    assert code is not None, "the guide shows no command"
+
+
+def save_python_above(session: Session, folder: Path) -> None:
+    """Write the Python above the command into the file that the page tells the reader to save."""
+    if named := re.search(r"Save [\w ]+ as `(\w+\.py)`", session.page.read_text(encoding="utf-8")):
+        above = [x for x in blocks(session.page) if x.line < session.line]
+        text = "\n\n".join(x.text for x in above if x.language == "python")
+        (folder / named[1]).write_text(text, encoding="utf-8")
+
+
+@contextmanager
+def edit_above(session: Session, folder: Path) -> Iterator[None]:
+    """Apply the ``diff`` block that directly precedes the command's block, and then undo it."""
+    *above, _ = (x for x in blocks(session.page) if x.line <= session.line)
+    if not above or above[-1].language != "diff":
+        yield
+        return
+    diff = above[-1].text
+    originals = {file: file.read_text(encoding="utf-8") for file in folder.rglob("*.py")}
+    (file,) = (file for file, text in originals.items() if apply_diff(diff, text) != text)
+    file.write_text(apply_diff(diff, originals[file]), encoding="utf-8")
+    yield
+    file.write_text(originals[file], encoding="utf-8")
 
 
 def announces_error(session: Session) -> bool:

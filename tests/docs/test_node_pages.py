@@ -182,13 +182,6 @@ def test_the_first_proof_is_certified_as_its_guide_shows(tmp_path):
 
 
 @pytest.mark.costly
-def test_sampling_finds_the_lost_disk_of_the_guide(tmp_path):
-    save_page("faults", tmp_path / "disks.py")
-    code, said = run_here(["check", "disks.py", "--effort", "0.1"], tmp_path)
-    assert (code, "Id=3" in said, "an earlier disk" in said) == (12, True, True), said
-
-
-@pytest.mark.costly
 @pytest.mark.parametrize(
     ("place", "lemmas"),
     [(0, ()), (1, ("commits_have_quorums", "replies_are_answers", "answers_are_ordered"))],

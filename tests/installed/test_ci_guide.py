@@ -5,7 +5,7 @@ import re
 from xml.etree import ElementTree
 
 from ..compatibility.samples import DATA
-from ..docs.pages import DOCS, blocks
+from ..docs.pages import DOCS, blocks, sessions
 
 PAGE = DOCS / "how_to" / "ci.md"
 
@@ -14,13 +14,14 @@ def test_a_project_is_checked_as_the_guide_says(shell):
     text = PAGE.read_text(encoding="utf-8")
     shell.sample_less()
     shell.write("pyproject.toml", next(x.text for x in blocks(PAGE) if x.language == "toml"))
-    shell.run(re.search(r"`(ballotproof new [^`]*)`", text)[1])
+    commands = {x.command.split()[1]: x.command for x in sessions(PAGE)}
+    shell.run(commands["new"])
     shell.run("ballotproof new specs/my_vote --node")
     for name in ("Tank.tla", "Tank.cfg"):
         source = DATA / "version_6" / "specifications" / name
         shell.write(f"specs/{name}", source.read_text(encoding="utf-8"))
 
-    ci, prove = (x.text.strip() for x in blocks(PAGE) if x.language == "sh")
+    ci, prove = commands["ci"], commands["prove"]
     said = shell.run(ci)
     assert all(x in said for x in ("my_lock.py", "my_vote.py", "Tank.tla")), said
     assert "proved for every size" in shell.run(prove)
