@@ -28,6 +28,7 @@ from ballotproof.model_check.runs.proving.log_proofs import (
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.nodes.raft import RaftCluster
 
+from ...docs.pages import agrees, texts
 from ..induction.replicated_log.subjects import FEW_RUNS, ROOT, SAVED, copy, start_of
 
 
@@ -305,6 +306,9 @@ def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
     assert run.exit_code == 0, run.output
     assert "read as a replicated log" in run.stdout
     assert "next:" not in run.stdout
+    if name == "viewstamped":
+        said = re.sub(r"\S*viewstamped_\d+\.py", "viewstamped.py", run.stdout)
+        assert agrees(texts(ROOT / "docs/how_to/logs.md", "text")[0], said), said
     run = command("prove", saved, "--jobs=1", "--certify", tmp_path / "certificate")
     assert run.exit_code == 0, run.output
     assert "proved for every size" in run.stdout
