@@ -205,15 +205,18 @@ class NodeRun:
         return [[me for me, x in self.nodes[0].items() if type(x) is cls] for cls in classes]
 
     def list_changing_fields(self, role: list[Any]) -> list[str]:
-        """Return the fields of these nodes that some step changes."""
+        """Return the fields of these nodes that some step changes. If ``on_start`` creates an
+        object, such as a library's server, the first values of its fields are no change."""
         names = dict.fromkeys(x for each in self.cells for me in role for x in each[me])
-        return [
-            name
-            for name in names
-            if any(
-                len({self.text_of(x, me, name) for x in range(len(self.cells))}) > 1 for me in role
-            )
-        ]
+        steps = enumerate(self.behaviour.steps, 1)
+        starts = {self.node_of(number): number for number, x in steps if x.action == "start"}
+
+        def changes(me: Any, name: str) -> bool:
+            is_known = name in self.cells[0][me] or name.rpartition(".")[2] in self.read
+            first = 0 if is_known else starts.get(me, 0)
+            return len({self.text_of(x, me, name) for x in range(first, len(self.cells))}) > 1
+
+        return [name for name in names if any(changes(me, name) for me in role)]
 
     def text_of(self, number: int, me: Any, name: str) -> str:
         cell = self.cells[number][me].get(name)

@@ -77,10 +77,13 @@ def format_fields(record: Any, hint: Any = Any, *, depth: int = 1) -> dict[str, 
 
 def list_fields(node: Any, hint: Any = Any, prefix: str = "") -> Iterator[tuple[str, Any, Any]]:
     """Yield the name, value and type of each field of a node but ``me``. A mutable object in a
-    field gives its own fields instead, such as ``library.term``."""
-    hints = _hints_of(node, hint)
-    for name, value in record_fields(node)[0 if prefix else 1 :]:
-        kind = _choose_alternative(value, hints.get(name, Any))
+    field gives its own fields instead, such as ``library.term``. Its private ones are named as in
+    its source: ``library.__term``, which Python stores as ``_Library__term``."""
+    hints, mangling = _hints_of(node, hint), f"_{type(node).__name__.lstrip('_')}"
+    for stored, value in record_fields(node)[0 if prefix else 1 :]:
+        kind = _choose_alternative(value, hints.get(stored, Any))
+        is_mangled = prefix and stored.startswith(f"{mangling}__")
+        name = stored.removeprefix(mangling) if is_mangled else stored
         if _is_object(value) and record_fields(value) and prefix.count(".") < DEEPEST:
             yield from list_fields(value, kind, f"{prefix}{name}.")
         else:

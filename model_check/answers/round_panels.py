@@ -21,6 +21,8 @@ GAP = 2
 """The spaces between two columns."""
 LEAST_FOLDED = 4
 """The number of repeated steps in a row from which they are printed as one line."""
+MOST_OMISSIONS = 8
+"""The names of so many fields that the tables leave out take about two lines."""
 COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""
@@ -75,7 +77,10 @@ class RoundPanels:
         said = [f"{starts} start{'s' * (starts > 1)}"] if starts else []
         if lost:
             said.append(f"{lost} undelivered message{'s' * (lost > 1)}")
-        return said + list(dict.fromkeys(self._hidden))
+        hidden = list(dict.fromkeys(self._hidden))
+        if len(hidden) > MOST_OMISSIONS:
+            hidden[MOST_OMISSIONS - 1 :] = [f"{len(hidden) - MOST_OMISSIONS + 1} other fields"]
+        return said + hidden
 
     def format_waiting(self) -> Iterator[str]:
         """Say what each node waits for in the last state."""
@@ -186,7 +191,9 @@ class RoundPanels:
             owner = "" if me == run.node_of(number) else f"{render(me)}."
             for name, cell in cells.items():
                 if (old := run.text_of(number - 1, me, name)) != cell.text:
-                    yield f"{owner}{name}: {old or None} -> {cell.text}"
+                    was_object = any(x.startswith(f"{name}.") for x in run.cells[number - 1][me])
+                    old = old or ("an object" if was_object else "None")
+                    yield f"{owner}{name}: {old} -> {cell.text}"
 
     # ---------------------------------------------------------------------------------- tables
     def _measure(self, role: list[Any], name: str) -> int:

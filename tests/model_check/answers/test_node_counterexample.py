@@ -212,3 +212,45 @@ def test_a_waiting_node_shows_only_the_ends_of_a_long_log():
         render_abridged(node((*range(50),))),
     )
     assert render_abridged(node((0, 1))) == "Server(log=(0, 1))"
+
+
+LIBRARY = """
+from typing import Any
+from ballotproof import *
+from ballotproof import Cluster, Node
+
+class Id(Sort, prefix="s"): ...
+
+class Server:
+    def __init__(self):
+        self.__term, self.keepalive = 0, (16, 3, 5)
+
+    def campaign(self):
+        self.__term += 1
+        for i in range(20):
+            setattr(self, f"counter_{i}", self.__term)
+        return self.__term
+
+class Peer(Node[Id, bool, int]):
+    server: Any = None
+
+    def on_start(self) -> None:
+        self.server = Server()
+
+    def on_request(self, request: bool) -> None:
+        self.output(self.server.campaign())
+
+class Peers(Cluster[Peer]):
+    @invariant
+    def one_term(self) -> bool:
+        return len(self.outputs) < 2
+
+MODELS = [Model(name="one", protocol=Peers, sizes={Id: 1})]
+"""
+
+
+def test_the_table_of_a_library_has_the_fields_that_change_after_its_start(tmp_path):
+    report = " ".join(check_text(LIBRARY, tmp_path, "wrapped").report().split())
+    assert "| server.__term server.counter_0" in report
+    assert "keepalive" not in report
+    assert "server.counter_10, 9 other fields; see --details" in report
