@@ -15,6 +15,7 @@ from pathlib import Path
 
 import click
 
+from ...model_check.answers.phrases import pluralise
 from ...model_check.observed.history.linearize import (
     Budget,
     Linearizable,
@@ -172,7 +173,8 @@ def main(
     for name, count in seen.items():
         click.echo(f"{count:>8,}  {name}")
     click.echo(
-        f"{runs:,} runs, {first} to {first + runs - 1}: nothing is wrong. {events:,} events, "
+        f"{pluralise(runs, 'run')}, {first} to {first + runs - 1}: nothing is wrong. "
+        f"{events:,} events, "
         f"{answered:,} of {called:,} calls answered; {spent:.1f} s, "
         f"{events / max(spent, 1e-9):,.0f} events/s"
     )
@@ -182,7 +184,7 @@ def main(
 def format_disk_fault_summary(runs: int, faults: Counter[str], losses: int) -> str:
     """Summarise the injected disk faults, and how often a store lost acknowledged data."""
     each = ", ".join(f"{count:,} {what}" for what, count in sorted(faults.items())) or "none"
-    return f"disks: {runs:,} runs, {faults.total():,} faults ({each}), {losses} losses"
+    return f"disks: {pluralise(runs, 'run')}, {faults.total():,} faults ({each}), {losses} losses"
 
 
 def print_stall_and_exit(run: Run, wrong: str) -> None:

@@ -197,7 +197,7 @@ def run_new(
             f"{file} and {test_file} are written. {own}Node is the code of one node, and "
             f"{own} has the properties.\n\n"
             f"  ballotproof check {target}            explore it\n"
-            f"  ballotproof prove {target} --auto     every size\n"
+            f"  ballotproof prove {target}            every size\n"
             f"  ballotproof run {target} --nodes 3    three processes\n"
             f"  pytest {test_target}                  the check as a test"
         )
