@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import re
 
 import pytest
 from playwright.sync_api import expect
@@ -26,7 +27,7 @@ from .browser import (
     with_modules,
 )
 from .command import run_here
-from .pages import DOCS
+from .pages import DOCS, GENERATED
 
 
 def explorer_of(name):
@@ -232,27 +233,52 @@ def test_axe_finds_nothing_serious(tab, site):
 
 BUILT = DOCS / "_build" / "html"
 """What `make docs` or `make site` has left."""
-each_built_page = pytest.mark.parametrize(
-    "name", sorted(file.relative_to(BUILT).as_posix() for file in BUILT.rglob("*.html"))
-)
+with_built_site = pytest.mark.skipif(not BUILT.exists(), reason="`make docs` builds the site")
+ELEMENT = re.compile(r'<([a-z][\w-]*)(?:[^<>]*? class="([^"]*)")?')
+
+
+def list_built_pages():
+    """A redirect is left out, since the browser would leave it in the middle of a test."""
+    return {x for x in BUILT.rglob("*.html") if 'http-equiv="refresh"' not in x.read_text("utf-8")}
+
+
+def choose_covering_pages(files):
+    """Return few pages that together have every tag with each of its lists of classes."""
+    missing = {x: set(ELEMENT.findall(x.read_text("utf-8"))) for x in sorted(files)}
+    chosen = []
+    while any(missing.values()):
+        chosen.append(max(missing, key=lambda x: len(missing[x])))
+        missing = {x: elements - missing[chosen[-1]] for x, elements in missing.items()}
+    return chosen
 
 
 @pytest.mark.slow
-@each_built_page
 @pytest.mark.nightly
-def test_a_built_page_plays_and_fits(tab, name):
-    tab.goto((BUILT / name).as_uri())
-    tab.locator("ballotproof-run").evaluate_all(
-        "runs => runs.forEach(r => r.story.moments.forEach((_, i) => r.show(i)))"
-    )
-    assert not too_wide(tab)
+@with_built_site
+def test_the_built_pages_play_and_fit(tab):
+    """The pages of protocols and proofs come from a few templates, so some stand for all."""
+    files, found = list_built_pages(), {}
+    generated = {x for folder in GENERATED for x in BUILT.glob(f"**/{folder.name}/**/*.html")}
+    generated &= files
+    chosen = {*(files - generated), *choose_covering_pages(generated), *sorted(generated)[::10]}
+    for file in sorted(chosen):
+        tab.goto(file.as_uri())
+        tab.locator("ballotproof-run").evaluate_all(
+            "runs => runs.forEach(r => r.story.moments.forEach((_, i) => r.show(i)))"
+        )
+        found[str(file.relative_to(BUILT))] = too_wide(tab)
+    assert "index.html" in found
+    assert {name: widths for name, widths in found.items() if widths} == {}
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
+@with_built_site
 @with_modules
-@each_built_page
-@pytest.mark.nightly
-def test_a_built_page_passes_axe(tab, name):
-    tab.goto((BUILT / name).as_uri())
-    found = serious(tab)
-    assert not found, "\n".join(map(str, found))
+def test_each_kind_of_element_in_the_built_pages_passes_axe(tab):
+    files, found = list_built_pages(), []
+    for file in choose_covering_pages(files):
+        tab.goto(file.as_uri())
+        found += [f"{file.relative_to(BUILT)}: {x}" for x in serious(tab)]
+    assert files
+    assert not found, "\n".join(found)
