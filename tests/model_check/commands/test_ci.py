@@ -546,7 +546,9 @@ def test_the_script_of_the_action_runs_and_its_answers_serve_another_process(pro
     given = {"SPECS": "my specs\nspecs/*.py\n", "OPTIONS": "-j 2 --junit r.xml", "PATH": path}
     command = ["bash", "-eo", "pipefail", "-c", script]
     assert subprocess.run(command, env=os.environ | given, check=False).returncode == 12
-    assert "1 passed, 1 failed (2 cached)" in ci("my specs", "specs")[1]
+    again = [sys.executable, "-m", "ballotproof", "ci", "-j1", "my specs", "specs"]
+    said = subprocess.run(again, env=os.environ, capture_output=True, text=True, check=False).stdout
+    assert "1 passed, 1 failed (2 cached)" in said
 
 
 @pytest.mark.parametrize(
