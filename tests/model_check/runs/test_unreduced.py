@@ -27,7 +27,8 @@ def test_counts_that_are_cut_off_are_lower_bounds(monkeypatch):
 
 def test_a_cluster_says_that_it_drops_the_reduction(monkeypatch):
     monkeypatch.setitem(sys.modules, "ray", FakeRay())
-    result = run("check starter.py --engine native --cluster local --workers 1 --max-states 9")
+    limits = "--max-states 9 --no-grow"  # sampling needs Ray's tasks, and FakeRay has only actors
+    result = run(f"check starter.py --engine native --cluster local --workers 1 {limits}")
     said = "the search is not reduced; without --cluster and --engine"
     assert said in result.stderr
     assert said in result.stdout
