@@ -170,7 +170,7 @@ TESTS = $(or $(foreach name,$(ONLY),$(call find_tests,$(name))),--level quick)
 # The three levels of tests/README.md are `make test`, `.ci/run` and `make test-release`.
 PYTEST := $(BIN)/pytest --numprocesses 2 --dist worksteal --quiet -p tests.levels.plugin
 
-test: lint  ## lint, mypy and the quick tests (about six minutes on two cores; ONLY=frontend tests one package)
+test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; ONLY=frontend tests one package)
 	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels
