@@ -41,7 +41,12 @@ measured.json_report(outfile=sys.argv[2])
 
 NOT_CALLED = {
     "raft": {"send_to_all", "may_stop"},
-    "paxos.multi": {"send_to_all", "append_chosen_entry", "compute_acceptor_sets_after_slot"},
+    "paxos.multi": {
+        "send_to_all",
+        "append_chosen_entry",
+        "compute_acceptor_sets_after_slot",
+        "may_stop",
+    },
     "paxos.single_decree": set(),
 }
 """The functions in a core's files that the core does not call."""
