@@ -219,6 +219,8 @@ _PREFIX = f"{__package__}."
 class EarlierNameFinder:
     """The finder of the modules in these tables, for ``sys.meta_path``."""
 
+    keeps_earlier_names = True
+
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: object = None
     ) -> ModuleSpec | None:

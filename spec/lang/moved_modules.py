@@ -22,6 +22,8 @@ MOVED = {
 class MovedModuleFinder:
     """The finder and loader of old paths, for ``sys.meta_path``."""
 
+    keeps_earlier_names = True
+
     def __init__(self, prefix: str, moved: dict[str, str]) -> None:
         self.prefix, self.moved = prefix, moved
 

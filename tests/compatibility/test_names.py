@@ -10,6 +10,7 @@ from __future__ import annotations
 import importlib
 import inspect
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 from importlib.util import find_spec
@@ -187,3 +188,21 @@ ballotproof.spec.paxos.single_decree
 def test_a_copy_of_a_shipped_proof_finds_the_internal_modules_of_0_4(old, new):
     found = importlib.import_module(f"ballotproof.proofs.{old}")
     assert found is importlib.import_module(f"ballotproof.proofs.{new}")
+
+
+IN_A_CLONE = """
+from pathlib import Path
+import ballotproof.proofs
+from ballotproof.model_check.discovery import importing
+
+importing._add_to_sys_path(Path(ballotproof.__file__).parents[2])  # as for a file in that folder
+from ballotproof.impl.cluster.errors import Code, GrpcCode
+import ballotproof.proofs._logs.theorem as theorem
+
+print(Code is GrpcCode, theorem.__name__)
+"""
+
+
+def test_earlier_names_are_found_if_the_folder_of_a_specification_contains_the_package():
+    printed = subprocess.check_output([sys.executable, "-c", IN_A_CLONE], text=True)
+    assert printed.split() == ["True", "ballotproof.proofs.replicated_log.theorem"]
