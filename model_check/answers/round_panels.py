@@ -22,7 +22,7 @@ GAP = 2
 LEAST_FOLDED = 4
 """The number of repeated steps in a row from which they are printed as one line."""
 MOST_OMISSIONS = 8
-"""The names of so many fields that the tables leave out take about two lines."""
+"""The limit on omitted fields that a report lists by name. It keeps the list to two lines."""
 COLLECTIONS = (set, frozenset, dict, Map, Set)
 WITHOUT_DETAIL = ("tick", "lose", "duplicate")
 """The line of such a step says all that it changes."""
