@@ -108,13 +108,16 @@ TRACKED = Path(__file__).parents[2] / "data" / "base_bugs"
 STALLS = ("empty_log_term", "learner_vote", "removed_leader")
 FOUND = sorted({x.stem.removesuffix("_bug") for x in TRACKED.glob("*_bug.py")} - {"purged_config"})
 """Plain `check` misses the one that is left out."""
+RARE = {"pending_in_snapshot": ("--effort", "10")}
+"""Plain `check` finds this one with few seeds, as docs/reference/evidence.md reports."""
 
 
-@pytest.mark.nightly_cases(*STALLS)
+@pytest.mark.nightly_cases(*STALLS, *RARE)
 @pytest.mark.slow
 @pytest.mark.parametrize("name", FOUND)
 def test_a_bug_from_a_tracker_is_found(name, tmp_path):
-    code, said = run_on((TRACKED / f"{name}_bug.py").read_text("utf-8"), tmp_path, "check")
+    text = (TRACKED / f"{name}_bug.py").read_text("utf-8")
+    code, said = run_on(text, tmp_path, "check", *RARE.get(name, ()))
     assert code == (13 if name in STALLS else 12), said
 
 
