@@ -217,7 +217,7 @@ PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey 
 ON_ALL_PROCESSORS := survey test-all test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
-test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (two hours; PARTS= takes some)
+test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (over two hours; PARTS= takes some)
 	@export PASSED=build/release/$$($(SOURCES_SUM)); mkdir -p $$PASSED; \
 	$(MAKE) --no-print-directory --jobs 2 --output-sync=recurse kernels \
 		$(addprefix pass-,$(filter-out $(ON_ALL_PROCESSORS),$(PARTS))) && \
