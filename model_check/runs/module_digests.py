@@ -6,6 +6,7 @@ environment or another program. An object's value is what pickle would store of 
 
 from __future__ import annotations
 
+import copyreg
 import io
 import linecache
 import os
@@ -155,7 +156,9 @@ def _state_of(x: Any) -> object:
         return x.index
     if type(x).__module__ in ("typing", "_collections") and not hasattr(x, "__len__"):
         return repr(x)  # a type, or a field of a named tuple
-    if isinstance(state := x.__reduce_ex__(4), str):
+    reduce = copyreg.dispatch_table.get(type(x))  # pickle looks here first, as for `Ask | Grant`
+    state: Any = reduce(x) if reduce else x.__reduce_ex__(4)
+    if isinstance(state, str):
         return state
     return state[:3], [[*items] for items in state[3:5] if items]
 

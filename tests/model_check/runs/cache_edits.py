@@ -24,6 +24,7 @@ from pathlib import Path
 MOST = int(Path("most.txt").read_text())
 EXTRAS = [int(x) for x in os.environ["EXTRAS"].split()]
 LAST = 9
+Level = int | None
 """,
     "specs/later.py": "BONUS = 0\n",
     "specs/lock_base.py": """\

@@ -1,13 +1,16 @@
 """A warm `ci` says what a cold one says, and keeps only finished results."""
 
+import re
 import sys
+from importlib import import_module
+from pkgutil import iter_modules
 from random import Random
 from types import ModuleType
 
 import pytest
 
 from ballotproof.model_check.runs import run_inputs
-from ballotproof.model_check.runs.module_digests import read_code
+from ballotproof.model_check.runs.module_digests import ModuleDigests, read_code
 from ballotproof.model_check.runs.variant_checks import progress
 from tests.model_check.commands.test_ci import afresh
 
@@ -89,6 +92,24 @@ def test_a_file_whose_absence_a_search_has_seen_is_an_input(tmp_path, monkeypatc
     assert inputs.are_unchanged(recorder.found.values())
     rules.flag.touch()
     assert not inputs.are_unchanged(recorder.found.values())
+
+
+def test_unions_and_patterns_count_by_their_contents():
+    def digest_of(value):
+        (module := ModuleType("rules")).value = value
+        return ModuleDigests().of(module)
+
+    values = int | str, int | None, re.compile(r"a"), re.compile(r"b"), re.compile(r"a", re.ASCII)
+    assert len({*map(digest_of, values)} - {None}) == len(values)
+    assert digest_of(int | str) == digest_of(values[0])
+
+
+@pytest.mark.parametrize("family", ["nodes", "paxos", "raft"])
+def test_a_file_like_a_shipped_protocol_has_a_digest(family):
+    package = import_module(f"ballotproof.spec.{family}")
+    names = [x.name for x in iter_modules(package.__path__, f"{package.__name__}.")]
+    assert names
+    assert [x for x in names if ModuleDigests().of(import_module(x)) is None] == []
 
 
 def test_what_looks_like_a_comment_in_a_string_is_code(tmp_path):
