@@ -280,6 +280,11 @@ class _StepModule(ModuleType):
     """A module whose ``finish_step`` takes both forms when it is called from outside. The core's
     ``step`` reads the module's globals, so it calls the function that is proved, at no cost."""
 
+    def __getattribute__(self, name: str) -> Any:
+        """Without this method, Python 3.14 optimises a repeated lookup into a read of the module's
+        globals, which skips the property."""
+        return super().__getattribute__(name)
+
     @property
     def finish_step(self) -> Callable[..., Any]:
         return _accept_effects(vars(self)["finish_step"])
