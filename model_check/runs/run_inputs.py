@@ -195,14 +195,15 @@ class InputRecorder:
 @cache
 def _install_audit_hook() -> None:
     """A hook cannot be removed, so there is one for all recorders."""
+    events, recorder = EVENTS, InputRecorder  # at exit, the hook outlives this module's globals
 
     def hook(event: str, given: tuple[Any, ...]) -> None:
-        if event in EVENTS and InputRecorder.active and _is_called_by_user(sys._getframe(1)):
-            kind, path = EVENTS[event], given[0] if given else None
+        if event in events and recorder.active and _is_called_by_user(sys._getframe(1)):
+            kind, path = events[event], given[0] if given else None
             if kind == "other" or isinstance(path, int):
-                InputRecorder.active.note("other", event)
+                recorder.active.note("other", event)
             else:
-                InputRecorder.active.note(kind, os.fsdecode(path or "."))
+                recorder.active.note(kind, os.fsdecode(path or "."))
 
     sys.addaudithook(hook)
 
