@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 from pathlib import Path
 
 import pytest
@@ -11,10 +12,12 @@ from ballotproof.model_check.cli import main
 from benchmarks.checking.limits import NODE
 
 TEXT = r"##[error]x \x1b]0;title\x07 \r\x9b caf\udce9"
+# Later versions of Python cannot compile a docstring with a lone surrogate.
+DOCSTRING = TEXT if sys.version_info < (3, 13) else TEXT.removesuffix(r"\udce9")
 LOUD = (
     NODE.replace("BODY", f'print("{TEXT}"); self.name = "{TEXT}"; name *= 2')
     .replace("count: int = 0", 'count: float = 0.0\n    name: str = ""')
-    .replace("        return all", f'        "::warning::{TEXT}"\n        return all')
+    .replace("        return all", f'        "::warning::{DOCSTRING}"\n        return all')
     .replace('name="one"', f'name="{TEXT}"')
 ) + f'print("  ::error::{TEXT}")\n'
 CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f]")
