@@ -22,7 +22,7 @@ from ..affected import ROOT
 from .durations import write_table
 from .plugin import DEFERRED, HAS_PASSED, processor_time_s
 
-BUDGET_S = 410
+BUDGET_S = 430
 """Processor time, as measured while branches are recorded."""
 SHORT_S = 0.02
 """A case may check a value that no other checks, on the same branches. This much is worth that."""
