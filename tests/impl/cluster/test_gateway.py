@@ -83,6 +83,13 @@ def test_answers_are_those_of_a_running_etcd(tmp_path, seed, count):
     assert not (found := differences(exchanges)), "\n".join(found[:8])
 
 
+def test_an_unknown_path_is_not_found():
+    world = SimulatedCluster(1)
+    reply = world.ask(0, "kv/putt", {})
+    world.run_until(lambda: reply.status)
+    assert reply.status == 404
+
+
 ODD = [None, True, -1, -(2**63), 2**63 - 1, 2**70, 1.5, "", "?", "\ud800", "A" * 6000, [], [[]], {}]
 
 

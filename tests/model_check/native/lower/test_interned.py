@@ -13,7 +13,18 @@ from ballotproof.model_check.native.machine.runtime import CompiledProgram, Inte
 from ballotproof.model_check.native.search.breadth_first_search import explore_natively
 from ballotproof.model_check.native.search.swarm import SwarmSearch
 from ballotproof.model_check.support.resources import Resources
-from ballotproof.spec.lang import Model, Protocol, Set, Sort, action, invariant, record, require
+from ballotproof.spec.lang import (
+    Map,
+    Model,
+    Protocol,
+    Set,
+    Sort,
+    action,
+    fill,
+    invariant,
+    record,
+    require,
+)
 
 from ....agree.soak import compare
 from ....agree.test_native import counted
@@ -80,6 +91,27 @@ class Wide(Protocol):
         self.n = n
 
 
+class Folds(Protocol):
+    """Each quantifier reads a whole map, so it becomes a loop and not one lookup."""
+
+    asked: Set[Id]
+    heard: Map[Id, bool]
+
+    def init(self) -> None:
+        self.asked = Set()
+        self.heard = fill(Id, False)
+
+    @action
+    def ask(self, a: Id) -> None:
+        require(all(self.heard[b] for b in self.asked))
+        self.asked.add(a)
+
+    @action
+    def hear(self, a: Id) -> None:
+        require(any(not self.heard[b] for b in self.asked))
+        self.heard[a] = True
+
+
 def load(protocol, sizes):
     model = Model(name="m", protocol=protocol, sizes=sizes)
     return Interpreter(read(protocol, model), model)
@@ -109,6 +141,13 @@ def test_partitioned_sets_with_threads_and_checked_code(symmetric):
     )
     expected = breadth_first(system, PropertyChecker(system, ()), orbit=group and group.orbit)
     assert counted(found) == counted(expected)
+
+
+@pytest.mark.critical
+def test_quantifiers_over_a_map_agree():
+    system = load(Folds, {Id: 3})
+    found = explore_natively(system, PropertyChecker(system, ()), code=InterpretedProgram)
+    assert counted(found) == counted(breadth_first(system, PropertyChecker(system, ())))
 
 
 def test_the_room_for_successors_grows():
