@@ -65,3 +65,10 @@ def test_joined_tables_name_their_peers():
     rendered = join_tables(tables).render()
     assert "`python -m benchmarks TLC Spin` on Linux:" in rendered
     assert rendered.endswith("| M | 8 | 1 | TLC | 8 | 9 |\n| M | 8 | 1 | Spin | 8 | 9 |\n")
+
+
+def test_each_written_table_says_whether_its_inputs_were_used_in_development():
+    page = (DOCS / "reference" / "evidence.md").read_text(encoding="utf-8")
+    headings = re.findall(r"(?m)^(\|.*)\n\| ---", page)
+    assert headings
+    assert [x for x in headings if "| used in development |" not in x] == []
