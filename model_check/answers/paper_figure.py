@@ -14,6 +14,7 @@ from enum import Enum
 from html import escape
 from typing import Any, NamedTuple
 
+from ..support.latex_symbols import AMS_SIGNS, SIGNS
 from .node_run import NodeRun, Round
 from .node_values import format_value, is_sequence
 from .value_formatting import is_record, record_fields, render
@@ -178,8 +179,9 @@ def render_figure_as_svg(figure: Figure) -> str:
 def render_figure_as_tikz(figure: Figure) -> str:
     r"""Return a ``tikzpicture`` for ``\input``. It needs only the package tikz."""
     scale = min(1, COLUMN / (figure.width + 4))
+    needs_ams = any(c in AMS_SIGNS for x in figure.shapes if isinstance(x, Label) for c in x.text)
     lines = [
-        r"% Needs \usepackage{tikz}.",
+        r"% Needs \usepackage{tikz,amssymb}." if needs_ams else r"% Needs \usepackage{tikz}.",
         rf"\begin{{tikzpicture}}[x=1pt, y=-1pt, scale={scale:.3f}, transform shape,",
         r"    every node/.style={anchor=base west, inner sep=0pt,",
         rf"    font=\fontsize{{{FONT}}}{{{LINE}}}\ttfamily}}]",
@@ -192,12 +194,19 @@ def render_figure_as_tikz(figure: Figure) -> str:
                 f"({x.x:.1f}, {x.y:.1f}) rectangle +({x.width:.1f}, {x.height:.1f});"
             )
         else:
-            plain = x.text.encode("ascii", "backslashreplace").decode()
-            text = "".join(TEX_ESCAPES.get(c, c) for c in plain)
+            text = "".join(map(_typeset_character, x.text))
             lines.append(
                 rf"  \node[text=bp{x.colour}] at ({x.x:.1f}, {x.y + FONT / 3:.1f}) {{{text}}};"
             )
     return "\n".join([*lines, r"\end{tikzpicture}%", ""])
+
+
+def _typeset_character(character: str) -> str:
+    """Return LaTeX for a character. One that has no symbol appears as Python's escape for it."""
+    if character in SIGNS and not character.isascii():
+        return rf"\({SIGNS[character]}\)"
+    plain = character.encode("ascii", "backslashreplace").decode()
+    return "".join(TEX_ESCAPES.get(c, c) for c in plain)
 
 
 def _line_width(box: Box) -> float:

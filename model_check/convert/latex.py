@@ -18,6 +18,7 @@ from ..answers.handler_replay import base_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from ..ir.walk import statements_in, subexpressions
+from ..support.latex_symbols import SIGNS
 from .math_notation import format_enum_member_or_string, format_property, format_statements
 from .pseudocode import typeset_method
 
@@ -33,17 +34,6 @@ PREAMBLE = r"""\documentclass{article}
 \newcommand{\specline}[2]
   {{\raggedright\leftskip=#1em\hangindent=3em\relax$#2$\par}}
 \newcommand{\speccomment}[1]{{\leftskip=1em\small\itshape #1\par}\nopagebreak}"""
-
-SIGNS = {
-    "∀": r"\forall", "∃": r"\exists", "∄": r"\nexists", "∈": r"\in", "∉": r"\notin",
-    "∧": r"\land", "∨": r"\lor", "¬": r"\lnot", "⇒": r"\Rightarrow", "≤": r"\le", "≥": r"\ge",
-    "≠": r"\ne", "−": "-", "·": r"\cdot", "⌊": r"\lfloor", "⌋": r"\rfloor", "↦": r"\mapsto",
-    "∪": r"\cup", "∩": r"\cap", "∖": r"\setminus", "⊆": r"\subseteq", "∅": r"\emptyset",
-    "∘": r"\circ", "⟨": r"\langle", "⟩": r"\rangle", "∑": r"\sum", "⊥": r"\bot", "′": "'",
-    "≔": ":=", "←": r"\gets", "→": r"\to", "×": r"\times", "◇": r"\Diamond", "□": r"\Box",
-    "⤳": r"\leadsto", "Ω": r"\Omega", "α": r"\alpha", "Δ": r"\Delta", "{": r"\{", "}": r"\}",
-    "<": "<", ">": ">", "|": "|", "\\": r"\backslash", "~": r"\sim", "^": r"\hat{}",
-}  # fmt: skip
 
 WORDS = re.compile(
     r"(?<![\w.])(?:(?:when|if|then|else|for each|let|in|or|mod|min) (?=[\w(|¬∀∃∄{⟨\[⌊⊥∅∑-])"

@@ -78,3 +78,38 @@ def test_the_latex_of_node_code_has_its_methods_and_no_cluster_model(target, tmp
         assert r"{\textit{is\_up\_to\_date}(m)}" in changed
         assert r"\textit{voted\_for} \gets \textit{sender}" in inherited
     typeset(text, tmp_path)
+
+
+def test_tikz_has_symbols_for_signs_and_greek_letters():
+    text = render_figure_as_tikz(Figure(40, 20, [Label(0, 4, "τ ⊥ □")]))
+    assert r"{\(\tau\) \(\bot\) \(\Box\)};" in text
+    assert text.startswith(r"% Needs \usepackage{tikz,amssymb}.")
+
+
+GREEK = """
+from ballotproof import Cluster, Durable, Model, Node, Sort
+
+class Id(Sort): ...
+
+class Peer(Node[Id, bool]):
+    τ: Durable[int] = 0
+    log: Durable[tuple[str, ...]] = ()
+
+    def on_request(self, request: bool) -> None:
+        λ = 1
+        self.τ = λ
+        self.log = ("⊥",)
+
+class Peers(Cluster[Peer]): ...
+
+MODELS = [Model(name="two", protocol=Peers, sizes={Id: 2})]
+"""
+
+
+@pytest.mark.costly
+def test_the_latex_of_node_code_has_symbols_for_signs_and_greek_letters(tmp_path):
+    (tmp_path / "greek.py").write_text(GREEK, "utf-8")
+    assert run_here(["export", "greek.py", "--to", "latex"], tmp_path)[0] == 0
+    (text,) = (x.read_text("utf-8") for x in tmp_path.glob("*.tex"))
+    assert text.isascii()
+    assert all(x in text for x in (r"\tau", r"\lambda", r"\bot"))
