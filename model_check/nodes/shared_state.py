@@ -6,17 +6,18 @@ caches. The nodes of a model have one copy, which is right only as long as it st
 
 from __future__ import annotations
 
+import dis
 import importlib
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from enum import Enum
 from functools import cached_property, lru_cache, partialmethod, singledispatchmethod, wraps
-from opcode import EXTENDED_ARG, opmap
 from operator import is_not
-from types import CellType, CodeType, FunctionType, ModuleType
+from types import CellType, FunctionType, ModuleType
 from typing import Any
 
+from ...spec.lang.bytecode import list_named_operations
 from ...spec.lang.callees import is_user_function, names_in
 from ...spec.lang.nodes.description import is_layer
 from ...spec.lang.nodes.life_cycle import is_user_module, nested_hints
@@ -29,7 +30,7 @@ __all__ = ["SharedState"]
 
 CACHE: Any = type(lru_cache(print))
 WRAPPERS = (property, staticmethod, classmethod, cached_property, partialmethod)
-STORES = frozenset(opmap[f"{x}_{y}"] for x in ("STORE", "DELETE") for y in ("GLOBAL", "ATTR"))
+STORES = frozenset(f"{x}_{y}" for x in ("STORE", "DELETE") for y in ("GLOBAL", "ATTR"))
 CONTAINERS = (list, dict, set)
 PARTS_PER_CALL = 500
 """Larger constants are compared with their first values after only some of the calls."""
@@ -160,10 +161,12 @@ class SharedState:
         if is_user_function(function):
             self.functions.append(function)
             self.names |= names
-            for operation, name in _list_named_operations(function.__code__):
-                if operation not in STORES:
+            for operation, name in list_named_operations(function.__code__):
+                if operation == "IMPORT_NAME":
                     yield _import_early(name, function)
-                elif function.__name__ != "__init__" or operation == opmap["STORE_GLOBAL"]:
+                elif operation == "STORE_GLOBAL" or (
+                    operation in STORES and function.__name__ != "__init__"
+                ):
                     self._assigned.add(name)
         yield from self._reach(self._space(function.__globals__), names)
 
@@ -315,22 +318,9 @@ class SharedState:
 
 
 def _assigns_nonlocal(function: FunctionType) -> bool:
-    return bool(function.__closure__) and opmap["STORE_DEREF"] in function.__code__.co_code[::2]
-
-
-def _list_named_operations(code: CodeType) -> Iterator[tuple[int, str]]:
-    """Yield the imports of some code, and its stores to globals and attributes."""
-    wanted, operations = {*STORES, opmap["IMPORT_NAME"]}, code.co_code[::2]
-    if not wanted.isdisjoint(operations):
-        argument = 0
-        for operation, byte in zip(operations, code.co_code[1::2], strict=True):
-            argument |= byte
-            if operation in wanted:
-                yield operation, code.co_names[argument]
-            argument = argument << 8 if operation == EXTENDED_ARG else 0
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _list_named_operations(constant)
+    return bool(function.__closure__) and any(
+        x.opname == "STORE_DEREF" for x in dis.get_instructions(function)
+    )
 
 
 def _import_early(name: str, function: FunctionType) -> ModuleType | None:

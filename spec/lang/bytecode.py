@@ -1,4 +1,4 @@
-"""Check that the source text of a function is what Python runs.
+"""Inspect compiled code, and check that the source text of a function is what Python runs.
 
 The two differ when a file is edited after it was imported, when stale bytecode was loaded, or when
 a function was compiled from other text under the name of the file, as pytest does with ``assert``.
@@ -14,7 +14,13 @@ from functools import lru_cache
 from inspect import CO_ITERABLE_COROUTINE
 from types import CodeType, FunctionType
 
-__all__ = ["compiled_functions", "find_replacement", "has_rewritten_assert", "same_code"]
+__all__ = [
+    "compiled_functions",
+    "find_replacement",
+    "has_rewritten_assert",
+    "list_named_operations",
+    "same_code",
+]
 
 _CALL_PROTOCOL = frozenset({"PUSH_NULL", "EXTENDED_ARG", "NOP"})
 PYTEST_HELPERS = "@pytest_ar"
@@ -53,6 +59,20 @@ def has_rewritten_assert(function: FunctionType) -> bool:
     for code in codes:  # the list grows during iteration
         codes += [x for x in code.co_consts if isinstance(x, CodeType)]
     return any(PYTEST_HELPERS in x.co_names for x in codes)
+
+
+@lru_cache(maxsize=8192)
+def list_named_operations(code: CodeType) -> tuple[tuple[str, str], ...]:
+    """Return each instruction that names a global, an attribute or a module, also in nested code.
+
+    >>> list_named_operations((lambda x: len(x.log)).__code__)
+    (('LOAD_GLOBAL', 'len'), ('LOAD_ATTR', 'log'))
+    """
+    found = [(x.opname, x.argval) for x in dis.get_instructions(code) if x.opcode in dis.hasname]
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            found += list_named_operations(constant)
+    return tuple(found)
 
 
 def same_code(a: CodeType, b: CodeType) -> bool:

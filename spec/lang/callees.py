@@ -6,10 +6,10 @@ import inspect
 import sys
 from collections.abc import Iterator
 from functools import lru_cache
-from opcode import EXTENDED_ARG, opmap
 from types import CodeType, FunctionType
 from typing import Any, TypeGuard
 
+from .bytecode import list_named_operations
 from .reflection_cache import cached_during_run
 from .resolution import closure_of
 from .source import methods_in_class_body, restore_asserts, valid_hints_and_errors
@@ -98,23 +98,9 @@ def named_objects(function: FunctionType) -> list[Any]:
 
 @lru_cache(maxsize=8192)
 def _names_and_globals(code: CodeType) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    names, loaded = tuple(names_in(code)), set(_globals_in(code))
+    names = tuple(names_in(code))
+    loaded = {x for kind, x in list_named_operations(code) if kind in ("LOAD_GLOBAL", "LOAD_NAME")}
     return names, tuple(x for x in names if x in loaded)  # an attribute may have a global's name
-
-
-def _globals_in(code: CodeType) -> Iterator[str]:
-    """Yield the globals that some code loads. ``dis`` is too slow for every start."""
-    argument = 0
-    for operation, byte in zip(code.co_code[::2], code.co_code[1::2], strict=True):
-        argument |= byte
-        if operation == opmap["LOAD_GLOBAL"]:
-            yield code.co_names[argument >> 1]
-        elif operation == opmap["LOAD_NAME"]:
-            yield code.co_names[argument]
-        argument = argument << 8 if operation == EXTENDED_ARG else 0
-    for constant in code.co_consts:
-        if isinstance(constant, CodeType):
-            yield from _globals_in(constant)
 
 
 def names_in(code: CodeType) -> Iterator[str]:

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import ast
 import dataclasses
+import dis
 import inspect
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
-from opcode import opmap
 from types import NoneType
 from typing import Any, Literal, NamedTuple, Union
 
@@ -83,7 +83,7 @@ def refuse_undeclared_attributes(kinds: Iterable[Any]) -> None:
 
 
 def _list_assigned_attributes(method: Any) -> Iterator[str]:
-    if opmap["STORE_ATTR"] in method.__code__.co_code[::2]:
+    if any(x.opname == "STORE_ATTR" for x in dis.get_instructions(method.__code__)):
         for node in ast.walk(method_ast(method)):
             if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
                 if ast.unparse(node.value) in method.__code__.co_varnames[:1]:
