@@ -75,8 +75,6 @@ class JsonCache(Generic[T]):
         self, what: str, kind: type[T], *, enabled: bool, most_bytes: int = MOST_BYTES
     ) -> None:
         place = find_cache_folder() if enabled else None
-        if place is not None and place.name == "native":  # use a sibling of the native code cache
-            place = place.parent
         self._cache = Cache(None if place is None else place / what, most_bytes)
         self._kind = kind
 

@@ -4,7 +4,8 @@ The key of an entry is a hash of all its inputs and nothing else. For native cod
 text of the generated program, the translator, LLVM and the processor. For a program, they are what
 the front end has just read: see :mod:`..program.program_cache`. So any edit that changes what is
 searched, in a helper, a base class or a constant, changes the key, and an edit that changes nothing
-finds the entry again. Time stamps play no part.
+finds the entry again. Time stamps play no part. The file's name also has ballotproof's version, so
+no release reads the entries of another.
 
 An entry holds a digest and the content. A damaged entry is ignored and rebuilt. A writer creates a
 temporary file and renames it, so readers in any process see a whole entry or none. Only files of
@@ -16,12 +17,14 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
+import re
 import stat
 import sys
 import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
+from .... import __version__
 from ....spec.lang.classes import dataclass
 
 __all__ = ["MOST_BYTES", "PROGRAM", "VARIABLE", "Cache", "find_cache_folder", "hash_key_parts"]
@@ -30,7 +33,7 @@ VARIABLE = "BALLOTPROOF_CACHE"
 """The environment variable that names the cache folder; ``off`` disables the cache."""
 
 MOST_BYTES = 256 << 20
-"""Above this size, the least recently used entries are removed."""
+"""Above this size of the cache with its subfolders, the least recently used entries are removed."""
 
 LOOKS = 200
 """About how often the folder is listed while MOST_BYTES are written. Listing thousands of entries
@@ -45,6 +48,8 @@ TEMPORARY = "tmp-ballotproof-"
 DIGEST = 32
 OBJECT, PROGRAM = ".o", ".program"
 """The file suffixes of the two kinds of entries."""
+ENTRY = r"(.*\.ballotproof-.*|[0-9a-f]{64})\.(o|program)"
+"""The file name of an entry of any version. Up to 0.5.0 it was the hash alone."""
 
 
 def hash_key_parts(parts: Iterable[str]) -> str:
@@ -62,19 +67,22 @@ def hash_key_parts(parts: Iterable[str]) -> str:
 
 
 def find_cache_folder() -> Path | None:
-    """Return the cache folder, or None if caching is off.
+    """Return the cache folder, or None if caching is off or there is no place for it.
 
     It is ``BALLOTPROOF_CACHE`` if that is set, else a folder in the platform's cache directory.
     """
     given = os.environ.get(VARIABLE)
     if given:
         return None if given.lower() == "off" else Path(given)
-    if sys.platform == "win32":
-        base = Path(os.environ.get("LOCALAPPDATA") or Path.home() / "AppData" / "Local")
-    elif sys.platform == "darwin":
-        base = Path.home() / "Library" / "Caches"
-    else:
-        base = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    try:
+        if sys.platform == "win32":
+            base = Path(os.environ.get("LOCALAPPDATA") or Path.home() / "AppData" / "Local")
+        elif sys.platform == "darwin":
+            base = Path.home() / "Library" / "Caches"
+        else:
+            base = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    except RuntimeError:  # the user has no home folder, as in some containers
+        return None
     return base / "ballotproof" / "native"
 
 
@@ -93,7 +101,7 @@ class Cache:
         """Return an entry if it exists, is undamaged, and belongs to the current user."""
         if self.folder is None:
             return None
-        path = self.folder / f"{name}{self.kind}"
+        path = self.folder / self._file_name(name)
         try:
             with path.open("rb") as file:
                 if not _is_owned_by_user(os.fstat(file.fileno())):
@@ -129,37 +137,50 @@ class Cache:
         try:
             with os.fdopen(handle, "wb") as file:
                 file.write(digest + code)
-            os.replace(temporary, self.folder / f"{name}{self.kind}")
+            os.replace(temporary, self.folder / self._file_name(name))
         except OSError:
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
             return
-        if int.from_bytes(digest) % self.most_bytes < LOOKS * len(code):
-            self._evict_old_entries()
+        limits = {self.folder: self.most_bytes}
+        if self.folder.parent == find_cache_folder():
+            limits[self.folder.parent] = MOST_BYTES
+        for folder, most_bytes in limits.items():
+            if int.from_bytes(digest) % most_bytes < LOOKS * len(code):
+                _evict_old_entries(folder, most_bytes)
 
-    def _evict_old_entries(self) -> None:
-        """Remove the least recently used entries, and temporary files left by killed writers."""
-        assert self.folder is not None
-        entries: list[tuple[float, int, str]] = []
-        long_ago_s = time.time() - ABANDONED_S
-        try:
-            with os.scandir(self.folder) as found:
-                for entry in found:
-                    with contextlib.suppress(OSError):
-                        at = entry.stat(follow_symlinks=False)
-                        if entry.name.endswith((OBJECT, PROGRAM)):
-                            entries.append((at.st_mtime, at.st_size, entry.path))
-                        elif entry.name.startswith(TEMPORARY) and at.st_mtime < long_ago_s:
-                            os.unlink(entry.path)
-        except OSError:
+    def _file_name(self, name: str) -> str:
+        return f"{name}.ballotproof-{__version__}{self.kind}"
+
+
+def _evict_old_entries(folder: Path, most_bytes: int) -> None:
+    """Remove the least recently used entries of a folder and its direct subfolders, and temporary
+    files left by killed writers."""
+    entries: list[tuple[float, int, str]] = []
+    long_ago_s = time.time() - ABANDONED_S
+    files = _list_folder(folder)
+    files += [y for x in files if x.is_dir(follow_symlinks=False) for y in _list_folder(x.path)]
+    for file in files:
+        with contextlib.suppress(OSError):
+            at = file.stat(follow_symlinks=False)
+            if re.fullmatch(ENTRY, file.name):
+                entries.append((at.st_mtime, at.st_size, file.path))
+            elif file.name.startswith(TEMPORARY) and at.st_mtime < long_ago_s:
+                os.unlink(file.path)
+    total = sum(size for _, size, _ in entries)
+    for _, size, path in sorted(entries):
+        if total <= most_bytes:
             return
-        total = sum(size for _, size, _ in entries)
-        for _, size, path in sorted(entries):
-            if total <= self.most_bytes:
-                return
-            with contextlib.suppress(OSError):  # another process may have been first
-                os.unlink(path)
-            total -= size
+        with contextlib.suppress(OSError):  # another process may have been first
+            os.unlink(path)
+        total -= size
+
+
+def _list_folder(folder: Path | str) -> list[os.DirEntry[str]]:
+    try:
+        return list(os.scandir(folder))
+    except OSError:
+        return []
 
 
 def _is_owned_by_user(at: os.stat_result) -> bool:

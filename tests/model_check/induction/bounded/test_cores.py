@@ -77,7 +77,7 @@ def test_an_instance_that_is_too_large_gives_no_core(monkeypatch: pytest.MonkeyP
 
 @pytest.mark.critical
 def test_they_are_kept_by_content(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "native"))
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path))
     conditions = two_ballots()
     found = cores(conditions)
     (kept,) = (tmp_path / "cores").iterdir()

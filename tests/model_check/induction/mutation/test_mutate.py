@@ -484,7 +484,7 @@ def test_an_action_that_there_is_not() -> None:
 
 
 def test_a_mutant_is_judged_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "native"))
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path))
     first = mutate(POLL, "--jobs", "1")
     kept = sorted((tmp_path / "mutants").iterdir())
     assert len(kept) == 11

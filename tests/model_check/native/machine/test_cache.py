@@ -180,13 +180,42 @@ def test_what_was_not_used_for_longest_goes_first(tmp_path: Path) -> None:
     kept = Cache(tmp_path, most_bytes=3 * 132)
     for age, name in enumerate("abc"):
         kept.put(name, bytes(100))
-        os.utime(tmp_path / f"{name}.o", (1_000 + age, 1_000 + age))
+        os.utime(next(tmp_path.glob(f"{name}.*")), (1_000 + age, 1_000 + age))
     assert kept.get("a") is not None  # used just now
     kept.put("d", bytes(100))
-    assert [f.stem for f in entries(tmp_path)] == ["a", "c", "d"]
+    assert [f.name[0] for f in entries(tmp_path)] == ["a", "c", "d"]
     kept.put("e", bytes(1_000))  # larger than all there may be
     assert kept.get("e") is None
     assert len(entries(tmp_path)) == 3
+
+
+def test_subfolders_share_the_limit_and_foreign_files_stay(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setenv(cache.VARIABLE, str(tmp_path))
+    monkeypatch.setattr(cache, "MOST_BYTES", 2 * 132)
+    (tmp_path / "build").mkdir()
+    for name in ("main.o", "build/main.o", "0" * 64 + ".o"):  # the last is an entry of 0.5.0
+        (tmp_path / name).write_bytes(bytes(100))
+        os.utime(tmp_path / name, (1, 1))
+    for age, folder in enumerate((tmp_path, tmp_path / "proofs", tmp_path / "verdicts")):
+        Cache(folder).put("x", bytes(100))
+        os.utime(next(folder.glob("x.*")), (1_000 + age, 1_000 + age))
+    left = {x.relative_to(tmp_path).as_posix().partition(".")[0] for x in tmp_path.rglob("*.o")}
+    assert left == {"main", "build/main", "proofs/x", "verdicts/x"}
+
+
+def test_each_release_has_its_own_entries(tmp_path: Path, monkeypatch) -> None:
+    Cache(tmp_path).put("x", b"ours")
+    with monkeypatch.context() as later:
+        later.setattr(cache, "__version__", "99.0")
+        assert Cache(tmp_path).get_or_make("x", lambda: b"theirs") == b"theirs"
+    assert Cache(tmp_path).get("x") == b"ours"
+
+
+def test_a_user_without_a_home_folder_has_no_cache(monkeypatch) -> None:
+    for name in (cache.VARIABLE, "HOME", "XDG_CACHE_HOME"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr("pwd.getpwuid", {}.__getitem__)
+    assert find_cache_folder() is None
 
 
 def test_files_of_killed_writers_are_removed_in_time(tmp_path: Path) -> None:
