@@ -18,7 +18,8 @@ import asyncio, importlib, mmap, multiprocessing, os, pkgutil, signal, sys, sysc
 
 # Libraries choose their code by the platform's name, so they are loaded before it changes.
 import concurrent.futures.process, ctypes.util, urllib.request, uuid
-import click, llvmlite.binding, z3
+import click, llvmlite.binding, psutil, z3
+psutil.PROCFS_PATH = "//proc"  # only psutil still finds it
 sysconfig.get_paths()
 sys.platform = sys.argv[1]
 

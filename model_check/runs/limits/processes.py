@@ -1,26 +1,39 @@
-"""Measure and inspect the processes of a command. **Units** bytes."""
+"""Measure and inspect the processes of a command. **Units** bytes.
+
+Other systems are asked through psutil. Linux lists the children of a process in ``/proc``, which is
+quick enough for every two milliseconds, while psutil reads the whole table of processes.
+"""
 
 from __future__ import annotations
 
 import os
 import re
+import select
 import signal
+import sys
 import time
 from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
 
 from ...support.user_code import Call
 
-__all__ = ["list_family", "measure_memory", "read_stack_and_kill"]
+__all__ = ["fork_watchdog", "list_family", "measure_memory", "read_stack_and_kill"]
 
+IS_LINUX = sys.platform == "linux"
 STACK_S, POLL_S = 0.2, 0.01
 """How long a process may take to print its stack."""
 FRAME = re.compile(r'File "(.*)", line (\d+) in (.*)')
 
 
 def list_family(first: int) -> list[int]:
-    """Return a process and, on Linux, its descendants."""
+    """Return a process and its descendants."""
     family = [first]
+    if not IS_LINUX:
+        psutil = import_module("psutil")
+        with suppress(psutil.Error):  # it has ended
+            family += [x.pid for x in psutil.Process(first).children(recursive=True)]
+        return family
     for process in family:  # the list grows during iteration
         with suppress(OSError):
             for thread in os.listdir(f"/proc/{process}/task"):
@@ -30,7 +43,8 @@ def list_family(first: int) -> list[int]:
 
 def measure_memory(family: list[int], limit: int) -> int:
     """Return the resident memory. Forked workers share pages, which take long to count once, so
-    that is done only if the sum is above the limit."""
+    that is done only if the sum is above the limit. Only Linux tells which pages are shared, so
+    elsewhere the largest process then stands for all."""
     sizes = {x: _measure_resident(x) for x in family}
     if len(sizes) == 1 or sum(sizes.values()) <= limit or max(sizes.values()) > limit:
         return sum(sizes.values())
@@ -39,12 +53,14 @@ def measure_memory(family: list[int], limit: int) -> int:
 
 
 def _measure_resident(process: int) -> int:
-    if os.path.isdir("/proc/self"):
+    if IS_LINUX:
         pages = _read(process, "statm").split()
         return int(pages[1]) * os.sysconf("SC_PAGE_SIZE") if pages else 0
-    from ...support.system_memory import read_macos_resident_bytes  # noqa: PLC0415  # not on Linux
-
-    return read_macos_resident_bytes(process) or 0
+    psutil = import_module("psutil")
+    try:
+        return int(psutil.Process(process).memory_info().rss)
+    except psutil.Error:  # it has ended
+        return 0
 
 
 def _read(process: int, name: str) -> bytes:
@@ -75,3 +91,29 @@ def read_stack_and_kill(process: int, stacks: int, request: int) -> list[Call]:
         os.kill(process, signal.SIGKILL)
     frames = FRAME.findall(text.decode("unicode_escape", "replace"))
     return [Call(file, int(line), function) for file, line, function in frames]
+
+
+def fork_watchdog(lifeline: int, owner: int) -> None:
+    """Start a process that kills this one, or its group ``-owner``, once the other end of the pipe
+    ``lifeline`` closes. Unlike a signal handler, that also ends a loop in C.
+
+    The watchdog is forked twice and has its own session, so it is neither taken for a worker nor
+    stopped with them. It leaves when this process ends, which closes a second pipe.
+    """
+    ended, _ = os.pipe()
+    if between := os.fork():
+        os.close(ended)
+        os.waitpid(between, 0)
+        return
+    try:
+        os.setsid()
+        if os.fork() == 0:
+            for file in {*map(int, os.listdir("/dev/fd"))} - {lifeline, ended}:
+                with suppress(OSError):  # one was the listing's own
+                    os.close(file)
+            if ended not in select.select([lifeline, ended], [], [])[0]:
+                for process in [owner] if owner < 0 else list_family(owner):
+                    with suppress(ProcessLookupError):
+                        os.kill(process, signal.SIGKILL)
+    finally:
+        os._exit(0)

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 import msgspec
 
 from ...support.user_code import Call
-from .processes import list_family, measure_memory, read_stack_and_kill
+from .processes import fork_watchdog, list_family, measure_memory, read_stack_and_kill
 
 __all__ = ["LEAST_POLL_S", "MOST_POLL_S", "Facts", "Overrun", "Watch", "end_when_closed"]
 
@@ -83,10 +83,10 @@ def end_when_closed(lifeline: int, owner: int) -> None:
     with suppress(OSError):
         if sys.platform == "linux":  # a stopped process would not take SIGIO
             fcntl.fcntl(lifeline, fcntl.F_SETSIG, signal.SIGKILL)
-        else:  # macOS ignores SIGIO
-            signal.signal(signal.SIGIO, lambda *_: os.kill(owner, signal.SIGKILL))
-        fcntl.fcntl(lifeline, fcntl.F_SETOWN, owner)
-        fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+            fcntl.fcntl(lifeline, fcntl.F_SETOWN, owner)
+            fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+        else:
+            fork_watchdog(lifeline, owner)
 
 
 class Watch:

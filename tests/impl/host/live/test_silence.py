@@ -9,6 +9,7 @@ import errno
 import os
 import resource
 import socket
+import sys
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable
 from pathlib import Path
@@ -224,6 +225,7 @@ class Resolver:
         return self.real(answer, port, type=type)
 
 
+@pytest.mark.skipif(sys.platform == "darwin", reason="macOS has one loopback address for IPv4")
 def test_a_server_that_has_moved(monkeypatch: pytest.MonkeyPatch) -> None:
     """Its name is looked up again; where the resolver is silent, its last address counts, and it is
     not asked again and again."""
@@ -273,11 +275,11 @@ def test_a_name_with_several_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
             await connect(sock, where)
 
         monkeypatch.setattr(loop, "sock_connect", slow)
-        with socket.create_server(("127.0.0.3", 0)) as there:
+        with socket.create_server(("127.0.0.1", 0)) as there:
             at = Address("db.example", there.getsockname()[1])
             way = Dialer(at)
             ip = socket.AF_INET
-            hosts = ((97, "?"), (ip, "127.0.0.2"), (ip, "127.0.0.3"))
+            hosts = ((97, "?"), (ip, "127.0.0.2"), (ip, "127.0.0.1"))
             rows = [(x, socket.SOCK_STREAM, 0, "", (host, at.port)) for x, host in hosts]
 
             async def look_up() -> Any:
@@ -289,7 +291,7 @@ def test_a_name_with_several_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
                     await way.connect()
             for _ in range(2):
                 (await way.connect()).close()
-            assert tried == ["127.0.0.2", "127.0.0.3", "127.0.0.3"]
+            assert tried == ["127.0.0.2", "127.0.0.1", "127.0.0.1"]
 
     asyncio.run(run())
 

@@ -90,11 +90,12 @@ def test_a_file_system_that_cannot_sync_names_is_told_of_once(
     fsync = os.fsync
 
     def refuses(file: int) -> None:
-        if os.path.isdir(f"/proc/self/fd/{file}"):
+        if os.path.isdir(file):
             raise OSError(errno.EINVAL, os.strerror(errno.EINVAL))
         fsync(file)
 
     monkeypatch.setattr(os, "fsync", refuses)
+    monkeypatch.delattr(fcntl, "F_FULLFSYNC", raising=False)  # macOS would not call fsync
     store = Store.create(RealFiles(tmp_path), b"s1")
     store.append(b"x")
     store.snapshot(b"x")
