@@ -20,7 +20,6 @@ from ..discovery.specification_files import (
     explain_skipped_files,
     files_with_unchecked_models,
     files_without_models,
-    has_models,
     imports_ballotproof,
     is_specification,
     list_project_files,
@@ -71,7 +70,7 @@ def expand_folders_to_tla_modules(targets: Sequence[str]) -> tuple[str, ...]:
     expanded: list[str] = []
     for target in targets:
         modules = _tla_modules_in(target)
-        if not modules or any(map(has_models, list_project_files(target))):
+        if not modules or any(map(is_specification, list_project_files(target))):
             expanded.append(target)
         else:
             _warn_of_skipped_files([target])

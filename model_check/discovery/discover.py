@@ -37,7 +37,8 @@ from ...spec.lang.errors import (
     Span,
     UsageError,
 )
-from ...spec.lang.model import Model, sorts_of
+from ...spec.lang.model import Model, constants_of, sorts_of
+from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
@@ -467,6 +468,8 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
             f for f in models if f.model.protocol in protocols or _is_model_defined_in(module, f)
         ]
     if not protocols and not models:
+        for node in _node_classes_in(module)[-1:]:
+            _cluster_for(node)  # says what a node class lacks
         error = Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=place)
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
@@ -541,12 +544,24 @@ def own_or_inherited_models(
         models = [m for m in getattr(module, "MODELS", ()) if m.protocol is base]
         quick = [m for m in models if not m.slow] or models
         if quick:
+            quick = [_with_settings_of_other_bases(m, protocol) for m in quick]
             return [
                 FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
                 for m in _with_unique_names(_select_new_properties(quick, protocol))
             ]
     sizes, span = _sizes_of_refining_model(protocol, own), class_span(protocol)
     return [FoundModel(shown, Model(name="as given", protocol=protocol, sizes=sizes, span=span))]
+
+
+def _with_settings_of_other_bases(model: Model, variant: type[Protocol]) -> Model:
+    """Add to the model of one base the constants that only a variant's other bases have."""
+    constants = dict(model.constants)
+    for base in (x for x in variant.__mro__[1:] if x not in model.protocol.__mro__):
+        listed = getattr(sys.modules.get(base.__module__), "MODELS", ())
+        for other in (x for x in listed if getattr(x, "protocol", None) is base):
+            lacking = constants_of(variant).keys() - constants
+            constants |= {name: x for name, x in other.constants.items() if name in lacking}
+    return replace(model, constants=constants)
 
 
 def _sizes_of_refining_model(
@@ -594,20 +609,53 @@ def _with_unique_names(models: Iterable[Model]) -> Iterator[Model]:
 
 
 def protocols_in(module: ModuleType) -> list[type[Protocol]]:
-    """Return the protocols that a module defines."""
-    return [
+    """Return the protocols that a module defines, or else those that its node classes imply."""
+    written = [
         value
         for value in vars(module).values()
         if isinstance(value, type)
         and issubclass(value, Protocol)
         and value.__module__ == module.__name__
     ]
+    return written or _implied_clusters_in(module)
+
+
+def _node_classes_in(module: ModuleType) -> list[type[Any]]:
+    nodes = filter(is_node_class, vars(module).values())
+    return [x for x in nodes if x.__module__ == module.__name__]
+
+
+def _cluster_for(node: type[Any]) -> type[Protocol]:
+    from ...spec.lang.nodes.variants import cluster_for  # noqa: PLC0415  # only for node code
+
+    return cluster_for(node)
+
+
+def _implied_clusters_in(module: ModuleType) -> list[type[Protocol]]:
+    """Return the cluster of each variant that has a model, or that no other in the file extends.
+    In a file whose models are all of other clusters, node classes are only helpers."""
+    if not _node_classes_in(module):
+        return []
+    from ...spec.lang.nodes.variants import implying_node, variants_in  # noqa: PLC0415  # as above
+
+    variants = variants_in(module)
+    models = [f.model for f in _read_and_validate_models(module, module.__name__)]
+    listed = {implying_node(x.protocol) for x in models}
+    if listed == {None} and not _has_imported_models(module):
+        return []
+    extended = {base for x in variants for base in x.__mro__[1:]}
+    return [_cluster_for(x) for x in variants if x in listed or x not in extended]
 
 
 def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Protocol]:
     value: Any = getattr(module, name, None)
     if isinstance(value, type) and issubclass(value, Protocol) and value is not Protocol:
         return value
+    if is_node_class(value):
+        return _cluster_for(value)
+    for node in _node_classes_in(module) if value is None else ():
+        if name.endswith(f"{node.__name__}Cluster") and _cluster_for(node).__name__ == name:
+            return _cluster_for(node)
     if value is not None:
         raise Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=name)
     known = [p.__name__ for p in protocols_in(module)]

@@ -43,6 +43,12 @@ PROTOCOL_ARGUMENT = re.compile(r"\bprotocol\s*=")
 SHIPPED = re.compile(r"ballotproof\.spec\.(?!lang)")
 BASE = re.compile(r"^class \w+\((\w+)", re.MULTILINE)
 ANY_BASE = re.compile(r"^class \w+\((?:\w+\.)*(\w+)", re.MULTILINE)
+BASES = re.compile(r"^class (\w+)\(([^)]*)\)", re.MULTILINE)
+CLUSTER = re.compile(r"Cluster\[|^class \w+\([^)]*(?:Cluster|Progress)\b", re.MULTILINE)
+PLAIN_CLASS = re.compile(r"^(?!@).*\nclass \w+\(", re.MULTILINE)
+"""A class without the decorator of a record, which may extend a message of a base."""
+NODE_BASES = "ballotproof.spec.nodes"
+TEST_FILE = re.compile(r"test_.*|.*_test|conftest")
 STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
 IMPORT = re.compile(
     r"^[ \t]*(?:from[ \t]+(\.*)([\w.]*)[ \t]+)?import[ \t]+(\([^)]*|[^#;\n]*)", re.MULTILINE
@@ -50,10 +56,49 @@ IMPORT = re.compile(
 
 
 def is_specification(file: Path) -> bool:
-    """Whether a file in a project is checked: Python with models, or a configured TLA+ module."""
+    """Whether a file in a project is checked: Python with models, a variant of node code that is
+    no helper of another file, or a configured TLA+ module."""
     if file.suffix == ".tla":
         return has_matching_cfg_file(file)
-    return file.suffix == ".py" and has_models(file)
+    if file.suffix != ".py":
+        return False
+    return has_models(file) or (_is_short_variant(file) and not _is_helper(file))
+
+
+def _is_short_variant(file: Path) -> bool:
+    """Whether a file has neither models nor a cluster, and extends a shipped node class, directly
+    or through its neighbours."""
+    text = _source_without_strings(file)
+    if TEST_FILE.fullmatch(file.stem) or CLUSTER.search(text) or not BASES.search(text):
+        return False
+    if defines_model_list(file):
+        return False
+    waiting = {x for _, bases in BASES.findall(text) for x in re.findall(r"\w+", bases)}
+    for source in chain([text], (_source_without_strings(x) for _, x in local_imports(file))):
+        for name, bases in reversed(BASES.findall(source)):
+            waiting.update(re.findall(r"\w+", bases) if name in waiting else ())
+        for _, home, names in IMPORT.findall(source):
+            if NODE_BASES in (home or names):
+                if "*" in names or not waiting.isdisjoint(re.findall(r"\w+", names)):
+                    return bool(PLAIN_CLASS.search(text))
+    return False
+
+
+def _is_helper(variant: Path) -> bool:
+    """Whether another file of the project imports a variant, and so decides how it is checked. Its
+    own test and its saved proof do not count, unless they give it a cluster."""
+    variant = variant.resolve()
+    roots = (x for x in variant.parents if (x / "pyproject.toml").is_file() or x == Path.cwd())
+    root = next(roots, None)
+    for other in list_project_files(str(root)) if root else variant.parent.glob("*.py"):
+        text = _source_without_strings(other)
+        if other == variant or variant.stem not in text:
+            continue
+        if any(variant.stem in re.findall(r"\w+", " ".join(x)) for x in IMPORT.findall(text)):
+            is_own = other.stem == f"test_{variant.stem}" or "cluster_for(" in text
+            if "Cluster[" in text or not is_own:
+                return True
+    return False
 
 
 def is_toolbox_copy(file: Path) -> bool:

@@ -55,9 +55,11 @@ def select_project_targets(options: Options, listed: str) -> Options:
     if not project.targets:
         return options
     files = list(find_specifications(project.targets))
-    chosen = [
-        x
-        for x in files
-        if (hasattr(import_file(x), listed) if x.suffix == ".py" else listed == "MODELS")
-    ]
+
+    def has_list(file: Path) -> bool:
+        """A TLA+ module has a model, and a variant without either list has those of its base."""
+        names = vars(import_file(file)).keys() if file.suffix == ".py" else ()
+        return listed in names or (listed == "MODELS" and "PROOFS" not in names)
+
+    chosen = [*filter(has_list, files)]
     return replace(project, targets=tuple(map(str, chosen or files)), time_s=options.time_s)

@@ -18,7 +18,7 @@ from .errors import BallotproofError, ErrorCollector, Span, SpecError
 from .fairness import Fairness
 from .mistakes import explained
 from .network import NetworkModel
-from .nodes.description import is_cluster
+from .nodes.description import is_cluster, is_node_class
 from .protocol import Protocol, field_names, methods_of, persistence
 from .quorum import QuorumSystem, majority
 from .source import (
@@ -118,7 +118,7 @@ class Model:
     """
 
     name: str
-    protocol: type[Protocol]
+    protocol: type[Protocol]  # a node class is replaced by its cluster
     sizes: Mapping[type[Sort], int] = field(default_factory=dict)
     quorums: Mapping[type[SubsetOf[Any]], QuorumSystem] = field(default_factory=dict)
     constants: Mapping[str, Any] = field(default_factory=dict)
@@ -139,6 +139,10 @@ class Model:
     def __post_init__(self) -> None:
         if self.span is None:
             object.__setattr__(self, "span", called_from())
+        if is_node_class(self.protocol):
+            from .nodes.variants import cluster_for  # noqa: PLC0415  # only for node code
+
+            object.__setattr__(self, "protocol", cluster_for(self.protocol))
         if isinstance(self.fairness, Iterable):
             object.__setattr__(self, "fairness", tuple(self.fairness))
         if isinstance(self.properties, Iterator):  # an iterator could be read only once

@@ -275,8 +275,20 @@ def class_ast(cls: type[Any]) -> tuple[str, ast.ClassDef]:
                 _classes[cls] = (file, found)
                 break
         else:
-            raise Diagnostic.NO_SOURCE.error(name=cls.__name__)
+            # A subclass that the checker has made under the name of its base has that one's place.
+            namesakes = (x for x in cls.__bases__ if x.__qualname__ == cls.__qualname__)
+            if (base := next(namesakes, None)) is None or base.__module__ != cls.__module__:
+                raise Diagnostic.NO_SOURCE.error(name=cls.__name__)
+            _classes[cls] = class_ast(base)
     return _classes[cls]
+
+
+def place_class_at(made: type[Any], written: type[Any]) -> None:
+    """Give a class that was made at run time an empty body, at the place of a written class."""
+    file, tree = class_ast(written)
+    empty = copy.copy(tree)
+    empty.body, empty.decorator_list = [], []
+    _classes[made] = (file, empty)
 
 
 def _candidate_source_files(cls: type[Any]) -> Iterator[str]:

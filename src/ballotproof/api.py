@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 import threading
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import replace
 from numbers import Real
@@ -15,7 +15,7 @@ from warnings import warn
 
 from .spec.lang.errors import BallotproofError, InternalError, UsageError
 from .spec.lang.model import Model, constants_of, is_class, sorts_of
-from .spec.lang.nodes.description import is_cluster
+from .spec.lang.nodes.description import is_cluster, is_node_class
 from .spec.lang.proof import Proof
 from .spec.lang.protocol import Protocol
 from .spec.lang.source import called_from
@@ -29,9 +29,11 @@ if TYPE_CHECKING:
     from .model_check.observed.history.objects import SharedObject
     from .model_check.observed.history.operation import History
     from .model_check.observed.history.read import HistoryFile
+    from .model_check.runs.options import Options
     from .proving import ProofOutcome
     from .spec.lang.fairness import Fairness
     from .spec.lang.network import NetworkModel
+    from .spec.lang.node import Node
     from .spec.lang.quorum import QuorumSystem
 
 __all__ = ["check", "check_history", "prove", "read_history", "verify"]
@@ -47,7 +49,7 @@ _TLA_LOCK = threading.Lock()
 
 
 def check(
-    what: Model | type[Protocol] | str | PathLike[str],
+    what: Model | type[Protocol | Node[Any, Any]] | str | PathLike[str],
     /,
     sizes: Mapping[type[Sort], int] | None = None,
     *,
@@ -76,17 +78,16 @@ def check(
     ``threads``, ``memory`` (bytes, or ``"4GiB"``), ``strict`` and search options such as
     ``forget_outside`` are as on the command line. Ctrl-C raises KeyboardInterrupt.
 
+    ``check(Eager)``, for a variant ``class Eager(Raft)``, checks the models of its file or base.
+    It returns the first result that does not hold, or else that of the first model.
+
     ``check("Foo.tla")`` takes the instance from ``Foo.cfg``, or from the file ``config``. Its
     ``constants`` are ints, bools or TLA+ expressions: ``{"Server": "{s1, s2}"}``.
 
     **Errors** UsageError when something is missing; SpecError for an error in the specification.
     """
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
-    from .model_check.answers.result import Result, pair_with_origin  # noqa: PLC0415  # keeps the import light
-    from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
-    from .model_check.explore.search import StopReason  # noqa: PLC0415  # likewise
-    from .model_check.runs.models import check_one_model  # noqa: PLC0415  # likewise
-    from .model_check.runs.options import Options  # noqa: PLC0415  # likewise
+    from .model_check.runs.options import Options  # noqa: PLC0415  # keeps the import light
     from .model_check.support.search_options import SearchOptions  # noqa: PLC0415  # likewise
 
     _require_numeric_limits(timeout=timeout, max_states=max_states)
@@ -104,15 +105,16 @@ def check(
         "properties": tuple(properties) if isinstance(properties, Iterable) else properties,
     }
     given = {name: value for name, value in given.items() if value is not None}
-    model: Model | TlaModel
+    models: Sequence[Model | TlaModel]
     if isinstance(what, str | PathLike) and str(fspath(what)).lower().endswith(".tla"):
-        model = _tla_model_from_arguments(Path(what), config, given)
+        models = [_tla_model_from_arguments(Path(what), config, given)]
     elif config is not None:
         raise UsageError('config= is for TLA+ modules: check("Foo.tla", config="Small.cfg")')
     else:
-        model = _model_from_arguments(what, given)
+        subjects = _list_models_of_node(what, given) if is_node_class(what) else [what]
+        models = chosen = [_model_from_arguments(x, given) for x in subjects]
         if network is not None or restarts is not None:
-            model = _apply_fault_arguments(model, network, restarts)
+            models = [_apply_fault_arguments(x, network, restarts) for x in chosen]
     options = Options(
         max_states=max_states,
         time_s=timeout,
@@ -120,6 +122,21 @@ def check(
         **_parse_thread_and_memory_options(threads, memory),
         **SearchOptions(forget_outside=forget_outside, **search_options).search_options(),
     )
+    results = []
+    for model in models:
+        results.append(_check_model(model, options))
+        if not results[-1]:
+            return results[-1]
+    return results[0]
+
+
+def _check_model(model: Model | TlaModel, options: Options) -> Result:
+    __tracebackhide__ = True  # as above
+    from .model_check.answers.result import Result, pair_with_origin  # noqa: PLC0415  # keeps the import light
+    from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
+    from .model_check.explore.search import StopReason  # noqa: PLC0415  # likewise
+    from .model_check.runs.models import check_one_model  # noqa: PLC0415  # likewise
+
     report = _InfiniteStateSpaceWarner().warn_once_if_growing
     try:
         with nullcontext() if isinstance(model, Model) else _TLA_LOCK:
@@ -136,7 +153,7 @@ def check(
 
 
 def verify(
-    what: Model | type[Protocol] | str | PathLike[str],
+    what: Model | type[Protocol | Node[Any, Any]] | str | PathLike[str],
     /,
     sizes: Mapping[type[Sort], int] | None = None,
     *,
@@ -193,7 +210,7 @@ def verify(
 
 
 def prove(
-    what: Model | Proof | type[Protocol],
+    what: Model | Proof | type[Protocol | Node[Any, Any]],
     /,
     *,
     network: NetworkModel | None = None,
@@ -218,8 +235,10 @@ def prove(
     """
     __tracebackhide__ = True  # pytest then shows the line of the test, not this one
     from .proving import prove_protocol  # noqa: PLC0415  # keeps the import light
+    from .spec.lang.nodes.variants import as_protocol  # noqa: PLC0415  # likewise
 
     _require_numeric_limits(timeout=timeout)
+    what = as_protocol(what)
     if str(what).endswith(".tla"):
         raise UsageError(f"a TLA+ module is proved by the command; run `ballotproof prove {what}`")
     if not isinstance(what, Model | Proof) and (not is_class(what, Protocol) or what is Protocol):
@@ -299,6 +318,21 @@ def _apply_fault_arguments(
         return cluster_overrides.apply_faults_to_cluster(model, restarts)
     model_overrides.refuse_fault_arguments(model.protocol, network, restarts)
     return model
+
+
+def _list_models_of_node(node: Any, given: Mapping[str, Any]) -> list[Any]:
+    """Return the quick models of a node class, or its cluster if it has none. Arguments that choose
+    an instance change only the first."""
+    from .model_check.discovery.discover import FoundModel, own_or_inherited_models  # noqa: PLC0415  # loads the checker
+    from .spec.lang.nodes.variants import cluster_for  # noqa: PLC0415  # likewise
+
+    cluster, listed = cluster_for(node), getattr(sys.modules.get(node.__module__), "MODELS", ())
+    own = [FoundModel("", x) for x in listed if isinstance(x, Model)]
+    models = [x.model for x in own_or_inherited_models(cluster, "", own) if x.model.sizes]
+    quick = [x for x in models if not x.slow] or models
+    if given.keys() & {"sizes", "constants", "quorums"}:
+        quick = [replace(x, name="as given") for x in quick[:1]]
+    return [*quick] or [cluster]
 
 
 def _model_from_arguments(what: Any, given: Mapping[str, Any]) -> Model:

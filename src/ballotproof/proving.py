@@ -11,7 +11,7 @@ from .model_check.answers.counterexample import Behaviour
 from .model_check.answers.result import pair_with_origin
 from .model_check.answers.text_report import format_warning
 from .model_check.answers.verdict import ExitCode
-from .model_check.discovery.discover import FoundProof
+from .model_check.discovery.discover import FoundProof, own_or_inherited_models
 from .model_check.discovery.model_overrides import refuse_fault_arguments
 from .model_check.induction.inference.proof_source import ProofSource
 from .model_check.induction.inference.starting_proof import StartingProof, build_starting_proof
@@ -22,6 +22,7 @@ from .model_check.runs.proving.proof_settings import replace_faults, select_goal
 from .model_check.runs.proving.proofs import ProofAnswer, ProofRun, with_lemmas_first
 from .spec.lang.model import Model
 from .spec.lang.network import NetworkModel
+from .spec.lang.nodes.variants import implying_node
 from .spec.lang.proof import Proof
 from .spec.lang.protocol import Protocol
 
@@ -103,6 +104,8 @@ def prove_protocol(
         listed = getattr(sys.modules.get(protocol.__module__), "MODELS", ())
         own = (m for m in listed if isinstance(m, Model) and m.protocol is protocol)
         models = [what] if isinstance(what, Model) else list(own)
+        if not models and implying_node(protocol):
+            models = [x.model for x in own_or_inherited_models(protocol, "")]
         start = build_starting_proof(protocol, models, network=network, restarts=restarts)
         start = replace(start, proof=select_goals(start.proof, properties))
         answer = run.prove(_pair_with_file(start.proof, protocol), start)

@@ -18,6 +18,7 @@ from ....spec.lang.network import Network
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of, is_cluster, is_node_class, roles_of
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
+from ....spec.lang.nodes.variants import implying_node
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
@@ -86,6 +87,8 @@ def _warn_of_nodes_without_cluster(
     protocol: type[Protocol], module: ModuleType
 ) -> Iterator[UnusedCodeWarning]:
     """Warn of variants of a cluster's node class that ``run`` would take, and nothing checks."""
+    if any(implying_node(x) and x.__module__ == module.__name__ for x in protocol.__mro__):
+        return  # each variant of that file has an implied cluster
     roles = roles_of(protocol)
     classes = [x for x in vars(module).values() if isinstance(x, type)]
     checked = {c for x in classes for y in roles_of(x) or roles for c in y.__mro__}

@@ -16,6 +16,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import SOURCE_MAPS
 from ....spec.lang.model import Model, sorts_of
 from ....spec.lang.network import SetNetwork
+from ....spec.lang.nodes.variants import cluster_for, implying_node
 from ....spec.lang.proof import Proof
 from ....spec.lang.restriction import (
     CONDITIONS_UNTIL_PROVED,
@@ -308,6 +309,11 @@ def import_lines(
         if binding := format_rebound_import(homes[name], name):
             wanted[import_for_copy.__module__] = [import_for_copy.__name__]
             rebound += ["", *binding]
+        elif node := implying_node(classes.get(name)):
+            wanted[cluster_for.__module__] = [cluster_for.__name__]
+            if node.__name__ not in used:
+                wanted.setdefault(node.__module__, []).append(node.__name__)
+            rebound += ["", f"{name} = cluster_for({node.__name__})"]
         else:
             wanted.setdefault(homes[name], []).append(name)
     lines = []
