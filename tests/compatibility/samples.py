@@ -13,7 +13,7 @@ from click.testing import CliRunner, Result
 from ballotproof.model_check.cli import main
 
 DATA = Path(__file__).resolve().parents[1] / "data"
-VERSIONS = ("version_1", "version_2", "version_3", "version_4", "version_5", "version_6")
+VERSIONS = tuple(f"version_{number}" for number in range(1, 8))
 
 
 @contextmanager

@@ -25,7 +25,12 @@ def test_their_imports_work():
 
 
 @pytest.mark.parametrize(
-    "file", ["library_names/5cf30045_proof_imports.txt", "version_6/proof_imports.txt"]
+    "file",
+    [
+        "library_names/5cf30045_proof_imports.txt",
+        "version_6/proof_imports.txt",
+        "version_7/proof_imports.txt",
+    ],
 )
 def test_every_name_that_a_saved_proof_may_import_is_there(file):
     assert list(lost((DATA / file).read_text(encoding="utf-8"))) == []

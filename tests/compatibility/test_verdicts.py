@@ -1,0 +1,17 @@
+"""A sample of protocols gets the verdicts that release 0.5.0 gave it."""
+
+import json
+
+import pytest
+
+from .samples import DATA
+from .verdicts import COMMANDS, verdict_of
+
+RECORDED = json.loads((DATA / "version_7" / "verdicts.json").read_bytes())
+
+
+@pytest.mark.slow
+@pytest.mark.nightly_cases(*COMMANDS[3:])
+@pytest.mark.parametrize("command", COMMANDS)
+def test_a_verdict_is_as_recorded(command, tmp_path):
+    assert verdict_of(command, tmp_path) == RECORDED[command]
