@@ -12,7 +12,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from ballotproof.model_check.commands.group import main
-from ballotproof.model_check.commands.main_command import FULL_HELP
+from ballotproof.model_check.commands.main_command import FULL_HELP, SHORT_HELP
 
 WIDTH = 92
 
@@ -24,7 +24,8 @@ class CommandHelp(SphinxDirective):
 
     def run(self) -> list[nodes.Node]:
         name = self.arguments[0] if self.arguments else None
-        title = f"ballotproof {name} --help" if name else "ballotproof --help-all"
+        flag = "--help-all" if name in SHORT_HELP else "--help"
+        title = f"ballotproof {name} {flag}" if name else "ballotproof --help-all"
         text = f"::::{{dropdown}} `{title}`\n```text\n{help_of(name)}\n```\n::::"
         return self.parse_text_to_nodes(text)
 

@@ -76,8 +76,8 @@ from .main_command import EXIT_CODES, main
 @click.option(
     "--cluster",
     metavar="ADDRESS",
-    help="With --engine native: distribute the search over a Ray cluster, or over local "
-    "processes if ADDRESS is local. Without it: only the sampling of node code. "
+    help="Distribute the sampling of node code over a Ray cluster, or over local processes if "
+    "ADDRESS is local. With --engine native, distribute the complete search. "
     "Needs ballotproof[scale].",
 )
 @click.option(
@@ -114,7 +114,7 @@ from .main_command import EXIT_CODES, main
 @click.option(
     "--grow/--no-grow",
     default=True,
-    help="After the models of a variant or of node code, try larger instances (the default).",
+    help="For a variant or node code, also try larger instances than its models (the default).",
 )
 @click.option(
     "--effort",
@@ -145,6 +145,7 @@ from .main_command import EXIT_CODES, main
 @DEBUG
 def check(steps: int | None = None, **given: Any) -> int:
     """Model-check: explore every reachable state of the models, and check all their properties.
+    For node code, also sample long runs of larger clusters.
 
     Without a TARGET, the specs of [tool.ballotproof] in pyproject.toml are checked, or else all
     quick shipped models. A model with an expected verdict, such as a known bug, must get it.

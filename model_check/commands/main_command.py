@@ -68,6 +68,28 @@ OPTION_SECTIONS = {
 
 FEW_OPTIONS = 20
 
+SHORT_HELP = {
+    "check": {
+        "--time TIME": "Stop after 90s, 5m or 1h.",
+        "--effort FACTOR": "Sample more runs of node code, or fewer.",
+        "--size SORT=N": "Check another size, such as Server=5.",
+        "--property NAME": "Check only this property.",
+        "--strict": "Fail if a part of the protocol had no effect.",
+        "--html FILE": "Write a page that steps through the counterexample.",
+        "--figure FILE": "Draw it for a paper, as FILE.svg or FILE.tex.",
+        "--details": "Show statistics and every counterexample.",
+        "--json": "Print one JSON document.",
+    },
+    "prove": {
+        "--time TIME": "Stop after 90s, 5m or 1h.",
+        "--write FILE": "Save the inferred lemmas as a proof that you can edit.",
+        "--certify DIR": "Write a certificate that is checked without a solver.",
+        "--details": "Show more of the proof.",
+        "--json": "Print one JSON document.",
+    },
+}
+"""The options that a command's ``--help`` shows on a terminal, where it has to fit a screen."""
+
 FULL_HELP = "ballotproof.full_help"
 """With this key in its context's ``meta``, the help is complete on a terminal too."""
 
@@ -102,9 +124,38 @@ def _show_full_help(ctx: click.Context, _: click.Parameter, is_given: bool) -> N
         ctx.exit()
 
 
+def _help_all_option(subject: str) -> Callable[[Any], Any]:
+    return click.option(
+        "--help-all",
+        is_flag=True,
+        is_eager=True,
+        expose_value=False,
+        callback=_show_full_help,
+        help=f"Show all {subject} and the exit codes, also on a terminal.",
+    )
+
+
 class SectionedCommand(click.Command):
     """A command whose help lists the common options first, if it has many, and whose limits
     of time and memory are enforced."""
+
+    def __init__(self, *arguments: Any, **settings: Any) -> None:
+        super().__init__(*arguments, **settings)
+        if self.name in SHORT_HELP:
+            _help_all_option("options")(self)
+
+    def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        common = SHORT_HELP.get(self.name or "")
+        if common is None or not _wants_short_help(ctx):
+            super().format_help(ctx, formatter)
+            return
+        _format_summary(self, ctx, formatter)
+        formatter.write_paragraph()
+        formatter.write_text(
+            "A TARGET is a file, such as mine.py, or a name from `ballotproof list`."
+        )
+        with formatter.section("Common options"):
+            formatter.write_dl([*common.items(), ("--help-all", "Show all options and examples.")])
 
     def invoke(self, ctx: click.Context) -> Any:
         name, given = self.name or "", ctx.params
@@ -331,14 +382,7 @@ Exit codes; with several models the worst decides, in this order:
     epilog=EXIT_CODES,
 )
 @click.version_option(__version__, prog_name="ballotproof")
-@click.option(
-    "--help-all",
-    is_flag=True,
-    is_eager=True,
-    expose_value=False,
-    callback=_show_full_help,
-    help="Show all commands and the exit codes, also on a terminal.",
-)
+@_help_all_option("commands")
 def main() -> None:
     """Paxos and Raft in typed Python, with a model checker and a prover for them, for your
     variants, and for your own protocols in Python or TLA+.

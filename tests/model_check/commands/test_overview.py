@@ -37,6 +37,16 @@ def test_it_fits_a_screen_and_starts_with_raft_and_paxos(on_terminal, word):
     assert {"Raft", "Paxos"} <= {*" ".join(lines[:3]).split()}
 
 
+@pytest.mark.parametrize("command", ["check", "prove"])
+def test_the_help_of_a_command_fits_a_screen_and_names_real_options(on_terminal, command):
+    lines, whole = on_terminal(command, "--help").splitlines(), on_terminal(command, "--help-all")
+    assert len(lines) < 24
+    assert max(map(len, lines)) <= 80
+    common = [x.split("  ")[1] for x in lines if x.startswith("  --")]
+    assert {"--time TIME", "--help-all"} <= {*common}
+    assert [x for x in [*common, "--no-cache", "Examples:"] if x not in whole] == []
+
+
 def test_the_whole_help_stays_available(on_terminal):
     assert "survey" not in on_terminal("--help")
     assert {*main.commands, "Exit"} <= {*on_terminal("--help-all").split()}

@@ -193,7 +193,7 @@ def test_an_option_of_the_other_language_is_refused_by_name(
     [("check", CHECK), ("simulate", [*SIMULATE, WALKS, "--sample", "--traces"])],
 )
 def test_every_option_is_covered_or_refused(command: str, covered: list[str]) -> None:
-    listed = " ".join([*covered, *PYTHON_ONLY[command], *TLA_ONLY[command]]).split()
+    listed = " ".join([*covered, *PYTHON_ONLY[command], *TLA_ONLY[command], "--help-all"]).split()
     options = [p for p in main.commands[command].params if isinstance(p, click.Option)]
     assert [p.opts for p in options if {*p.opts, *p.secondary_opts}.isdisjoint(listed)] == []
 
