@@ -19,7 +19,7 @@ READY_SCALE := $(VENV)/ready-scale-$(PINS)
 
 # PYTHON=... chooses the interpreter of a new environment; else the first that is fit. The system's
 # comes first: distributions optimise theirs, and one built by hand can take a third longer.
-PYTHON := $(or $(PYTHON),$(shell for p in /usr/bin/python3 python3 python3.13 python3.12 python3.11; do \
+PYTHON := $(or $(PYTHON),$(shell for p in /usr/bin/python3 python3 python3.13 python3.12 python3.11 python3.14 python3.15; do \
 	if $$p -c 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; \
 	then echo $$p; break; fi; done))
 
@@ -65,6 +65,8 @@ $(READY_SCALE):
 	$(call set_up,.[dev$(COMMA)docs$(COMMA)scale],$(READY) $(READY_DEV) $(READY_SCALE))
 
 COMMA := ,
+# The make of macOS, 3.81, cannot keep the output of parallel jobs apart.
+output_sync = $(if $(filter output-sync,$(.FEATURES)),--output-sync=$(1))
 SPHINX := $(BIN)/sphinx-build --nitpicky --fail-on-warning --keep-going --jobs auto --quiet
 
 venv: $(READY_DEV)  ## the environment with all development tools, in .venv (half a minute)
@@ -174,7 +176,7 @@ test: lint  ## lint, mypy and the quick tests (about five minutes on two cores; 
 	$(MAKE) --no-print-directory --jobs 2 pytest $(if $(ONLY),,mypy)
 
 pytest: $(READY_DEV) kernels
-	$(PYTEST) $(TESTS)
+	$(PYTEST) -rfE $(TESTS)
 
 test-changed: lint kernels  ## the sampled tests that your uncommitted changes are likely to affect (SINCE=main)
 	$(PYTEST) --sample -p tests.affected --since $(or $(SINCE),HEAD) || test $$? -eq 5  # 5: none is
@@ -196,7 +198,7 @@ ci: test  ## all that CI runs: also the manual, `make survey`, the wheel and the
 
 # Tests read the built manual. The longest stages come first.
 ci-rest: playground kernels
-	$(MAKE) --no-print-directory --jobs 2 --output-sync $(CI_STAGES)
+	$(MAKE) --no-print-directory --jobs 2 $(call output_sync,target) $(CI_STAGES)
 	$(MAKE) --no-print-directory test-chosen
 CI_STAGES := docs test-wheel survey player
 
@@ -217,9 +219,9 @@ PARTS := test-old-data test-wheel-versions pyright docs mypy player lint survey 
 ON_ALL_PROCESSORS := survey test-all test-nightly
 SOURCES_SUM = { git ls-files -z --cached --others --exclude-standard || date; } | xargs -0 cksum 2>&1 | cksum | tr ' ' -
 
-test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (over two hours; PARTS= takes some)
+test-release: $(READY_SCALE) playground kernels  ## everything that a release must pass; resumes (several hours; PARTS= takes some)
 	@export PASSED=build/release/$$($(SOURCES_SUM)); mkdir -p $$PASSED; \
-	$(MAKE) --no-print-directory --jobs 2 --output-sync=recurse kernels \
+	$(MAKE) --no-print-directory --jobs 2 $(call output_sync,recurse) kernels \
 		$(addprefix pass-,$(filter-out $(ON_ALL_PROCESSORS),$(PARTS))) && \
 	$(MAKE) --no-print-directory kernels $(addprefix pass-,$(filter $(ON_ALL_PROCESSORS),$(PARTS)))
 
@@ -231,7 +233,7 @@ test-all: $(READY_DEV) kernels
 	$(PYTEST) $(NOT_NIGHTLY) $(RESUME)
 
 test-nightly: $(READY_SCALE) kernels  ## the last part of a release's tests: journeys, real servers under faults (as root), Ray, kills, the longest searches
-	$(PYTEST) --hypothesis-profile others -o faulthandler_timeout=1800 -m "slow and nightly" $(RESUME)
+	$(PYTEST) --hypothesis-profile others -o faulthandler_timeout=3600 -m "slow and nightly" $(RESUME)
 
 test-long: $(READY_DEV)  ## all slow, deterministic tests (up to half an hour on two cores)
 	$(PYTEST) -m "slow and not nightly"
@@ -309,7 +311,7 @@ lock: $(READY_DEV)  ## rewrite constraints.txt with the newest versions (half a 
 	$(VENV)/lock/bin/pip install --quiet --no-build-isolation --editable '.[dev,docs,scale]'
 	{ grep '^#' constraints.txt; \
 		$(VENV)/lock/bin/pip freeze --all --exclude pip --exclude-editable | LC_ALL=C sort -f \
-		| sed '/^llvmlite==/s/$$/; sys_platform != "darwin" or platform_machine != "x86_64"/' \
+		| sed -E '/^(cryptography|llvmlite)==/s/$$/; sys_platform != "darwin" or platform_machine != "x86_64"/' \
 		| sed '/^z3-solver==/s/$$/; sys_platform != "linux" or platform_machine != "aarch64"/'; } > $(VENV)/lock/new
 	mv $(VENV)/lock/new constraints.txt
 	rm -rf $(VENV)/lock

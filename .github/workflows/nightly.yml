@@ -19,6 +19,7 @@ jobs:
         with:
           python-version: |
             3.11
+            3.15
             3.14
       - name: Install the programs that tests compare with
         run: |

@@ -4,7 +4,7 @@
 
 WHEEL := build/wheel
 # The oldest and the newest Python that pyproject.toml names. An item may also be an interpreter.
-WHEEL_PYTHONS := 3.11 3.14
+WHEEL_PYTHONS := 3.11 3.15
 
 wheel: $(READY_DEV) kernels
 	rm -rf $(WHEEL)/dist
@@ -22,7 +22,7 @@ endef
 test-wheel: wheel  ## install the wheel in a new environment, and run the README, the files of `new` and the CI guide there (three minutes)
 	$(call test_wheel,$(PYTHON),$(WHEEL)/environment,not slow)
 
-test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and 3.14, from PATH or made by micromamba (WHEEL_PYTHONS= names others)
+test-wheel-versions: wheel  ## the same, with the slow cases, on Python 3.11 and 3.15, from PATH or made by micromamba (WHEEL_PYTHONS= names others)
 	@set -e; for wanted in $(WHEEL_PYTHONS); do \
 		python=$$(tests/installed/find_python.sh "$$wanted" $(WHEEL)); \
 		"$$python" --version; \

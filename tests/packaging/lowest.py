@@ -19,7 +19,7 @@ def lowest() -> dict[str, str]:
     required += [line for extra in project["optional-dependencies"].values() for line in extra]
     found: dict[str, str] = {}
     for line in required:
-        match = re.fullmatch(r"([\w-]+)>=([\w.]+)(?:,<[\w.]+; .+)?", line)
+        match = re.fullmatch(r"([\w-]+)>=([\w.]+)(?:(?:,<[\w.]+)?; .+)?", line)
         assert match is not None, f"pyproject.toml: {line} is not written name>=version"
         name, version = match.groups()
         assert found.setdefault(name, version) == version, f"{name} has two lowest versions"

@@ -17,7 +17,7 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.native.search import memory_budget
 from ballotproof.model_check.support import system_memory
 
-from .lowest import ROOT
+from .lowest import ROOT, lowest
 
 
 @pytest.fixture
@@ -106,3 +106,18 @@ def test_linux_on_arm_gets_the_last_z3_with_a_wheel_for_glibc_2_34(machine, is_o
     active = [x.specifier for x in found if x.marker is None or x.marker.evaluate(platform)]
     allowed = [v for v in ("4.15.4.0", "4.15.5.0") if all(v in x for x in active)]
     assert allowed == ["4.15.4.0"] * is_old
+
+
+def test_a_package_for_some_platforms_has_a_lowest_version_too():
+    assert {"psutil", "uvloop", "llvmlite"} <= lowest().keys()
+
+
+@pytest.mark.parametrize("extra", ["cluster", "dev", "live"])
+def test_an_intel_mac_gets_the_last_cryptography_with_a_wheel(extra):
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
+    lines = project["optional-dependencies"][extra]
+    lines += (ROOT / "constraints.txt").read_text("utf-8").splitlines()
+    platform = {"sys_platform": "darwin", "platform_machine": "x86_64"}
+    found = [Requirement(x) for x in lines if x.startswith("cryptography")]
+    active = [x.specifier for x in found if x.marker is None or x.marker.evaluate(platform)]
+    assert [v for v in ("48.0.1", "49.0.0") if all(v in x for x in active)] == ["48.0.1"]
