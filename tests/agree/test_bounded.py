@@ -290,27 +290,6 @@ def of_kind(kind: str, quick: Callable[[FoundModel], bool], among=EVERY) -> list
     ]
 
 
-HARD = (
-    "broken.fast_paxos_o4_all_ballots/3-acceptors-a-fast-ballot-and-two-classic-ones",
-    "broken.logless_no_oplog_commitment/3-servers-2-terms-2-changes-log-1",
-    "broken.raft_config_at_apply/3-servers-2-terms-log-4-1-restart-guided",
-    "broken.raft_early_joint_exit/3-servers-2-terms-log-2-two-are-removed",
-    "broken.raft_figure_8/3-servers-4-terms-log-1-1-message-in-flight",
-    "broken.raft_joint_leader_outside/2-servers-one-takes-over-from-the-other-1-restart",
-    "broken.raft_joint_new_majority/3-servers-2-terms-log-1-two-are-removed",
-    "broken.raft_learner_counted/2-voters-and-2-learners-1-term-log-1",
-    "broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight",
-    "broken.raft_session_ends_locally/2-servers-1-term-log-1-what-comes-of-it",
-    "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes",
-    "broken.raft_two_servers_at_once/3-servers-2-terms-log-2-two-are-removed",
-    "broken.raft_vote_for_lower_term/3-servers-2-terms-2-messages-in-flight",
-    "broken.raft_wiped_identity_reused/4-servers-2-terms-log-4-guided",
-    "broken.zab_commit_ld_ack_zxid/3-followers-1-epoch-history-2",
-)
-"""The solver needs up to minutes for these bugs; the other engines check them."""
-BUGS = [f for f in EVERY if f.identity not in HARD]
-
-
 def length_of(f: FoundModel) -> int:
     """How many steps a bug takes."""
     expect = f.model.expect
@@ -351,7 +330,16 @@ def asked(
 
 @pytest.mark.critical
 @pytest.mark.sampled(1, "detector/a-slow-network-accuracy")
-@pytest.mark.parametrize("found", of_kind("bug", quick_bug, BUGS))
+@pytest.mark.nightly_cases(
+    "broken.fast_paxos_o4_all_ballots/3-acceptors-a-fast-ballot-and-two-classic-ones",
+    "broken.logless_no_oplog_commitment/3-servers-2-terms-2-changes-log-1",
+    "broken.raft_figure_8/3-servers-4-terms-log-1-1-message-in-flight",
+    "broken.raft_joint_leader_outside/2-servers-one-takes-over-from-the-other-1-restart",
+    "broken.raft_learner_counted/2-voters-and-2-learners-1-term-log-1",
+    "broken.raft_session_ends_locally/2-servers-1-term-log-1-what-comes-of-it",
+    "broken.raft_vote_for_lower_term/3-servers-2-terms-2-messages-in-flight",
+)
+@pytest.mark.parametrize("found", of_kind("bug", quick_bug))
 def test_finds_a_shipped_bug_at_its_shortest(found: FoundModel) -> None:
     """At the length that breadth-first search gives, and not before: each is what tests/spec holds
     that search to. Of the largest, so many steps as can be asked about are shown to find nothing.
@@ -385,11 +373,21 @@ def quick_end(f: FoundModel) -> bool:
 
 @pytest.mark.critical
 @pytest.mark.sampled(1)
+@pytest.mark.nightly_cases(
+    "broken.raft_config_at_apply/3-servers-2-terms-log-4-1-restart-guided",
+    "broken.raft_early_joint_exit/3-servers-2-terms-log-2-two-are-removed",
+    "broken.raft_joint_new_majority/3-servers-2-terms-log-1-two-are-removed",
+    "broken.raft_no_prev_check/3-servers-3-terms-log-2-1-message-in-flight",
+    "broken.raft_single_change_without_commit/4-servers-3-terms-log-1-two-changes",
+    "broken.raft_two_servers_at_once/3-servers-2-terms-log-2-two-are-removed",
+    "broken.raft_wiped_identity_reused/4-servers-2-terms-log-4-guided",
+    "broken.zab_commit_ld_ack_zxid/3-followers-1-epoch-history-2",
+)
 @pytest.mark.parametrize(
     "found",
     [
         pytest.param(f, id=f.identity, marks=[] if quick_end(f) else [pytest.mark.slow])
-        for f in BUGS
+        for f in EVERY
         if kind_of(f.model) == "bug" and deepest(f, length_of(f)) < length_of(f)
     ],
 )

@@ -150,4 +150,4 @@ def test_every_construct(found: FoundModel) -> None:
 @pytest.mark.parametrize("found", covering(MODELS), ids=lambda f: f.identity)
 @pytest.mark.nightly
 def test_many_states(found: FoundModel) -> None:
-    compare(found, explore=10_000, count=600)
+    compare(found, explore=40_000, count=3_000)

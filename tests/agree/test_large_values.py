@@ -61,7 +61,7 @@ def test_the_largest_ints_are_stored():
         agree(model, Limits(states=60), InterpretedProgram, checked=True)
 
 
-@pytest.mark.parametrize("seeds", [2, pytest.param(100, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [2, pytest.param(300, marks=pytest.mark.slow)])
 @pytest.mark.nightly
 def test_bounds_of_random_models(seeds):
     for seed in range(seeds):

@@ -242,7 +242,7 @@ def test_specifications_on_which_engines_once_disagreed(name: str) -> None:
 @pytest.mark.nightly
 def test_random_specifications_agree_by_machine_code() -> None:
     """With all settings as they ship."""
-    for seed in range(1_000, 1_025):
+    for seed in range(1_000, 1_150):
         with loaded(from_seed(seed).text) as (model,):
             for selected in (None, ()):
                 agree(model, Limits(states=300), CHECKED, selected, checked=True)

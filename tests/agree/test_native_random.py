@@ -21,11 +21,12 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.lower import code_writer, lowering
 from ballotproof.model_check.native.machine.runtime import InterpretedProgram
 from ballotproof.spec.lang.errors import Unsupported
+from tests.levels.rotation import rotate
 
 from . import large
 from .soak import compare, main
 
-SPECIFICATIONS = 200
+SPECIFICATIONS = 2_000
 CHUNK = 100
 FIRST = 20_000
 
@@ -34,7 +35,7 @@ FIRST = 20_000
 @pytest.mark.parametrize("first", range(FIRST, FIRST + SPECIFICATIONS, CHUNK))
 @pytest.mark.nightly
 def test_random_specifications_agree(first: int) -> None:
-    for seed in range(first, first + CHUNK):
+    for seed in rotate(range(first, first + CHUNK)):
         compare(seed)
 
 

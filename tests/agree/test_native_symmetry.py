@@ -178,12 +178,13 @@ def test_random_specifications_agree() -> None:
     assert refused == []
 
 
-REFUSED = (1077, 1084)
+REFUSED = (1077, 1084, 1140, 1142, 1152)
 """The seeds that the native engine refuses under the line limit of the next test."""
 
 
+@pytest.mark.nightly_cases("1075", "1100", "1125", "1150", "1175")
 @pytest.mark.slow
-@pytest.mark.parametrize("start", range(1_000, 1_100, 25))
+@pytest.mark.parametrize("start", range(1_000, 1_200, 25))
 def test_more_random_specifications_agree(start: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(code_writer, "MOST_LINES", 3_000)  # the few that are longer take an hour
     refused = []

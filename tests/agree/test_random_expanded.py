@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.levels.rotation import rotate
+
 from .random_expanded import from_seed
 from .soak import BY_FORMULAS, compare
 
@@ -23,8 +25,8 @@ def test_each_construct_in_all_engines() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("first", range(200, 300, 50))
+@pytest.mark.parametrize("first", range(200, 1000, 100))
 @pytest.mark.nightly
 def test_many(first: int) -> None:
-    for seed in range(first, first + 50):
+    for seed in rotate(range(first, first + 100)):
         compare(seed, python=20, formulas=seed % BY_FORMULAS == 0, expanded=True)

@@ -13,7 +13,6 @@ their actions fire, whether states are reached, claims broken and mistakes made.
 from __future__ import annotations
 
 import os
-import random
 import re
 import subprocess
 import sys
@@ -27,6 +26,7 @@ import pytest
 
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.ir.walk import fields_read, statements_in, subexpressions
+from tests.levels.rotation import rotate
 
 from .random_specs import from_seed
 from .soak import compare
@@ -42,8 +42,11 @@ FORMULAS = 300
 SEED = 2014
 """`make test` draws the same ones each time, so that what it says depends on the commit alone."""
 
-SOAK = 150
-"""What `make test-nightly` draws, other ones each time. `make soak` draws 50,000."""
+SOAK = 4_000
+"""What `make test-nightly` draws, other ones for each commit. `make soak` draws 50,000."""
+
+SOAK_PARTS = 8
+"""They are divided among so many tests, so that each ends well within the limit for a hung test."""
 
 RARE = {n.LetIn}
 """Nodes that the front end makes of a few specifications only."""
@@ -150,11 +153,11 @@ def _kinds(spec: n.Spec) -> dict[str, bool]:
     }
 
 
-def agree_on(count: int, otherwise: int, formulas: int, states: int) -> Population:
-    """Require the engines to agree on ``count`` specifications, from the seed ``BALLOTPROOF_SEED``,
-    or else from ``otherwise``. The first ``formulas`` that have an encoding are also checked
-    symbolically."""
-    first = int(os.environ.get("BALLOTPROOF_SEED", otherwise))
+def agree_on(count: int, otherwise: int, formulas: int, states: int, skip: int = 0) -> Population:
+    """Require the engines to agree on ``count`` specifications, starting ``skip`` seeds after
+    ``BALLOTPROOF_SEED``, or else after ``otherwise``. The first ``formulas`` that have an encoding
+    are also checked symbolically."""
+    first = int(os.environ.get("BALLOTPROOF_SEED", otherwise)) + skip
     population = Population(to_ask=formulas)
     for seed in range(first, first + count):
         population.add(seed, states)
@@ -200,10 +203,12 @@ def test_a_step_invariant_that_fails_just_beyond_the_bound_is_no_disagreement() 
 
 @pytest.mark.slow
 @pytest.mark.nightly
-def test_all_engines_agree_for_long() -> None:
-    population = agree_on(SOAK, random.randrange(1 << 32), SOAK, states=100)
+@pytest.mark.parametrize("part", range(SOAK_PARTS))
+def test_all_engines_agree_for_long(part: int) -> None:
+    count = SOAK // SOAK_PARTS
+    population = agree_on(count, rotate(range(SOAK)).start, count, states=100, skip=part * count)
     print(population)
-    assert population.asked > SOAK // 2, population
+    assert population.asked > count // 2, population
 
 
 @pytest.mark.costly

@@ -52,7 +52,7 @@ def slipped(text, seed):
 
 
 @pytest.mark.filterwarnings("ignore::SyntaxWarning")
-@pytest.mark.parametrize("count", [25, pytest.param(400, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("count", [25, pytest.param(2_500, marks=pytest.mark.slow)])
 @pytest.mark.nightly
 def test_a_slip_is_refused_or_means_the_same_to_all_engines(count):
     taken = 0

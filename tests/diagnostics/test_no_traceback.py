@@ -19,6 +19,7 @@ from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.ir.wellformed import LoweringStage, check_wellformed
 from ballotproof.spec.lang import source
 from ballotproof.spec.lang.errors import SpecError
+from tests.levels.rotation import rotate
 
 from .mutants import mutant, specifications
 
@@ -44,6 +45,13 @@ def test_a_mutant_is_read_or_refused(batch: int, tmp_path: Path) -> None:
 @pytest.mark.parametrize("batch", range(10))
 def test_many_mutants(batch: int, tmp_path: Path) -> None:
     test_a_mutant_is_read_or_refused(1000 + batch, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("batch", range(30))
+def test_other_mutants_for_each_commit(batch: int, tmp_path: Path) -> None:
+    test_a_mutant_is_read_or_refused(rotate(range(30))[batch], tmp_path)
 
 
 def _outcome(text: str, file: Path) -> str:

@@ -304,11 +304,10 @@ CHECK_EXAMPLES = """async (names) => {
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("broken", [False, True], ids=["protocols", "bugs"])
-def test_examples_of_each_kind_run_in_the_browser(tab, site, broken):
-    """`test_packed_files.py` starts all of them from the same files, in CPython."""
+def test_every_example_runs_in_the_browser(tab, site, broken):
     tab.goto(f"{site}/playground.html")
     options = tab.locator("optgroup option").all_text_contents()
     names = [name for name in options if name.startswith("broken.") == broken]
     assert len(names) > 40
-    errors = tab.evaluate(CHECK_EXAMPLES, names[::10])
+    errors = tab.evaluate(CHECK_EXAMPLES, names)
     assert not errors, "\n\n".join(errors)

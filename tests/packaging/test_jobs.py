@@ -77,6 +77,8 @@ def test_a_workflow_runs_each_level() -> None:
     assert "schedule:" in nightly
     assert "make test-release\n" in nightly
     assert "make test-arm\n" in nightly
+    soak = read(".github/workflows/soak.yml")
+    assert ("schedule:" in soak, "target: [soak, soak-text]" in soak) == (True, True)
 
 
 def test_a_release_has_every_stage_of_ci() -> None:

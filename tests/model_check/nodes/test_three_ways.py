@@ -26,6 +26,7 @@ from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.model_check.nodes.local_graph import Label
 from ballotproof.spec.lang.node import hosted_by
 from ballotproof.spec.lang.protocol import Disabled
+from tests.levels.rotation import rotate
 
 from . import awkward_objects
 from .awkward_objects import STORABLE, VOLATILE
@@ -221,10 +222,12 @@ async def compare(seed, folder):
 @pytest.mark.critical
 @pytest.mark.parametrize(
     "seeds",
-    [range(30), pytest.param(range(30, 300), marks=[pytest.mark.slow, pytest.mark.nightly])],
+    [range(30), pytest.param(range(30, 2000), marks=[pytest.mark.slow, pytest.mark.nightly])],
     ids=["few", "many"],
 )
 def test_the_tables_a_plain_object_and_the_host_agree(seeds, tmp_path, monkeypatch):
     monkeypatch.setattr(node_class, "SORT_SIZE", 1)
     monkeypatch.setattr(validation, "LEAST_STEPS", 10)
+    if seeds.start:  # the nightly case
+        seeds = rotate(seeds)
     assert {asyncio.run(compare(seed, tmp_path)) for seed in seeds} == {False, True}

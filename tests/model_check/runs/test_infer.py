@@ -580,8 +580,8 @@ def test_a_bug_is_refuted_without_the_model_checker() -> None:
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_no_safety_bug_is_proved() -> None:
-    codes = {target: prove_bug(target, with_models=True) for target in safety_bugs()[::8]}
-    assert len(codes) > 10
+    codes = {target: prove_bug(target, with_models=True) for target in safety_bugs()}
+    assert len(codes) > 80
     assert {target: code for target, code in codes.items() if code not in (10, 12, 14)} == {}
 
 

@@ -293,8 +293,31 @@ def test_the_advice_on_the_loop_of_pmax_leads_to_a_proof(tmp_path):
     assert run.exit_code == 0, run.output
 
 
-OTHERS = ["multi_paxos", "mongodb", "raft_tla", "sequence_paxos", "viewstamped"]
-"""One of each kind. `python -m benchmarks.inference logs` proves many more."""
+OTHERS = [
+    "mongodb",
+    "multi_paxos",
+    "paxos_all_learn",
+    "paxos_decided",
+    "raft_batched",
+    "raft_flexible",
+    "sequence_paxos",
+    "viewstamped",
+    "zab",
+    "fpaxos",
+    "paxos_builders",
+    "raft_kleppmann",
+    "raft_tla",
+    "vr_revisited",
+    "zab_junqueira",
+    "paxos_learners",
+    "paxos_local_first",
+    "paxos_tally",
+    "raft_commit_point",
+    "raft_heartbeats",
+    "raft_observers",
+    "lab_paxos_2",
+    "paxos_two_dicts",
+]
 
 
 @pytest.mark.slow

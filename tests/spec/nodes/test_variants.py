@@ -2,7 +2,6 @@
 
 import pytest
 
-from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.running import LocalCluster
 from ballotproof.spec.nodes import paxos, raft
 
@@ -22,9 +21,8 @@ def test_it_is_proved(variant, tmp_path):
 
 
 @each_variant
-def test_its_first_model_and_the_later_stages_pass(variant, tmp_path):
-    first = find_models(variant.__file__)[0].slug
-    code, said = run_here(["check", f"{variant.__file__}/{first}"], tmp_path)
+def test_its_models_and_the_later_stages_pass(variant, tmp_path):
+    code, said = run_here(["check", variant.__file__], tmp_path)
     assert code == 0, said
 
 

@@ -186,7 +186,7 @@ def run_generated(seed, folder):
 @pytest.mark.critical
 @pytest.mark.parametrize(
     "seeds",
-    [range(40), pytest.param(range(40, 200), marks=[pytest.mark.slow, pytest.mark.nightly])],
+    [range(40), pytest.param(range(40, 1000), marks=[pytest.mark.slow, pytest.mark.nightly])],
     ids=["few", "many"],
 )
 def test_every_hosted_step_is_a_step_of_the_model(seeds, tmp_path):

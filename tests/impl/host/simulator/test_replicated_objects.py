@@ -29,6 +29,7 @@ from ballotproof.raft import (
     command,
 )
 from tests.impl.embedded.objects import Item, Ledger, Overdrawn
+from tests.levels.rotation import rotate
 
 
 def run_with_faults(seed: int) -> tuple[list[Any], list[str]]:
@@ -72,7 +73,7 @@ def test_calls_are_linearizable_under_faults(seed: int) -> None:
 @pytest.mark.nightly
 @pytest.mark.slow
 def test_calls_are_linearizable_under_faults_in_many_runs() -> None:
-    assert all(run_with_faults(seed)[1] for seed in range(4, 30))
+    assert all(run_with_faults(seed)[1] for seed in rotate(range(4, 200)))
 
 
 @pytest.mark.costly

@@ -7,12 +7,10 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from ballotproof.model_check.answers.verdict import ExitCode
 from ballotproof.model_check.backends.fol.execute import SymbolicActionResult
 from ballotproof.model_check.backends.fol.terms import FALSE
-from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import shipped_proofs
 from ballotproof.model_check.induction.certificates import checker, produce, transition_system
 from ballotproof.model_check.induction.solving.queries import QueryEncoder
@@ -161,25 +159,15 @@ def test_the_checker_shows_the_formulas(tmp_path: Path) -> None:
     assert "verified" not in text
 
 
-SHIPPED = dict.fromkeys(f.module for f in shipped_proofs())
-ONLY_PROVED = {f.module for f in shipped_proofs() if f.proof.slow} - {
-    *("impl.paxos.multi", "primary.viewstamped", "primary.zab", "raft.live", "raft.logless")
-}
-"""Their certificates would take an hour together. Of the slow proofs, one core, one of liveness and
-the three quickest are certified."""
+SHIPPED = sorted(
+    {f.module for f in shipped_proofs()}, key=lambda x: (not x.startswith(("impl.", "nodes.")), x)
+)
+"""The cores and the bases come first."""
 
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize("name", sorted(ONLY_PROVED))
-def test_a_slow_shipped_proof_is_proved(name: str) -> None:
-    result = CliRunner().invoke(main, ["prove", name, "--all", "--jobs=1"])
-    assert result.exit_code == ExitCode.HOLDS, result.output
-
-
-@pytest.mark.slow
-@pytest.mark.nightly
-@pytest.mark.parametrize("name", [x for x in SHIPPED if x not in ONLY_PROVED])
+@pytest.mark.parametrize("name", SHIPPED)
 def test_every_obligation_of_a_shipped_proof_is_certified(name: str, tmp_path: Path) -> None:
     code, text = certify(tmp_path, name, "--all", "--json")
     assert code == ExitCode.HOLDS, text

@@ -332,7 +332,7 @@ def random_slots(chance: random.Random) -> dict[str, str]:
 
 @pytest.mark.nightly_cases("many")
 @pytest.mark.parametrize(
-    "seeds", [range(12), pytest.param(range(12, 60), marks=pytest.mark.slow)], ids=["few", "many"]
+    "seeds", [range(12), pytest.param(range(12, 250), marks=pytest.mark.slow)], ids=["few", "many"]
 )
 def test_whatever_is_proved_holds_at_small_sizes(seeds: range, tmp_path: Path, sample) -> None:
     seeds = seeds[:6] if sample else seeds

@@ -168,6 +168,16 @@ def test_a_recovery_is_proved_unless_it_takes_an_old_answer(prove_edit):
 
 
 @pytest.mark.slow
+@pytest.mark.nightly
+def test_followers_that_pull_are_proved_unless_they_commit_on_any_branch(prove_edit, monkeypatch):
+    monkeypatch.setattr(log_proofs, "EFFORTS", (1, 1))
+    assert prove_edit("mongodb").code == 0
+    branch = "if point.term == self.last().term"
+    with pytest.raises(GaveUpError):
+        prove_edit("mongodb", branch, f"{branch} or self.term > 99")
+
+
+@pytest.mark.slow
 def test_the_inferred_proof_of_a_base_holds():
     """All variants of the base start from this proof, so an outdated one slows each of them."""
     file = Path(inspect.getfile(nodes_raft))

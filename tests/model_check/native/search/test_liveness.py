@@ -132,7 +132,7 @@ class Drawn(Protocol):
         return self.at in self.good
 
 
-@pytest.mark.parametrize("seeds", [8, pytest.param(150, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [8, pytest.param(500, marks=pytest.mark.slow)])
 @pytest.mark.nightly
 def test_random_graphs(seeds, monkeypatch):
     """Every 50th has more concerns than a word has bits, and too little room for labels."""
@@ -157,7 +157,7 @@ def test_random_graphs(seeds, monkeypatch):
 @pytest.mark.nightly
 def test_random_specifications():
     seen = set()
-    for seed in range(120):
+    for seed in range(400):
         print("seed", seed)
         chance = random.Random(seed)
         with loaded(with_other_marks(from_seed(seed).text, chance)) as (model,), quickly(seed):

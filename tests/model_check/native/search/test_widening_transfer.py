@@ -146,7 +146,7 @@ def test_sets_of_messages_that_become_lists(bits, rewritten, monkeypatch):
     assert max(rewritten) > 200
 
 
-@pytest.mark.parametrize("seeds", [5, pytest.param(50, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("seeds", [5, pytest.param(150, marks=pytest.mark.slow)])
 @pytest.mark.nightly
 def test_random_specifications(seeds, rewritten):
     for seed in range(seeds):

@@ -81,7 +81,7 @@ def test_random_modules(tmp_path):
 @pytest.mark.slow
 @pytest.mark.nightly
 def test_many_random_modules(tmp_path):
-    assert sum(agree(seed, tmp_path, 4) for seed in range(6, 46)) >= 28
+    assert sum(agree(seed, tmp_path, 4) for seed in range(6, 106)) >= 70
 
 
 def test_what_is_amiss_goes_to_the_evaluator(tmp_path):

@@ -77,7 +77,7 @@ def compared(h):
 
 
 @pytest.mark.parametrize(
-    ("count", "length"), [(400, 5), pytest.param(1_000, 6, marks=pytest.mark.slow)]
+    ("count", "length"), [(400, 5), pytest.param(3_000, 6, marks=pytest.mark.slow)]
 )
 @pytest.mark.nightly
 def test_random_histories(count, length):
