@@ -23,7 +23,7 @@ import statistics
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from importlib import import_module
 from pathlib import Path
@@ -35,6 +35,7 @@ from ballotproof.model_check.answers.verdict import Violated, headline
 from ballotproof.model_check.commands.main_command import YOUNG
 from ballotproof.model_check.commands.run_models import select_python_models
 from ballotproof.model_check.discovery.discover import find_models, find_protocol, shipped_modules
+from ballotproof.model_check.runs.model_plans import ModelPlans
 from ballotproof.model_check.runs.models import ModelRun
 from ballotproof.model_check.runs.options import Options
 from ballotproof.model_check.sweep.incomplete_searches import ResumableSwarmSearch
@@ -113,13 +114,15 @@ def list_cases(name: str) -> dict[str, Callable[[Path], str]]:
     }
 
 
-def generate_results(file: str) -> Iterator[ModelResult]:
-    """Do what ``check`` does."""
+def check_file(file: str, report: Callable[[ModelResult], ModelResult]) -> None:
+    """Do what ``check`` does, and report each result."""
     options = Options(targets=(file,))
     models, _ = select_python_models(options)
-    checks = ModelRun("check", options, len(models))
-    yield from map(checks.check_model, models)
-    yield from checks.check_variants()
+    plans = ModelPlans(ModelRun("check", options, len(models)))
+    plans.run(models, lambda _, search: report(search(None)))
+    for failure in plans.failures:
+        report(failure)
+    plans.raise_error()
 
 
 def check_until_failure(file: str, *, needs_guarantee: bool) -> None:
@@ -128,7 +131,9 @@ def check_until_failure(file: str, *, needs_guarantee: bool) -> None:
     gc.set_threshold(YOUNG)  # as the command does
     signal.setitimer(signal.ITIMER_PROF, LIMIT_S - time.process_time())  # ends the process
     was_found = False
-    for result in generate_results(file):
+
+    def report(result: ModelResult) -> ModelResult:
+        nonlocal was_found
         verdict = None if result.outcome is None else result.outcome.verdict
         said = str(result.error).splitlines()[0] if verdict is None else headline(verdict)
         is_found = isinstance(verdict, Violated) and bool(verdict.steps)
@@ -144,7 +149,10 @@ def check_until_failure(file: str, *, needs_guarantee: bool) -> None:
             print(json.dumps(row), flush=True)
         was_found |= is_found
         if breaks_guarantee or (is_found and not needs_guarantee):
-            return
+            sys.exit()
+        return result
+
+    check_file(file, report)
 
 
 def measure(source: Callable[[Path], str], flags: Sequence[str]) -> dict[str, Any]:

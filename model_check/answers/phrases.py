@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import assert_never
 
 from ..explore.search import StopReason
 from .counterexample import Counterexample
 from .evidence import Evidence
 
-__all__ = ["describe_stop_reason", "describe_trace_length", "pluralise"]
+__all__ = ["join_names", "describe_stop_reason", "describe_trace_length", "pluralise"]
 
 
 def pluralise(number: int, noun: str) -> str:
@@ -67,3 +68,12 @@ def describe_stop_reason(why: StopReason, evidence: Evidence) -> str:
             return f"nothing violated in {pluralise(evidence.walks, 'random walk')}"
         case _:
             assert_never(why)
+
+
+def join_names(names: Iterable[str]) -> str:
+    """
+    >>> join_names("abc")
+    'a, b and c'
+    """
+    *most, last = names
+    return f"{', '.join(most)} and {last}" if most else last

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import Any
 
@@ -12,6 +12,7 @@ from .ansi_colours import Colouriser
 from .node_run import NodeRun, Round
 from .node_steps import HANDLERS, format_cluster_element
 from .node_values import declared_type, format_fields, format_value
+from .phrases import join_names
 from .state_diff import differences
 from .value_formatting import is_record, record_fields, render, sort_values
 
@@ -33,15 +34,6 @@ def wrap(text: str, first: str, rest: str, width: int) -> list[str]:
     options: dict[str, Any] = {"break_long_words": False, "break_on_hyphens": False}
     room = max(width, len(rest) + 20)
     return textwrap.wrap(text, room, initial_indent=first, subsequent_indent=rest, **options)
-
-
-def join_names(names: Iterable[str]) -> str:
-    """
-    >>> join_names("abc")
-    'a, b and c'
-    """
-    *most, last = names
-    return f"{', '.join(most)} and {last}" if most else last
 
 
 class RoundPanels:

@@ -6,19 +6,24 @@ and vacuous properties, and the size of the search are never left out.
 
 from __future__ import annotations
 
+import sys
 import textwrap
 from collections import Counter
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
 from ...spec.lang.errors import BallotproofError, InternalError, Unsupported, UsageError
+from ...spec.lang.model import Model
 from ..discovery.tla_model import DiscoveredTlaModel
 from ..explore.search import StopReason
 from ..explore.system import UnusedCodeWarning
 from ..support.shell import quote_word
+from ..support.user_code import is_users_file
 from .ansi_colours import Colouriser
 from .expectation import Outcome, format_expectation
 from .instance_bounds import name_protocol
+from .pass_summary import summarise_pass
 from .phrases import pluralise
 from .progress import format_duration
 from .verdict import (
@@ -54,6 +59,7 @@ __all__ = [
     "format_warning",
     "has_run_of_nodes",
     "outline_of_counterexamples",
+    "summarise_results",
     "wrap_with_hanging_indent",
 ]
 
@@ -79,6 +85,21 @@ class ModelResult:
         self.same_as: FoundModel | DiscoveredTlaModel | None = (
             None  # the model whose search was reused for this one
         )
+        self.may_be_safe = False
+        """Whether only an auxiliary property is violated, and no guarantee is known to be."""
+
+    def amend(self, **changes: Any) -> None:
+        """Change fields of the verdict's evidence, if there is a verdict."""
+        if self.outcome is not None:
+            verdict = self.outcome.verdict
+            verdict = verdict.with_evidence(replace(verdict.evidence, **changes))
+            self.outcome = replace(self.outcome, verdict=verdict)
+
+    def summarise(self) -> str:
+        """Return the verdict or the error, without a counterexample."""
+        if self.outcome is None:
+            return str(self.error).partition("\n")[0]
+        return str(self.outcome.verdict)
 
     @property
     def code(self) -> ExitCode:
@@ -115,14 +136,18 @@ def headline_with_unverified_assumption(verdict: Verdict) -> str:
     return f"{headline(verdict)}, {proviso}," if proviso else headline(verdict)
 
 
-def format_statistics(evidence: Evidence) -> str:
-    """Format the counts and the time of a search."""
+def _count_states(evidence: Evidence, *, details: bool) -> str:
+    """Node code gets symmetry reduction unasked, so only the details speak of its orbits."""
+    if evidence.permutations is not None and evidence.bounds.node_classes and not details:
+        return f"{pluralise(evidence.states, 'state')} up to symmetry"
+    return pluralise(evidence.states, evidence.states_or_orbits_label)
+
+
+def format_statistics(evidence: Evidence, *, details: bool = True) -> str:
+    """Format the counts and the time of a search, and with ``details`` its rate."""
     if evidence.gates is not None:
         return f"{pluralise(evidence.gates, 'gate')}, {format_duration(evidence.seconds)}"
-    said = [
-        "at least " * evidence.at_least
-        + pluralise(evidence.states, evidence.states_or_orbits_label)
-    ]
+    said = ["at least " * evidence.at_least + _count_states(evidence, details=details)]
     if evidence.depth is not None:
         said.append(f"depth {evidence.depth}")
     said.append(pluralise(evidence.transitions, "transition"))
@@ -135,7 +160,7 @@ def format_statistics(evidence: Evidence) -> str:
         rate = f"{evidence.transitions / evidence.seconds:,.0f} steps/s"
     else:
         rate = f"{evidence.states_per_s:,.0f} {evidence.states_or_orbits_label}s/s"
-    said.append(f"{format_duration(evidence.seconds)} ({rate})")
+    said.append(format_duration(evidence.seconds) + (f" ({rate})" if details else ""))
     return ", ".join(said)
 
 
@@ -169,7 +194,7 @@ def format_result_line(
     if brief:
         return f"{mark}  {name}: {headline(verdict)}{expected}"
     if evidence.gates is None:
-        seen = pluralise(evidence.states, evidence.states_or_orbits_label)
+        seen = _count_states(evidence, details=False)
     else:
         seen = f"at most {pluralise(evidence.bounds.steps or 0, 'step')}"
     if evidence.remarks.qualifier:
@@ -188,12 +213,19 @@ def format_result_line(
 
 
 def format_full_report(
-    result: ModelResult, paint: Colouriser, *, width: int, marks: Marks | None, details: bool = True
+    result: ModelResult,
+    paint: Colouriser,
+    *,
+    width: int,
+    marks: Marks | None,
+    details: bool = True,
+    advice: str = "",
 ) -> list[str]:
     """Format one model: the verdict, the counterexamples and warnings, and what was checked.
 
     ``marks`` are the characters of the diagrams; None leaves them out. ``details`` adds the engine,
     its memory, its validation, the table of action counts, and every change in a run of node code.
+    ``advice`` says what to type next.
     """
     if (outcome := result.outcome) is None:
         return [paint("action", _format_title(result)), "", str(result.error)]
@@ -210,7 +242,36 @@ def format_full_report(
     lines += _format_search(outcome, paint, width, details=details)
     if details and outcome.verdict.evidence.actions:
         lines += ["", *format_action_coverage_table(outcome.verdict.evidence)]
+    if not details and (summary := summarise_results([result])):
+        lines += wrap_text(summary, INDENT, width)
+    if advice:
+        lines.append(f"{INDENT}next: {advice}")
+    if not details and has_run_of_nodes(outcome.verdict):
+        from .node_counterexample import describe_cause  # noqa: PLC0415  # only for node code
+
+        assert not isinstance(result.found, DiscoveredTlaModel)
+        first = next(
+            x.counterexample for x in violations_of(outcome.verdict) if x.counterexample.behaviour
+        )
+        cause = f"cause: {describe_cause(first, result.found.model)}"
+        lines += wrap_with_hanging_indent(cause, INDENT, INDENT * 2, width)
     return lines
+
+
+def summarise_results(results: Sequence[ModelResult]) -> str:
+    """Return the sentences that end the pass of a user's protocol; none for other results."""
+    verdicts = [x.outcome.verdict for x in results if x.outcome is not None]
+    is_users = all(map(_is_of_users_protocol, results))
+    return (
+        summarise_pass(verdicts) if is_users and not any(x.needs_attention for x in results) else ""
+    )
+
+
+def _is_of_users_protocol(result: ModelResult) -> bool:
+    if isinstance(found := result.found, DiscoveredTlaModel) or type(found.model) is not Model:
+        return False
+    home = sys.modules.get(found.model.protocol.__module__)
+    return is_users_file(getattr(home, "__file__", None) or "")
 
 
 def format_result_paragraph(
@@ -303,7 +364,7 @@ def _format_search(outcome: Outcome, paint: Colouriser, width: int, *, details: 
     elif evidence.remarks.assumptions_only:
         lines.append(f"{INDENT}every assumption is true, and there is no behaviour to check")
     else:
-        lines.append(INDENT + format_statistics(evidence))
+        lines.append(INDENT + format_statistics(evidence, details=details))
         if (details or evidence.disk_bytes) and (memory := format_memory_use(evidence)):
             lines.append(INDENT + memory)
         if evidence.checkpoint is not None:
@@ -544,6 +605,8 @@ def format_run_summary_line(
 ) -> str:
     """Format the last line of a run over several models."""
     good = sum(not r.needs_attention for r in results)
+    if good == len(results) and code is ExitCode.INTERRUPTED:
+        return paint("open", f"{good} passed, and then the check was interrupted (exit code 130)")
     if good == len(results):
         said = f"{len(results)} passed"
         verdicts = [r.outcome.verdict for r in results if r.outcome is not None]

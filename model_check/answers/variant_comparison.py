@@ -181,13 +181,16 @@ class Comparison(msgspec.Struct, kw_only=True):
     instances: list[InstanceComparison] = msgspec.field(default_factory=list)
     proof: ProofReuseResult | None = None
     unfinished: list[str] = msgspec.field(default_factory=list)
-    """The instances that have no result, because time ran out."""
+    """The instances that have no result, because time ran out or after Ctrl-C."""
     costs: list[Costs] = msgspec.field(default_factory=list)
     """Of node code: the base and the variant, for each number of nodes."""
+    interrupted: bool = False
 
     @property
     def code(self) -> ExitCode:
         codes = [one.code for one in self.instances]
+        if self.interrupted:
+            codes.append(ExitCode.INTERRUPTED)
         return worst_exit_code(codes + [ExitCode.LIMIT] * bool(self.unfinished))
 
     def to_json(self) -> dict[str, object]:
@@ -199,8 +202,12 @@ class Comparison(msgspec.Struct, kw_only=True):
         yield from self._verdict(changes, paint)
         yield f"  {self.mine} beside {self.base}"
         if self.unfinished:
-            yield f"Not compared within the time limit: {'; '.join(self.unfinished)}."
+            when = "before the interruption" if self.interrupted else "within the time limit"
+            yield f"Not compared {when}: {'; '.join(self.unfinished)}."
         if not self.instances:
+            if self.interrupted:
+                yield from format_cost_table(self.costs, ("base", "variant"))
+                yield from () if self.proof is None else self.proof.text()
             return
         gained, lost = [x.gained for x in self.instances], [x.lost for x in self.instances]
         shows_lost = details or not any(run.found for run in gained)
@@ -294,6 +301,8 @@ class Comparison(msgspec.Struct, kw_only=True):
             noun = "property" if len(lost) == 1 else "properties"
             said = f"{self.mine} breaks {least}{len(lost)} {noun}"
             yield paint("bad", f"{said}; `ballotproof check` shows how.")
+        elif self.interrupted:
+            yield "Unknown: the comparison was interrupted."
         elif self.code is ExitCode.ASSUMPTION:
             yield "An instance was not checked, since an assumption is false of it."
         elif self.code is ExitCode.INCONCLUSIVE:

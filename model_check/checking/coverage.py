@@ -31,7 +31,7 @@ from ..backends.prelude import UnexpectedNoneError
 from ..discovery.system_loading import Engine, build_transition_system
 from ..explore.reachable import ReachableStates
 from ..explore.search import Exploration
-from ..explore.system import State, System, UnusedCodeWarning
+from ..explore.system import State, System, UnreachedLine, UnusedCodeWarning
 
 __all__ = [
     "LineCoverage",
@@ -198,7 +198,7 @@ def unreached_line_warnings(
     steps = min(ADVICE_STEPS + transitions // STEPS_FOR_ONE_MORE, MOST_ADVICE_STEPS)
     spans = [place.span for place in places]
     instances = find_covering_instances(model, spans, time.monotonic() + seconds, steps)
-    found = []
+    found = list[UnusedCodeWarning]()
     for place in places:
         text = text_of(place.span)
         if text.isidentifier() and not place.part:  # a statement located by the object it changes
@@ -207,7 +207,9 @@ def unreached_line_warnings(
         larger = instances.get(place.span)
         advice = "" if larger is None else f"the smallest instance that reaches it: {larger}"
         where = " in this model" * is_cluster(model.protocol)  # later stages take larger ones
-        found.append(UnusedCodeWarning(f"`{shown}` is never reached{where}", place.span, advice))
+        block = None if place.part or place.inside is None else (place.inside, place.orelse)
+        message = f"`{shown}` is never reached{where}"
+        found.append(UnreachedLine(message, place.span, advice, block=block))
     return found
 
 
@@ -254,22 +256,31 @@ def find_covering_instances(
         wanted = [span for span in spans if span not in found]
         if not wanted or steps <= 0 or time.monotonic() > until_s:
             break
-        try:
-            system = build_transition_system(larger, Engine.INTERPRET)
-            assert isinstance(system, Interpreter)
-            marked = InstrumentedInterpreter(system)
-            steps -= STEPS_TO_INSTRUMENT * len(marked.places)
-            states = ReachableStates(
-                marked.initial(), marked.successors, within=system.is_within_constraints
-            )
-            for visit in islice(states, MOST_STATES):
-                if steps <= 0 or marked.is_covered(wanted) or time.monotonic() > until_s:
-                    break
-                steps -= 1 + len(states.expand(visit))
-        except (BallotproofError, ArithmeticError, LookupError, TypeError):
-            continue  # not a valid instance, or one with an error of its own
-        found |= {span: options for span in wanted if marked.is_covered([span])}
+        reached, steps = search_for_places(larger, wanted, until_s, steps)
+        found |= dict.fromkeys(reached, options)
     return found
+
+
+def search_for_places(
+    model: Model, wanted: Sequence[Span], until_s: float, steps: float
+) -> tuple[list[Span], float]:
+    """Return the wanted locations that a model reaches in time, and the steps that are left."""
+    try:
+        system = build_transition_system(model, Engine.INTERPRET)
+        assert isinstance(system, Interpreter)
+        marked = InstrumentedInterpreter(system)
+        wanted = [x.span for x in marked.places if x.span in wanted]  # its class may lack some
+        steps -= STEPS_TO_INSTRUMENT * len(marked.places)
+        states = ReachableStates(
+            marked.initial(), marked.successors, within=system.is_within_constraints
+        )
+        for visit in islice(states, MOST_STATES if wanted else 0):
+            if steps <= 0 or marked.is_covered(wanted) or time.monotonic() > until_s:
+                break
+            steps -= 1 + len(states.expand(visit))
+    except (BallotproofError, ArithmeticError, LookupError, TypeError):
+        return [], steps  # not a valid instance, or one with an error of its own
+    return [span for span in wanted if marked.is_covered([span])], steps
 
 
 def _larger_instances(model: Model) -> Iterator[tuple[str, Model]]:

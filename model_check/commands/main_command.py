@@ -5,6 +5,7 @@ from __future__ import annotations
 import gc
 import io
 import os
+import signal
 import sys
 from collections.abc import Callable, MutableMapping
 from contextlib import ExitStack
@@ -65,6 +66,9 @@ OPTION_SECTIONS = {
     "workers forget-outside fingerprint hash-only fingerprint-seed",
 }
 """The options by purpose, in the order of ``--help``. Those that are not listed come last."""
+
+SEARCHING = frozenset({"check", "prove", "compare", "sweep", "bound", "simulate", "ci"})
+"""These commands end soon after Ctrl-C, whatever they are running."""
 
 FEW_OPTIONS = 20
 
@@ -162,10 +166,13 @@ class SectionedCommand(click.Command):
         time_s, memory_bytes = given.get("time_s", given.get("time")), given.get("memory_bytes")
         # `resume` finds its limits in the checkpoint, and that of `lsp` is for each check.
         is_limited = name == "resume" or (name != "lsp" and (time_s or memory_bytes))
+        # Only another process can end a solver or a loop in C. Ray needs time to shut down.
+        takes_ctrl_c = signal.getsignal(signal.SIGINT) is signal.default_int_handler
+        is_limited = is_limited or (name in SEARCHING and takes_ctrl_c and not given.get("cluster"))
         can_fork = hasattr(os, "fork") and sys.platform != "emscripten"
         if not (is_limited and INVOCATION.is_program and can_fork):
             return super().invoke(ctx)
-        from .limits.supervisor import Facts, fork_and_supervise  # noqa: PLC0415  # only with a limit
+        from .limits.supervisor import Facts, fork_and_supervise  # noqa: PLC0415  # not for --help
 
         facts = Facts(time_s, memory_bytes, counts_workers=not given.get("cluster"))
         if (overrun := fork_and_supervise(facts)) is None:

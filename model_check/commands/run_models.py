@@ -16,6 +16,7 @@ import click
 
 from ...spec.lang.errors import (
     BallotproofError,
+    InternalError,
     SpecError,
     UsageError,
 )
@@ -28,6 +29,7 @@ from ..answers.errors import error_message_and_exit_code
 from ..answers.expectation import outcome_of
 from ..answers.phrases import pluralise
 from ..answers.progress import Progress
+from ..answers.stages import StageStatus, format_stages
 from ..answers.terminal import chart_characters_for, width
 from ..answers.text_report import (
     ModelResult,
@@ -37,6 +39,8 @@ from ..answers.text_report import (
     format_run_summary_line,
     has_run_of_nodes,
     outline_of_counterexamples,
+    summarise_results,
+    wrap_with_hanging_indent,
 )
 from ..answers.verdict import (
     NOT_AWAITED,
@@ -46,7 +50,6 @@ from ..answers.verdict import (
     Verdict,
     violations_of,
     warnings_of,
-    worst_exit_code,
 )
 from ..checking.check import (
     SimulationSettings,
@@ -57,8 +60,12 @@ from ..discovery.system_loading import Engine
 from ..discovery.tla_model import DiscoveredTlaModel, TlaModel, is_tla_target
 from ..explore.search import SearchProgress, StopReason
 from ..explore.system import UnusedCodeWarning
+from ..runs.model_plans import ModelPlans, Search
 from ..runs.models import Method, ModelRun, is_shipped_model, options_of_search
 from ..runs.options import Options
+from ..runs.plans.check import STAGES, WRITTEN
+from ..runs.plans.judge import describe_stage
+from ..runs.plans.stage import Record
 from ..runs.settings import (
     apply_options_to_model,
     search_limits_from_options,
@@ -104,7 +111,7 @@ __all__ = [
 ]
 
 PATIENCE_S = 3.0
-"""A check of one model that takes longer prints the result of each stage when that ends."""
+"""A check of one model that takes longer says so when a stage has passed."""
 
 
 # ------------------------------------------------------------------------------- the terminal
@@ -309,7 +316,6 @@ class ModelCommandRunner:
         self.start_s = time.monotonic()
         self._said: set[str] = set()  # the errors and warnings that have been printed
         self._written: Sequence[FoundModel | DiscoveredTlaModel] = ()
-        self._has_figure = False
         self._shown: dict[str, str] = {}  # the model of each printed counterexample, by its outline
 
     def run(self) -> int:
@@ -321,7 +327,7 @@ class ModelCommandRunner:
                     found, left_out = select_models(options, in_folders=self.command != "bound")
             except TimeoutError:
                 return self.report_timeout_of_import()
-            for option in ("itf", "html", "checkpoint"):
+            for option in ("itf", "checkpoint"):
                 if getattr(self.options, option) is not None and len(found) != 1:
                     names = ", ".join(f.identity for f in found)
                     raise UsageError(f"--{option} is for one model, and these are meant: {names}")
@@ -351,56 +357,79 @@ class ModelCommandRunner:
         self, found: Sequence[FoundModel | DiscoveredTlaModel], left_out: int
     ) -> int:
         self.models.count, alone = len(found), len(found) == 1
-        self.models.planned = found
-        self.models.on_stage_end = partial(self.print_stage, alone=alone)
+        plans, ungraded = ModelPlans(self.models), list[str]()
+        plans.on_stage_end = partial(self.print_stage, alone=alone)
         if self.options.json and is_supervised():
-            unchecked = (ModelResult(x, None, UsageError("unchecked")) for x in found)
+            ordered = (x for group in plans.group(found) for x in group)
+            unchecked = (ModelResult(x, None, UsageError("unchecked")) for x in ordered)
             tell_supervisor(unfinished=[*map(_to_json_entry, unchecked)])
-        ungraded: list[str] = []
-        for number, one in enumerate(found, start=1):
-            if self.follows_failed_stage(one):
+
+        def skips(one: FoundModel | DiscoveredTlaModel) -> bool:
+            if is_skipped := self.follows_failed_stage(one):
                 ungraded.append(one.model.name)
-                continue
-            self.progress.start_phase(f"{number}/{len(found)} " * (not alone) + one.identity)
-            result = self.check_model(one)
-            self.progress.clear()
-            if is_supervised():
-                entry = partial(_to_json_entry, result) if self.options.json else lambda: None
-                line = format_result_line(result, self.paint) if alone or self.options.quiet else ""
-                keep_result(result.code, "models", entry, line)
-            self.write_counterexample_outputs(result)
-            if not (self.options.json or alone):
-                self.print_result(result, alone=False)
-            if result.code is ExitCode.INTERRUPTED:
-                break
-        is_interrupted = False
-        try:
-            larger = self.models.check_variants()
-        except KeyboardInterrupt:  # what was covered is still reported
-            larger, is_interrupted = [], True
+            return is_skipped
+
+        self.progress.start_phase(", ".join(self.options.targets))
+        plans.run(found, self.check_and_print, skips)
         self.progress.clear()
-        for result in larger:
-            self.write_counterexample_outputs(result)
-            if not (self.options.json or alone):
-                self.print_result(result, alone=False)
-        code = worst_exit_code(r.code for r in self.models.results)
-        code = worst_exit_code([code, ExitCode.INTERRUPTED]) if is_interrupted else code
+        code, results = plans.code, self.models.results
         if self.options.strict and not code:
             from .targets import has_unchecked_specification  # noqa: PLC0415  # TLA+ does not need it
 
             code = ExitCode.VACUOUS if has_unchecked_specification(self.options.targets) else code
-        if self.options.figure is not None and not self._has_figure:
-            click.echo(f"{self.options.figure} is not written: there is no run to draw", err=True)
+        if not self.options.json:
+            self.print_last_results(plans, alone=alone)
+        self.raise_error_of(plans)
+        if found and not results:
+            raise KeyboardInterrupt
+        if plans.is_interrupted and all(x.code is not ExitCode.INTERRUPTED for x in results):
+            click.echo("\ninterrupted", err=True)
+        if ungraded:
+            echo_lines(f"not graded until that stage passes: {', '.join(ungraded)}")
+        if alone and not self.options.json:
+            print_count_of_skipped_slow(left_out, "model")
+        elif not self.options.json:
+            self.print_summary(code, left_out)
+        self.write_counterexample_outputs(results)  # last, since a write may fail
         if self.options.json:
             self.print_json(code)
-        elif alone:
-            self.print_result(self.models.results[-1], alone=True)
-            print_count_of_skipped_slow(left_out, "model")
-        else:
-            if ungraded:
-                echo_lines(f"not graded until that stage passes: {', '.join(ungraded)}")
-            self.print_summary(code, left_out)
         return int(code)
+
+    def check_and_print(
+        self, found: FoundModel | DiscoveredTlaModel, search: Search
+    ) -> ModelResult:
+        count, number = self.models.count, len(self.models.results) + 1
+        self.progress.start_phase(f"{number}/{count} " * (count > 1) + found.identity)
+        result = self.check_model(found, search)
+        self.progress.clear()
+        if is_supervised():
+            entry = partial(_to_json_entry, result) if self.options.json else lambda: None
+            is_unprinted = count == 1 or self.options.quiet
+            line = format_result_line(result, self.paint) if is_unprinted else ""
+            keep_result(result.code, "models", entry, line)
+        if count > 1 and not self.options.json:
+            self.print_result(result, alone=False)
+        return result
+
+    def print_last_results(self, plans: ModelPlans, *, alone: bool) -> None:
+        """Print the results that had to wait for all stages."""
+        if not alone and plans.closing_lines:
+            echo_lines(plans.closing_lines)
+        for result in self.models.results if alone else plans.failures:
+            is_last = result is self.models.results[-1]
+            is_worse = result.code is plans.code and result.code is not self.models.results[-1].code
+            if is_last or is_worse or not alone:
+                self.print_result(result, alone=alone)
+
+    def raise_error_of(self, plans: ModelPlans) -> None:
+        """A JSON document keeps the results that came before an internal error."""
+        try:
+            plans.raise_error()
+        except Exception as error:
+            is_bug = not isinstance(error, BallotproofError | MemoryError | BrokenPipeError)
+            if is_bug and self.options.json and self.models.results:
+                raise InternalError(f"{type(error).__name__}: {error}") from error
+            raise
 
     def follows_failed_stage(self, found: FoundModel | DiscoveredTlaModel) -> bool:
         """Whether this is a stage of the lab, and an earlier one of the same solution has failed.
@@ -419,24 +448,26 @@ class ModelCommandRunner:
     def show_stage(self, text: str) -> None:
         self.progress.report_lazy_text_if_due(lambda: text)
 
-    def print_stage(self, lines: Sequence[str], *, alone: bool) -> None:
-        """The report of a single model has these lines at its end. So they are printed before it
-        only if the user has had to wait, and then with the progress."""
-        self.progress.clear()
-        if not lines:
+    def print_stage(self, record: Record, *, alone: bool) -> None:
+        """The report of a single model has the lines of all stages at its end. So before it, a user
+        who has had to wait only learns that a stage has passed."""
+        stage = describe_stage(record)
+        if stage.name == WRITTEN or stage.name not in STAGES or stage.status is StageStatus.NOT_RUN:
             return
+        self.progress.clear()
         if not (alone or self.options.json):
-            echo_lines(lines)
-        elif time.monotonic() - self.start_s > PATIENCE_S:
-            self.progress.print_notes(lines)
+            if lines := [*format_stages([stage])]:
+                echo_lines(lines)
+        elif stage.status is StageStatus.PASSED and time.monotonic() - self.start_s > PATIENCE_S:
+            self.progress.print_notes([f"so far: no bug was found in the stage `{stage.name}`"])
 
-    def check_model(self, found: FoundModel | DiscoveredTlaModel) -> ModelResult:
+    def check_model(self, found: FoundModel | DiscoveredTlaModel, search: Search) -> ModelResult:
         """Check one model, and add to its result what concerns the command's flags."""
         options = options_of_search(found.model, self.options)
         if lost := describe_lost_reduction(found.model, options):
             self.progress.report(SearchProgress(notice=f"note: {lost}"))
         take_interrupted_call()  # that of an earlier model
-        result = self.models.check_model(found, self.progress.report)
+        result = search(self.progress.report)
         call = take_interrupted_call()
         if result.outcome is None:
             return result
@@ -483,11 +514,10 @@ class ModelCommandRunner:
         self._shown[outline] = result.found.identity
         is_module = isinstance(result.found, DiscoveredTlaModel)
         marks = None if is_module else diagram_characters(options)
+        advice = suggest_next_command(self.command, verdict, options) if alone else ""
         shown = format_full_report(
-            result, self.paint, width=width(), marks=marks, details=options.details
+            result, self.paint, width=width(), marks=marks, details=options.details, advice=advice
         )
-        if alone and (advice := suggest_next_command(self.command, verdict, options)):
-            shown.append(f"  next: {advice}")
         echo_lines(shown if alone else ["", *shown, ""])
         if options.coverage and not verdict.evidence.remarks.is_translated:
             echo_lines(["", "line coverage is measured only for code that is translated"])
@@ -539,6 +569,10 @@ class ModelCommandRunner:
         else:
             if self.options.details:
                 echo_lines(["", *format_results_table(results, width=width()), ""])
+            if not (code or self.options.quiet) and (summary := summarise_results(results)):
+                prove = join_words(["ballotproof", "prove", results[0].found.module])
+                echo_lines(["", *wrap_with_hanging_indent(summary, "", "", width())])
+                echo_lines(f"To cover every size, run `{prove}`.")
             echo_lines(format_run_summary_line(results, code, self.paint))
         if left_out:
             them = "it" if left_out == 1 else "them"
@@ -556,14 +590,27 @@ class ModelCommandRunner:
             json_output.encode_run_result(self.command, code, seconds, versions, answers, error)
         )
 
-    def write_counterexample_outputs(self, result: ModelResult) -> None:
-        """Write the files of ``--itf``, ``--replay-module``, ``--figure`` and ``--html``."""
-        if result.outcome is None:
-            return
-        if self.options.figure is not None and not self._has_figure:
+    def write_counterexample_outputs(self, results: Sequence[ModelResult]) -> None:
+        """Write the files of ``--itf``, ``--replay-module``, ``--figure`` and ``--html``, for the
+        first failure. An expected violation or a pass is written only if there is none."""
+
+        def rank(result: ModelResult) -> tuple[bool, ...]:
+            has_run = result.outcome is not None and bool(violations_of(result.outcome.verdict))
+            return (
+                result.outcome is None,
+                not has_run,
+                not result.needs_attention,
+                result.may_be_safe,
+            )
+
+        results = sorted(results, key=rank)
+        if (figure := self.options.figure) is not None:
             from .figure_file import write_figure  # noqa: PLC0415  # only on request
 
-            self._has_figure = write_figure(self.options.figure, result)
+            if not any(x.outcome is not None and write_figure(figure, x) for x in results):
+                click.echo(f"{figure} is not written: there is no run to draw", err=True)
+        if not results or (result := results[0]).outcome is None:
+            return
         found, verdict = result.found, result.outcome.verdict
         if isinstance(found, DiscoveredTlaModel):
             write_counterexample_files(found, verdict, self.options)
@@ -581,7 +628,8 @@ class ModelCommandRunner:
 
     def format_explore_command(self, result: ModelResult) -> str:
         """Return the command that explores the instance of a counterexample of node code."""
-        written, model, options = self._written[0], result.found.model, self.options
+        model, options = result.found.model, self.options
+        written = next((x for x in self._written if x.model.name == model.name), self._written[0])
         if result.outcome is None or not has_run_of_nodes(verdict := result.outcome.verdict):
             return ""
         if not (isinstance(model, Model) and isinstance(written.model, Model)):

@@ -97,6 +97,18 @@ class UnusedCodeWarning:
     urgent: bool = False
 
 
+class UntestedChange(UnusedCodeWarning):
+    """The change of a variant has altered no step."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnreachedLine(UnusedCodeWarning):
+    """A statement or a part of one has not run. ``block`` is the enclosing `if`, and whether the
+    statement is in its `else`."""
+
+    block: tuple[Span, bool] | None = None
+
+
 OUT_OF_TIME = UnusedCodeWarning(
     "the time limit ended the checks for vacuity", advice="raise --time to complete them"
 )

@@ -81,7 +81,16 @@ class ShardResult(NamedTuple):
     branches: Sequence[int] = ()  # the indices of those of the step program that have run
     extent: Mapping[str, int] = {}  # see `Sampler.measure_runs`
     limit: str = ""  # a limit of the checker for which a step was left out
-    is_error: bool = False  # whether `script` ends in a run-time error
+    violated: str = ""  # the property that `script` violates, or ERROR for a run-time error
+
+
+class FailingRun(NamedTuple):
+    """A run of ``model``, which has grown from ``origin``, before plain Python confirms it."""
+
+    origin: int
+    model: Model
+    script: list[Cue]
+    violated: str
 
 
 Spread = Callable[["Campaign", Sequence[Shard]], Generator[ShardResult, None, None]]
@@ -140,7 +149,7 @@ class Campaign:
 
     With ``first_steps``, every run begins with these steps, and no sort grows. With
     ``follows_dict_order``, code whose result depends on the order of a dict is no error: the search
-    starts again with its handlers as plain Python.
+    starts again with its handlers as plain Python. With ``keeps_nodes``, the number of nodes stays.
     """
 
     def __init__(
@@ -152,12 +161,13 @@ class Campaign:
         may_grow: bool = True,
         first_steps: Sequence[PlainStep] | None = None,
         follows_dict_order: bool = False,
+        keeps_nodes: bool = False,
     ) -> None:
-        self._follows_dict_order = follows_dict_order
+        self._follows_dict_order, self._keeps_nodes = follows_dict_order, keeps_nodes
         keeps_sizes, self._first_steps = first_steps is not None, first_steps or ()
         self.growths = [Growth(x, may_grow=may_grow, keeps_sizes=keeps_sizes) for x in models]
         self._planned_work = 0
-        self._failing: tuple[Shard, ShardResult] | None = None
+        self.failing: FailingRun | None = None
         self.reading, self.sampling = Reading(is_translated, not may_grow), Sampling(seed)
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
@@ -179,12 +189,19 @@ class Campaign:
                     shards.append(Shard(origin, nodes, turn, int(work), seed))
         return shards
 
+    def preview_plan(self, effort: float) -> list[Shard]:
+        """Return the same shards, and leave them to a later search."""
+        turns = {**self._turns}
+        shards, self._turns = self.plan(effort), turns
+        return shards
+
     def _list_node_counts(self, growth: Growth) -> list[int]:
         if (reason := why_not_sampled(growth.model)) is not None:
             self.sampling.refusal = reason
             return []
         least = growth.count_nodes(growth.written)
-        return [x for x in range(least, max(least, *dict(PLAN)) + 1) if growth.for_sampling(x)]
+        most = least if self._keeps_nodes else max(least, *dict(PLAN))
+        return [x for x in range(least, most + 1) if growth.for_sampling(x)]
 
     def instance_of(self, shard: Shard) -> Model:
         model = self.growths[shard.origin].for_sampling(shard.nodes, shard.turn)
@@ -238,7 +255,7 @@ class Campaign:
                     branches=sorted(search.branches),
                     extent=search.extent,
                     limit=search.limit,
-                    is_error=found is not None and found.name == ERROR,
+                    violated="" if found is None else found.name,
                 )
         except NotLocal as error:
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error}")
@@ -261,17 +278,18 @@ class Campaign:
         """Search until a run fails, or the work is done. A further call continues the search."""
         with caching_reflection():
             self.search(effort, spread, most_shards)
-            return self.shrink_failure()
+            with suppress(TimeoutError, KeyboardInterrupt):  # it is then reported as it is
+                self.shorten_failure()
+            return self.confirm_failure()
 
     @caching_reflection()
     def search(self, effort: float, spread: Spread, most_shards: int | None = None) -> bool:
         """The same, but only return whether a run has failed, without shrinking it."""
         if not self._search_shards(effort, spread, most_shards):
             return False
-        assert self._failing is not None
-        shard, result = self._failing
-        if result.is_error and self._follows_dict_order:
-            model, script = self.instance_of(shard), result.script or []
+        assert self.failing is not None
+        _, model, script, violated = self.failing
+        if violated == ERROR and self._follows_dict_order:
             if error := find_harmless_error_of_translation(model, self.reading, script):
                 self._restart_in_plain_python(describe_limit(error))
                 return self._search_shards(effort, spread, most_shards)
@@ -281,9 +299,11 @@ class Campaign:
         self.reading = self.reading._replace(is_translated=False)
         self.sampling = Sampling(self.sampling.seed)
         self.sampling.fallback = reason
-        self._failing, self._waiting, self._turns, self._programs = None, [], {}, {}
+        self.failing, self._waiting, self._turns, self._programs = None, [], {}, {}
 
     def _search_shards(self, effort: float, spread: Spread, most_shards: int | None) -> bool:
+        if self.failing is not None:  # it has not been reported yet
+            return True
         if not self._waiting:
             self._waiting = self.plan(effort)
             self._planned_work = sum(x.work for x in self._waiting)
@@ -291,10 +311,12 @@ class Campaign:
         report_stage(STAGE, self.share_done)
         with closing(spread(self, shards)) as results:
             for shard, result in zip(shards, results, strict=True):
+                if result.script is not None:  # before the shard counts as done
+                    model = self.instance_of(shard)
+                    self.failing = FailingRun(shard.origin, model, result.script, result.violated)
                 self._waiting.pop(0)
                 self.sampling.add(shard, result)
-                if result.script is not None:
-                    self._failing = shard, result
+                if self.failing is not None:
                     return True
                 report_stage(STAGE, self.share_done)
         return False
@@ -303,16 +325,25 @@ class Campaign:
     def share_done(self) -> float:
         return 1 - sum(x.work for x in self._waiting) / max(1, self._planned_work)
 
-    def shrink_failure(self) -> Sampling:
-        """Set ``sampling.failure`` to the run that the latest search has found, if any."""
-        if self._failing is not None:
-            shard, script = self._failing[0], self._failing[1].script or []
-            report_stage("shortening the failing run", 0)
-            growth, self.sampling.origin = self.growths[shard.origin], shard.origin
-            model, script = shrink(growth, self.instance_of(shard), self.reading, script)
+    def shorten_failure(self) -> None:
+        """Shorten ``failing``. If this is interrupted, that is the shortest run so far."""
+        if (run := self.failing) is None:
+            return
+
+        def keep(model: Model, script: list[Cue]) -> None:
+            self.failing = run._replace(model=model, script=script)
+
+        report_stage("shortening the failing run", 0)
+        keep(*shrink(self.growths[run.origin], run.model, self.reading, run.script, keep))
+
+    def confirm_failure(self) -> Sampling:
+        """Repeat ``failing``, if there is one, in plain Python, and set ``sampling.failure``."""
+        if self.failing is not None:
+            self.sampling.origin, model, script, _ = self.failing
+            growth = self.growths[self.sampling.origin]
             if overrides := overrides_between(growth.written, model):
                 model = replace(model, name=f"{model.name} with {overrides.describe()}")
-            self.sampling.failure, self._failing = confirm(model, self.reading, script), None
+            self.sampling.failure, self.failing = confirm(model, self.reading, script), None
         return self.sampling
 
 

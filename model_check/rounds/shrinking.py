@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import combinations, permutations
@@ -120,18 +120,27 @@ class _Shortener:
 
 
 def shrink(
-    growth: Growth, model: Model, reading: Reading, script: list[Cue]
+    growth: Growth,
+    model: Model,
+    reading: Reading,
+    script: list[Cue],
+    keep: Callable[[Model, list[Cue]], object] = lambda *_: None,
 ) -> tuple[Model, list[Cue]]:
-    """Return a short failing run, and the least instance that it is known to fit."""
+    """Return a short failing run, and the least instance that it is known to fit. If this is
+    interrupted, ``keep`` has got the shortest so far."""
     with playing(model, reading) as player:
         played = player.play(script, thorough=True)
         if (name := played.failure) is None:
             raise InternalError("a run of the search by rounds does not fail on new tables")
         shortener = _Shortener(player, played.write_script(), name)
-        shortener.polish()
+        try:
+            shortener.polish()
+        finally:
+            keep(model, shortener.script)
     script = shortener.script
     while smaller := _find_smaller_instance(growth, model, reading, script, name):
         model, script = smaller
+        keep(model, script)
     return _fit_bounds(growth, model, reading, script)
 
 

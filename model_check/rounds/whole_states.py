@@ -16,6 +16,7 @@ from ...spec.lang.execute import Execution, Snapshot
 from ...spec.lang.model import Model
 from ...spec.lang.values import Universe
 from ..answers.value_formatting import render, sort_key
+from ..discovery.system_loading import Engine, build_transition_system
 from ..explore.search import Path
 from ..explore.system import Transition
 from ..native.step import layout as at
@@ -223,10 +224,16 @@ class WholeStatePlayer:
             status = self._machine.call("replay_step", event.pack(), cue.outcome)
             choices = self._list_arguments(cue, event, option)
             try:
-                step = self._find_same_step(execution, state, option.action, choices)
+                if status:  # the machine's state is then incomplete
+                    _raise_error_of_step(model, execution, state, option.action, choices)
+                step = (
+                    None
+                    if status
+                    else self._find_same_step(execution, state, option.action, choices)
+                )
             except SpecError as error:
                 return Repeated(path, error, Transition(option.action, choices[0], state))
-            if step is None or status:
+            if step is None:
                 raise Disagreement(f"compiled code and Python differ in a step `{option.action}`")
             target: Any = step.target  # a snapshot
             path, state = path.extended_by(step), target
@@ -263,6 +270,17 @@ class WholeStatePlayer:
         with suppress(Disagreement):  # the confirmation reports it
             snapshots += self.repeat_in_python().path.states()[:-1]
         return list_exceeded_constraints(execution.protocol, [*map(execution.thaw, snapshots)])
+
+
+def _raise_error_of_step(
+    model: Model, execution: Execution, state: Snapshot, action: str, choices: list[tuple[Any, ...]]
+) -> None:
+    """Find out why compiled code has failed. Plain Python goes on after some errors, such as a tie
+    in ``min``, which only the interpreter reports."""
+    for arguments in choices:
+        execution.take(state, action, arguments)
+    system: Any = build_transition_system(model, Engine.INTERPRET)
+    system.successors(system.encode(state))
 
 
 def _renumber(script: Sequence[Cue]) -> list[Cue]:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import msgspec
 
@@ -44,10 +44,12 @@ from ..explore.search import Limits
 from ..induction.proof_reuse import check_proof_on_variant
 from ..support.json_text import encode_json
 from ..support.resources import count_processors
+from ..support.supervision import is_supervised, tell_supervisor
 from ..support.time_limit import Deadline
-from ..support.worker_pool import run_until_deadline
+from ..support.worker_pool import run_in_parallel, run_until_deadline
 from .cache_keys import VerdictCacheKeys, open_verdict_cache
 from .options import Options
+from .plans.stage import CutShort
 from .proving.prove import cross_check_encodings_with_python
 
 __all__ = ["ComparisonRun", "Failure"]
@@ -83,6 +85,8 @@ class ComparisonRun:
     def __init__(self, options: Options, proof_s: float | None, paint: Colouriser = PLAIN) -> None:
         self.options, self.proof_s, self.paint = options, proof_s, paint
         self.deadline = Deadline(options.time_s)
+        self._begins_small = options.time_s is not None or options.jobs == 1
+        """Small instances are the likeliest to have a verdict when the comparison is stopped."""
 
     def compare_protocols(
         self, base: type[Protocol], models: Sequence[Model]
@@ -98,8 +102,8 @@ class ComparisonRun:
             tasks.insert(0, (None, partial(self._reuse_proof, base, models[0], self.proof_s)))
         if is_cluster(base) and is_cluster(models[0].protocol):
             tasks.insert(0, (COSTS, partial(_measure_costs, base, models)))
-        if self.deadline.at_s is not None:
-            tasks.reverse()  # small instances are the likeliest to give a verdict in time
+        if self._begins_small:
+            tasks.reverse()
         return self._run(whole, tasks)
 
     def compare_modules(self, base: TlaModel, mine: TlaModel) -> Comparison | Failure:
@@ -137,24 +141,43 @@ class ComparisonRun:
             except BallotproofError as error:
                 return Failure(*error_message_and_exit_code(error))
 
-        end = Deadline(None if left_s is None else left_s + GRACE_S)
-        results = [
-            *run_until_deadline([partial(run_task, n) for n in range(len(tasks))], jobs, end)
-        ]
-        for (name, _), result in zip(tasks, results, strict=True):
-            if isinstance(result, Failure):
+        results: dict[int, Any] = {}
+        work = [partial(lambda n: (n, run_task(n)), n) for n in range(len(tasks))]
+        ends: Iterator[tuple[int, Any] | None] = run_in_parallel(work, jobs, in_order=False)
+        if left_s is not None:
+            ends = run_until_deadline(work, jobs, Deadline(left_s + GRACE_S))
+        names, stopped = [x for x, _ in tasks], msgspec.structs.replace(whole, interrupted=True)
+        try:
+            for number, result in filter(None, ends):
+                results[number] = result
+                if is_supervised() and isinstance(
+                    known := self._join(stopped, names, results), Comparison
+                ):
+                    tell_supervisor(partial_report="\n".join(known.text(PLAIN, details=False)))
+        except KeyboardInterrupt:
+            whole = stopped
+        return self._join(whole, names, results)
+
+    def _join(
+        self, whole: Comparison, names: Sequence[str | None], results: Mapping[int, Any]
+    ) -> Comparison | Failure:
+        whole = msgspec.structs.replace(whole, instances=[], unfinished=[])
+        cause = CutShort(whole.interrupted).reason
+        for number, name in enumerate(names):
+            if isinstance(result := results.get(number), Failure):
                 return result
             if isinstance(result, InstanceComparison):
                 whole.instances.append(result)
             elif isinstance(result, list):
                 whole.costs = result
             elif name is COSTS:  # they decide nothing, so their lack is no reason for exit code 20
-                whole.costs = [Costs(protocol=whole.mine, nodes=0, reason="time ran out")]
+                reason = cause if whole.interrupted else "time ran out"
+                whole.costs = [Costs(protocol=whole.mine, nodes=0, reason=reason)]
             elif name is None:
-                whole.proof = result or ProofReuseResult(reason="the time limit was reached.")
+                whole.proof = result or ProofReuseResult(reason=f"{cause}.")
             else:
                 whole.unfinished.append(name)
-        if left_s is None:
+        if not self._begins_small:
             whole.instances.reverse()
         return whole
 

@@ -1,14 +1,10 @@
-"""The runs on models: ``check``, ``bound`` and ``simulate``.
-
-The command line, ``ci``, pytest, the editor and the Python API all get their verdict, warnings and
-exit code here.
-"""
+"""Search one model after another, for ``check``, ``bound`` and ``simulate``."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Sequence
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Literal
@@ -23,14 +19,22 @@ from ..answers.evidence import Evidence, software_versions
 from ..answers.expectation import outcome_of
 from ..answers.instance_bounds import InstanceBounds
 from ..answers.text_report import ModelResult
-from ..answers.verdict import NOT_AWAITED, Holds, ImportTimeoutError, Unknown, Verdict, Violated
+from ..answers.verdict import (
+    NOT_AWAITED,
+    Holds,
+    ImportTimeoutError,
+    Unknown,
+    Verdict,
+    Violated,
+    exit_code_of_verdict,
+)
 from ..checking.check import SearchOrder, check, simulate
 from ..discovery.system_loading import Engine
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel
 from ..explore.cpu_limit import CpuLimit
-from ..explore.search import Report, SearchProgress, StopReason
-from ..explore.system import UnusedCodeWarning
-from ..support.stage_status import showing_stages
+from ..explore.search import Report, StopReason
+from ..explore.system import UnreachedLine, UnusedCodeWarning
+from ..support.supervision import tell_supervisor
 from ..support.time_limit import Deadline
 from .options import Options
 from .settings import (
@@ -39,14 +43,13 @@ from .settings import (
     search_resources_from_options,
     simulation_settings_from_options,
 )
-from .variant_checks.unaltered_variants import variant_of
 
 if TYPE_CHECKING:
     from ..discovery.discover import FoundModel
     from .auxiliary import GuaranteeStatus
-    from .variant_checks.stages import StagedCheck
+    from .variant_checks.subject import Subject
 
-__all__ = ["Method", "ModelRun", "check_one_model", "is_shipped_model", "options_of_search"]
+__all__ = ["Method", "ModelRun", "is_shipped_model", "options_of_search"]
 
 Method = Literal["check", "bound", "simulate"]
 
@@ -55,26 +58,6 @@ AFTER_FAILURE_S = 3.0
 
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
-
-
-def check_one_model(
-    found: FoundModel | DiscoveredTlaModel, options: Options, report: Report | None = None
-) -> ModelResult:
-    """Check a model on its own, with all warnings. The first model of a variant's file stands for
-    its larger instances too. **Errors** those of the specification."""
-    run = ModelRun("check", options)
-    run.planned, run._stands_for_file = [found], True
-    with caching_reflection(), showing_stages(partial(_report_stage, report)):
-        result = run.check_model(found, report)
-        result = next(iter(run.check_variants()), result)
-    if result.error is not None:
-        raise result.error
-    return result
-
-
-def _report_stage(report: Report | None, text: str) -> None:
-    if report is not None:
-        report(SearchProgress(waiting=text))
 
 
 def is_shipped_model(model: AnyModel) -> bool:
@@ -94,74 +77,38 @@ def options_of_search(model: AnyModel, options: Options) -> Options:
 
 
 class ModelRun:
-    """Applies one method to ``count`` models within one time limit, which starts now.
-
-    Call :meth:`check_model` for each model, and then :meth:`check_variants`.
-    """
+    """Applies one method to ``count`` models within one time limit, which starts now."""
 
     def __init__(self, method: Method, options: Options, count: int = 1) -> None:
         self.method, self.options, self.count = method, options, count
         self.deadline = Deadline(options.time_s)
         self.results: list[ModelResult] = []
-        self.planned: Sequence[FoundModel | DiscoveredTlaModel] = ()
-        """All models that will be checked. If they are known, sampling does not wait for them."""
-        self.on_stage_end: Callable[[Sequence[str]], object] = lambda lines: None
         self._unsafe: dict[type, GuaranteeStatus] = {}
-        self._stands_for_file = False
-        self._staged: dict[object, StagedCheck] = {}
         self._walks = simulation_settings_from_options(options)
 
     def check_model(
-        self, found: FoundModel | DiscoveredTlaModel, report: Report | None = None
+        self,
+        found: FoundModel | DiscoveredTlaModel,
+        report: Report | None = None,
+        subject: Subject | None = None,
+        *,
+        is_refuted: bool = False,
     ) -> ModelResult:
-        """Check one model. An error in its specification is its result, and the others go on."""
-        self._begin_stages(found.model)
-        self.results.append(self._check_model(found, self._allot_time(), report))
+        """Check one model, perhaps of a user's ``subject`` that an earlier stage has refuted. An
+        error in its specification is its result, and the others go on."""
+        self.results.append(self._check_model(found, report, subject, is_refuted))
         return self.results[-1]
 
-    @caching_reflection()
-    def check_variants(self, *, with_listed_models: bool = False) -> list[ModelResult]:
-        """Run the stages after the written models of each of the user's protocols. Return the
-        results of those that fail, which are added to ``results``."""
-        failures: list[ModelResult] = []
-        self._stands_for_file |= with_listed_models
-        groups: dict[object, list[ModelResult]] = {}
-        for result in self.results if self._has_stages else ():
-            groups.setdefault(variant_of(result.found.model), []).append(result)
-        groups.pop(None, None)
-        for key, results in groups.items():
-            found = [x.found for x in results if not isinstance(x.found, DiscoveredTlaModel)]
-            if any(x.model.protocol in self._unsafe for x in found):
-                continue
-            staged = self._staged.get(key) or self._start_stages(found)
-            if failure := staged.finish(results):
-                failures.append(failure)
-                self.results.append(failure)
-        return failures
+    def _judge_unreached_lines(
+        self, found: FoundModel, verdict: Verdict, subject: Subject | None, deadline: Deadline
+    ) -> Verdict:
+        if not any(isinstance(x, UnreachedLine) for x in verdict.evidence.warnings):
+            return verdict
+        from .variant_checks.subject import Subject  # noqa: PLC0415  # only after such a warning
+        from .variant_checks.unreached_lines import excuse_lines_reached_elsewhere  # noqa: PLC0415  # likewise
 
-    @property
-    def _has_stages(self) -> bool:
-        return self.method == "check" and self.options.run is None
-
-    def _start_stages(self, found: Sequence[FoundModel]) -> StagedCheck:
-        from .variant_checks.stages import StagedCheck  # noqa: PLC0415  # only for a user's protocol
-        from .variant_checks.subject import Subject  # noqa: PLC0415  # likewise
-
-        subject = Subject(found, self.options, self.deadline, stands_for_file=self._stands_for_file)
-        return StagedCheck(subject, self.on_stage_end)
-
-    def _begin_stages(self, model: AnyModel) -> None:
-        """Before the first model of a user's node code, run the stages that come before it."""
-        if not self._has_stages or (key := variant_of(model)) is None or key in self._staged:
-            return
-        planned = (x for x in self.planned if not isinstance(x, DiscoveredTlaModel))
-        own = [x for x in planned if variant_of(x.model) == key]
-        if own and is_cluster(own[0].model.protocol):
-            with suppress(BallotproofError):  # the check of that model reports it
-                given = [apply_options_to_model(x, self.options) for x in own]
-                if all(variant_of(x.model) == key for x in given):
-                    self._staged[key] = self._start_stages(given)
-                    self._staged[key].begin()
+        subject = subject or Subject([found], Options(grow=False))
+        return excuse_lines_reached_elsewhere(verdict, found.model, subject, deadline)
 
     def _judge_auxiliary(self, model: Model, verdict: Verdict, deadline: Deadline) -> Verdict:
         """If only auxiliary properties are violated, say so, and whether the guarantees hold."""
@@ -177,6 +124,7 @@ class ModelRun:
         if self.method == "check" and not verdict.evidence.remarks.interrupted:
             seconds = deadline.cap(GUARANTEES_S / min(self.count, 4) + verdict.evidence.seconds)
             limits = replace(search_limits_from_options(self.options), seconds=seconds)
+            tell_supervisor(failures=[(exit_code_of_verdict(verdict), str(verdict))])
             status = self._unsafe.get(model.protocol) or auxiliary.check_guarantees(model, limits)
         if status.is_violated:
             self._unsafe[model.protocol] = status
@@ -193,9 +141,16 @@ class ModelRun:
 
     @caching_reflection()
     def _check_model(
-        self, found: FoundModel | DiscoveredTlaModel, deadline: Deadline, report: Report | None
+        self,
+        found: FoundModel | DiscoveredTlaModel,
+        report: Report | None,
+        subject: Subject | None,
+        is_refuted: bool,
     ) -> ModelResult:
-        options, start_s = self.options, time.monotonic()
+        options, start_s, deadline = self.options, time.monotonic(), self._allot_time()
+        search, may_be_safe = self._search, False
+        if subject is not None and subject.is_node_code:
+            search = partial(self._search_node_code, is_refuted=is_refuted)
         is_module = isinstance(found, DiscoveredTlaModel)
         try:
             if self.method == "check" and isinstance(found.model, GradedModel):
@@ -212,10 +167,7 @@ class ModelRun:
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
             with self._using_cluster(target, found.model):
-                same_as, verdict = known or (
-                    None,
-                    self._search_written(found.model, deadline, report),
-                )
+                same_as, verdict = known or (None, search(found.model, deadline, report))
         except ImportTimeoutError:
             same_as = None
             verdict = verdict_of_import_timeout(found.model.name, options.steps, start_s)
@@ -232,8 +184,11 @@ class ModelRun:
 
                 warnings = warn_of_vacuous_model(found.model, verdict.evidence, deadline)
                 verdict = _add_warnings(verdict, warnings)
+                verdict = self._judge_unreached_lines(found, verdict, subject, deadline)
             elif is_own and same_as is None and isinstance(verdict, Violated):
-                verdict = self._judge_auxiliary(found.model, verdict, deadline)
+                marked = self._judge_auxiliary(found.model, verdict, deadline)
+                may_be_safe = marked is not verdict and found.model.protocol not in self._unsafe
+                verdict = marked
         expect = found.model.expect
         if self.method == "bound":
             from ..checking.bound import expected_verdict_within_bound  # noqa: PLC0415  # brings Z3
@@ -242,20 +197,19 @@ class ModelRun:
         shortest = self.method != "simulate" and options.search == "bfs"
         outcome = outcome_of(verdict, expect, shortest=shortest, strict=options.strict)
         result = ModelResult(found, outcome)
-        result.same_as = same_as
+        result.same_as, result.may_be_safe = same_as, may_be_safe
         return result
 
-    def _search_written(
-        self, model: AnyModel, deadline: Deadline, report: Report | None
+    def _search_node_code(
+        self, model: AnyModel, deadline: Deadline, report: Report | None, *, is_refuted: bool
     ) -> Verdict:
         """If sampling has already found a violation, a long search is not waited for."""
-        staged, options = self._staged.get(variant_of(model)), self.options
-        if staged is None or not isinstance(model, Model):
-            return self._search(model, deadline, report)
         from .variant_checks.long_searches import LongSearchNotice  # noqa: PLC0415  # only for node code
 
+        assert isinstance(model, Model)
+        options = self.options
         is_lasting = options.checkpoint or options.disk or options.keep_going or options.full
-        if not staged.has_sampled_failure or is_lasting:
+        if not is_refuted or is_lasting:
             return self._search(model, deadline, report and LongSearchNotice(model, report))
         verdict = self._search(model, deadline, limit := CpuLimit(AFTER_FAILURE_S, report))
         if not (limit.is_reached and isinstance(verdict, Unknown)):

@@ -75,6 +75,8 @@ class ModuleDigests:
 
     def __init__(self) -> None:
         self._digests: dict[ModuleType, str | None] = {}
+        self.memoised: list[Any] = []
+        """The functions with a cache, whose contents a digest cannot read."""
 
     def of(self, module: ModuleType) -> str | None:
         """Return None if the module holds a value that cannot be read, such as a connection."""
@@ -82,7 +84,11 @@ class ModuleDigests:
             file = vars(module).get("__file__") or ""
             values = {k: x for k, x in vars(module).items() if not _is_special(k)}
             try:
-                parts = [shown_path(file), _Values(module).digest(values), *read_code(file).lines]
+                parts = [
+                    shown_path(file),
+                    _Values(module, self.memoised).digest(values),
+                    *read_code(file).lines,
+                ]
                 self._digests[module] = hash_key_parts(parts)
             except Exception:  # `__reduce_ex__` may be the user's
                 self._digests[module] = None
@@ -92,8 +98,8 @@ class ModuleDigests:
 class _Values:
     """Hashes the values of one module. The classes of other modules count by their names."""
 
-    def __init__(self, module: ModuleType) -> None:
-        self._module = module
+    def __init__(self, module: ModuleType, memoised: list[Any]) -> None:
+        self._module, self._memoised = module, memoised
         self._known: dict[int, tuple[str, object]] = {}  # the object keeps its id in use
 
     def digest(self, x: object) -> str:
@@ -123,6 +129,8 @@ class _Values:
             return [x.__qualname__, x.__code__, x.__defaults__, x.__kwdefaults__, vars(x), cells]
         if isinstance(x, CodeType):
             return [x.co_code, x.co_consts, x.co_names]
+        if hasattr(kind, "cache_clear") and is_project_module(sys.modules.get(x.__module__)):
+            self._memoised.append(x)
         return [kind, _state_of(x)]
 
     def _members_of(self, cls: type) -> list[object]:

@@ -26,7 +26,7 @@ from ..discovery.specification_files import has_matching_cfg_file
 from ..discovery.tla_model import AnyModel, DiscoveredTlaModel, TlaModel
 from ..explore.search import StopReason
 from ..support.cut_short import count_searches_cut_short
-from .models import check_one_model
+from .model_plans import check_one_model
 from .options import Options
 from .variant_checks.unaltered_variants import LARGER_INSTANCE
 

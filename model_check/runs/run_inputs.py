@@ -129,6 +129,8 @@ class InputRecorder:
     @contextmanager
     def recording(self) -> Generator[None]:
         _install_audit_hook()
+        for function in self._inputs.modules.memoised:  # or what they have read would go unseen
+            function.cache_clear()
         environment = type(os.environ)
         with ExitStack() as stack:
 

@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import Literal
 
 from ...spec.lang.classes import dataclass
-from ...spec.lang.errors import SpecError, UsageError
+from ...spec.lang.errors import UsageError
 from ...spec.lang.nodes.description import is_cluster
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.instance_bounds import liveness_property_names
@@ -26,26 +25,18 @@ from ..discovery.model_overrides import (
     refuse_faults_without_effect,
 )
 from ..explore.system import UnusedCodeWarning
-from ..frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ..support.shell import join_words, quote_word
-from ..support.supervision import tell_supervisor
 from ..support.time_limit import Deadline
 from ..sweep.grid import ParameterRange, safety_property_names
-from ..sweep.known_bugs import known_bugs_needing_larger_instances
 from ..sweep.portfolio import Portfolio
 from ..sweep.strategy import Announce, SearchAttempt
-from .auxiliary import GuaranteeStatus, guarantee_names, mark_as_auxiliary, violates_only_auxiliary
-from .models import is_shipped_model
 from .options import Options
+from .plans.judge import judge
+from .plans.runner import Runner
+from .plans.sweep import SWEEP
 from .variant_checks.variants import instances_of_other_classes
 
 __all__ = ["SweepResult", "SweepSettings", "command_line_for_instance", "sweep"]
-
-REPORT_S = 1.5
-"""The time that the searches leave for the list of known bugs, but at most a fifth of all."""
-
-LATE_S = 0.3
-"""Work that does not look at the clock is interrupted this long after its time."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +75,14 @@ class SweepResult:
         return f"unknown: no violation so far, {extent}"
 
 
+class Sweeping:
+    """The subject of the plan ``SWEEP``, whose stages add to the ``result``."""
+
+    def __init__(self, options: Options, settings: SweepSettings, announce: Announce) -> None:
+        self.options, self.settings, self.announce = options, settings, announce
+        self.result = SweepResult(build_portfolio(options, settings), ExitCode.LIMIT, ())
+
+
 @caching_reflection()
 def sweep(
     options: Options, settings: SweepSettings, announce: Announce = lambda _: None
@@ -91,51 +90,21 @@ def sweep(
     """Sweep the first target. After a violation of an auxiliary property, the guarantees get the
     rest of the time. **Errors** UsageError, SpecError."""
     deadline = Deadline(settings.seconds)
-    swept = _run_portfolio(options, settings, deadline, announce)
-    if (failure := swept.failure) is None:
-        return _report_without_failure(swept, deadline)
-    _keep_verdict(SweepResult(swept, swept.exit_code(), (), failure))
-    warnings = _urgent_warnings(swept)
-    is_own = not is_shipped_model(failure.model) and not options.properties
-    if is_own and violates_only_auxiliary(failure.model, failure.verdict):
-        guarantees = replace(options, properties=tuple(guarantee_names(failure.model)))
-        status = _sweep_guarantees(guarantees, failure, settings, deadline, announce)
-        verdict = mark_as_auxiliary(failure.origin.model, failure.verdict, status)
-        failure = replace(failure, verdict=verdict)
-    warnings = list(dict.fromkeys([*warnings_of(failure.verdict), *warnings]))
-    again = format_reproduction_command(failure, options, settings)
-    return SweepResult(swept, swept.exit_code(), warnings, failure, again)
+    subject = Sweeping(options, settings, announce)
+    runner = Runner(SWEEP, subject, deadline)
+    runner.run()
+    runner.raise_error()
+    code, _, warnings = judge(runner.records, strict=options.strict)
+    result = replace(subject.result, exit_code=code, warnings=warnings)
+    if (failure := result.failure) is None:
+        return result
+    every = [*dict.fromkeys([*warnings_of(failure.verdict), *warnings])]
+    return replace(
+        result, warnings=every, again=format_reproduction_command(failure, options, settings)
+    )
 
 
-def _keep_verdict(result: SweepResult) -> None:
-    """A sweep uses up its time, so a late report must not cost the verdict."""
-    lines = [result.verdict, *(f"warning: {x.message}" for x in result.warnings)]
-    tell_supervisor(conclusion=(result.exit_code, lines))
-
-
-def _urgent_warnings(swept: Portfolio) -> list[UnusedCodeWarning]:
-    return [x for x in warn_of_unused_code(swept.grid.model) if x.urgent]
-
-
-def _report_without_failure(swept: Portfolio, deadline: Deadline) -> SweepResult:
-    """A sweep that passes always gets its warnings. An unfinished one gets those that take no more
-    than the time that is left."""
-    result = SweepResult(swept, swept.exit_code(), ())
-    if result.exit_code is ExitCode.INTERRUPTED:
-        deadline = Deadline(0)
-    elif result.exit_code is not ExitCode.LIMIT:
-        deadline = Deadline()
-    with suppress(TimeoutError), deadline.enforce(LATE_S):
-        result = replace(result, warnings=_urgent_warnings(swept))
-        _keep_verdict(result)
-        protocol, covered = swept.grid.model.protocol, swept.verified_models()
-        result = replace(result, missed=known_bugs_needing_larger_instances(protocol, covered))
-    return result
-
-
-def _run_portfolio(
-    options: Options, settings: SweepSettings, deadline: Deadline, announce: Announce
-) -> Portfolio:
+def build_portfolio(options: Options, settings: SweepSettings) -> Portfolio:
     models = restrict_models_to_properties(find_models(options.targets[0]), options.properties)
     given = [parse_parameter_range("size", x) for x in options.sizes]
     given += [parse_parameter_range("const", x) for x in options.constants]
@@ -151,7 +120,7 @@ def _run_portfolio(
                 apply_overrides(found.model, faults)  # it refuses what has no meaning
             else:
                 refuse_faults_without_effect(found.model.protocol, faults)
-    swept = Portfolio(
+    return Portfolio(
         models,
         [found for found in models if not found.model.slow] or models,
         given,
@@ -161,34 +130,6 @@ def _run_portfolio(
         seed=settings.seed,
         inherited=() if given or settings.networks else instances_of_other_classes(models),
     )
-    seconds = deadline.cap(settings.seconds)
-    seconds -= min(REPORT_S, seconds / 5)
-    with suppress(TimeoutError), Deadline(seconds).enforce(LATE_S):
-        swept.run(seconds, announce)
-    return swept
-
-
-def _sweep_guarantees(
-    options: Options,
-    failure: SearchAttempt,
-    settings: SweepSettings,
-    deadline: Deadline,
-    announce: Announce,
-) -> GuaranteeStatus:
-    if not options.properties:
-        return GuaranteeStatus.undecided("no guarantee is among the selected properties")
-    options = replace(options, targets=(failure.origin.identity,))
-    try:
-        swept = _run_portfolio(options, settings, deadline, announce)
-    except SpecError as error:
-        return GuaranteeStatus.undecided(f"the sweep of the guarantees fails: {error.message}")
-    if swept.failure is not None and isinstance(verdict := swept.failure.verdict, Violated):
-        command = format_reproduction_command(swept.failure, options, settings)
-        return GuaranteeStatus.violated(verdict, f"with `{command}`")
-    if not (verified := swept.verified_models()):
-        return GuaranteeStatus.undecided("no search of the guarantees has finished")
-    where = f"{pluralise(len(verified), 'instance')}: {', '.join(options.properties)}"
-    return GuaranteeStatus("no guarantee was violated", f"the guarantees still hold in {where}")
 
 
 def restrict_models_to_properties(

@@ -46,7 +46,7 @@ def is_supervised() -> bool:
 
 
 def tell_supervisor(**facts: object) -> None:
-    """Set these fields of the supervisor's ``Facts``; ``results`` and ``folders`` are extended."""
+    """Set these fields of the supervisor's ``Facts``; results, failures and folders add up."""
     if is_supervised():
         from .json_text import encode_json  # noqa: PLC0415  # slow to load
 

@@ -4,10 +4,18 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-__all__ = ["Call", "find_users_call"]
+__all__ = ["Call", "find_users_call", "is_users_file"]
+
+
+@cache
+def is_users_file(file: str) -> bool:
+    """Whether a source file is outside this package."""
+    package = Path(__file__).parents[2]
+    return not any(Path(file).is_relative_to(x) for x in (package, package.resolve()))
 
 
 class Call(NamedTuple):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Generator, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ...spec.lang.model import Holds as ExpectHolds
@@ -17,7 +18,7 @@ __all__ = ["choose_origins", "spread_over_processes"]
 
 def choose_origins(models: Sequence[FoundModel]) -> list[FoundModel]:
     """Return one model for each protocol and choice of its parameters, since the others grow to
-    the same instances. None is returned for a choice that some model expects to be unsafe."""
+    the same instances. It lacks the properties that some model with this choice expects to fail."""
     growths = [
         (x, Growth(x.model)) for x in models if safety_names(x.model) and is_admissible(x.model)
     ]
@@ -37,12 +38,13 @@ def choose_origins(models: Sequence[FoundModel]) -> list[FoundModel]:
     for found, growth in sorted(growths, key=rank):
         names = set(safety_names(found.model))
         expected = [x.model.expect for x, other in growths if is_alike(growth, other)]
-        is_unsafe = any(isinstance(x, ExpectViolated) and x.property in names for x in expected)
+        known = {x.property for x in expected if isinstance(x, ExpectViolated)} & names
         covered = {
             y for x, other in chosen if is_alike(growth, other) for y in safety_names(x.model)
         }
-        if isinstance(found.model.expect, ExpectHolds | None) and names - covered and not is_unsafe:
-            chosen.append((found, growth))
+        if isinstance(found.model.expect, ExpectHolds | None) and names - known - covered:
+            rest = replace(found.model, properties=sorted(names - known)) if known else found.model
+            chosen.append((replace(found, model=rest), growth))
     return [x for x, _ in chosen]
 
 

@@ -68,6 +68,7 @@ def check(
     config: str | PathLike[str] | None = None,
     deadlock: bool | None = None,
     strict: bool = False,
+    grow: bool = True,
     **search_options: Any,
 ) -> Result:
     """Model-check a protocol or a TLA+ module: explore every state, and check every property.
@@ -80,6 +81,9 @@ def check(
 
     ``check(Eager)``, for a variant ``class Eager(Raft)``, checks the models of its file or base.
     It returns the first result that does not hold, or else that of the first model.
+
+    Your node code is also sampled in long runs, and tested for progress, on the given number of
+    nodes. ``grow=False`` checks only the instance itself.
 
     ``check("Foo.tla")`` takes the instance from ``Foo.cfg``, or from the file ``config``. Its
     ``constants`` are ints, bools or TLA+ expressions: ``{"Server": "{s1, s2}"}``.
@@ -119,6 +123,7 @@ def check(
         max_states=max_states,
         time_s=timeout,
         strict=strict,
+        grow=grow,
         **_parse_thread_and_memory_options(threads, memory),
         **SearchOptions(forget_outside=forget_outside, **search_options).search_options(),
     )
@@ -135,12 +140,12 @@ def _check_model(model: Model | TlaModel, options: Options) -> Result:
     from .model_check.answers.result import Result, pair_with_origin  # noqa: PLC0415  # keeps the import light
     from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
     from .model_check.explore.search import StopReason  # noqa: PLC0415  # likewise
-    from .model_check.runs.models import check_one_model  # noqa: PLC0415  # likewise
+    from .model_check.runs.model_plans import check_one_model  # noqa: PLC0415  # likewise
 
     report = _InfiniteStateSpaceWarner().warn_once_if_growing
     try:
         with nullcontext() if isinstance(model, Model) else _TLA_LOCK:
-            result = check_one_model(pair_with_origin(model), options, report)
+            result = check_one_model(pair_with_origin(model), options, report, is_alone=True)
     except InternalError:
         raise
     except BallotproofError as error:  # the author's error: our traceback would not help
@@ -172,6 +177,7 @@ def verify(
     config: str | PathLike[str] | None = None,
     deadlock: bool | None = None,
     strict: bool = False,
+    grow: bool = True,
     **search_options: Any,
 ) -> Result:
     """:func:`check` for tests: return the result only if every property holds. Vacuity, such as a
@@ -199,6 +205,7 @@ def verify(
         config=config,
         deadlock=deadlock,
         strict=strict,
+        grow=grow,
         **search_options,
     )
     if not result:

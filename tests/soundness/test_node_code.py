@@ -18,6 +18,7 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.fair_loss import StepFairness
 from ballotproof.model_check.nodes import any_python
 from ballotproof.model_check.nodes.values import Values
+from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.spec.lang.errors import BallotproofError
 
@@ -150,7 +151,7 @@ def test_a_liveness_check_without_a_fair_behaviour_warns(write, monkeypatch):
     [("progress_swallows_error", 65, "BP504"), ("progress_skipped", 15, "not checked with Id=3")],
 )
 def test_the_check_of_progress_hides_nothing(write, monkeypatch, case, code, said):
-    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: None)
+    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: Passed(""))
     monkeypatch.setattr(NodeGrowth, "search_completely", lambda *_: None)
     monkeypatch.setattr(NodeGrowth, "has_sampled", True)
     result = CliRunner().invoke(main, ["check", write(case), "--strict"])

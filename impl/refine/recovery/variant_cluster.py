@@ -15,7 +15,8 @@ from typing import Any, NamedTuple, Self, TypeVar
 
 from ....model_check.answers.value_formatting import sort_key
 from ....model_check.rounds.scripts import PlainStep
-from ....spec.lang.errors import UsageError
+from ....spec.lang.errors import BallotproofError, SpecError, UsageError
+from ....spec.lang.mistakes import explained
 from ....spec.lang.model import Model
 from ....spec.lang.node import durable_fields, node_types
 from ....spec.lang.nodes.description import description_of
@@ -47,6 +48,14 @@ class Role:
         self.types, self.durable = node_types(cls), durable_fields(cls)
         self.ids = [x for role in self.classes for x in node_types(role).id]
         self.places = {x: i for i, x in enumerate(self.ids)}
+
+
+class HandlerFailed(Exception):  # as Stalled
+    """A handler has raised an exception in the last of these steps."""
+
+    def __init__(self, error: SpecError, steps: Sequence[PlainStep]) -> None:
+        super().__init__(error.message)
+        self.error, self.steps = error, [*steps]
 
 
 class Aftermath(NamedTuple):
@@ -108,7 +117,12 @@ class VariantCluster(NodeCluster):
         return super().step(n, given)
 
     def call(self, n: int, handler: Callable[..., None], *given: Any) -> tuple[Any, tuple[()]]:
-        result = super().call(n, handler, *given)
+        try:
+            result = super().call(n, handler, *given)
+        except (BallotproofError, MemoryError):  # a limit of this test, or of the machine
+            raise
+        except Exception as error:
+            raise HandlerFailed(explained(error), self.steps) from error
         waiting, self.outbox = self.outbox, []
         for to, message in sort_sends(waiting, lambda x: x):
             self.post(n, to, message)

@@ -86,11 +86,13 @@ def find_stall(
     base_roles: tuple[type, ...] = (),
     *,
     is_compiled: bool = False,
+    keep: Callable[[Stall], object] = lambda _: None,
 ) -> Stall | None:
     """Run the recoveries, and report the share that is done. If the code ``is_compiled``, they
     run in native code. Live nodes take over from the first that fails, so a stall is theirs.
+    ``keep`` gets each stall at once, before it is shortened.
 
-    **Errors** UsageError if the code does not fit the test; whatever a handler raises.
+    **Errors** UsageError if the code does not fit the test; HandlerFailed.
     """
     make = partial(VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
@@ -115,6 +117,7 @@ def find_stall(
             if missed := cluster.recover_after_faults(recovery):
                 recoveries = recoveries if stalls else done + FURTHER_RECOVERIES
                 stalls.append((past, recovery, _describe(cluster, missed)))
+                keep(Stall(past, stalls[-1][2]))
         if not stalls:
             return None
         past, recovery, lines = stalls[-1]

@@ -67,8 +67,10 @@ class ValueEnumerator:
         if found is None:
             size = self.count_values(sort)
             if size > MAX_VALUES:
+                bits = size.bit_length()  # Python refuses to print thousands of digits
+                count = f"{size:,}" if bits <= 64 else f"at least 2**{bits - 1:,}"
                 raise Unsupported(
-                    f"free states need {size:,} values of the sort {sort}; "
+                    f"free states need {count} values of the sort {sort}; "
                     f"at most {MAX_VALUES:,} can be encoded: give smaller sizes"
                 )
             found = self._known[sort] = tuple(self._enumerate_values(sort))

@@ -26,8 +26,8 @@ TOLERANCE = 1.07
 """A command that watches the memory notices the limit only once it has passed it."""
 GROWTH_BYTES_PER_S = 8e9
 """No process grows faster, so far below the limit it is measured less often."""
-INTERRUPT_S = 1.0
-"""Ctrl-C is a time limit that ends so much later."""
+INTERRUPT_S = 0.3
+"""Ctrl-C is a time limit that ends so much later. With the grace, that is below two seconds."""
 
 
 def fork_and_supervise(facts: Facts) -> Overrun | None:

@@ -137,6 +137,7 @@ def _connective(e: n.And | n.Or, f: FunctionWriter) -> str:
     result = f.let(lower(e.parts[0], f) if e.parts else int(is_and))
     for part in e.parts[1:]:
         with f.block(f"if {result}:" if is_and else f"if not {result}:"):
+            f.record_as_taken(part.span)
             f.write(f"{result} = {lower(part, f)}")
     return result
 
@@ -150,8 +151,10 @@ def _implies(e: n.Implies, f: FunctionWriter) -> str:
 def _conditional(e: n.If, f: FunctionWriter) -> str:
     result = f.let(0)
     with f.block(f"if {lower(e.test, f)}:"):
+        f.record_as_taken(e.then.span)
         f.write(f"{result} = {_lower_as(e.sort, e.then, f)}")
     with f.block("else:"):
+        f.record_as_taken(e.orelse.span)
         f.write(f"{result} = {_lower_as(e.sort, e.orelse, f)}")
     return result
 

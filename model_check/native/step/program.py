@@ -60,6 +60,7 @@ class StepProgram(NamedTuple):
     payload_sorts: dict[int, ir.Sort]  # by action
     own_actions: tuple[n.Action, ...]
     branches: tuple[Span, ...]  # where each helper and each block of an `if` begins
+    lines_only: frozenset[Span]  # further `branches`: the statements and operands of the user
 
 
 def lower_cluster(spec: n.Spec, node_fields: Sequence[str]) -> StepProgram:
@@ -95,6 +96,7 @@ def lower_cluster(spec: n.Spec, node_fields: Sequence[str]) -> StepProgram:
         sorts,
         own,
         tuple(program.branches)[: at.MOST_BRANCHES],
+        frozenset(program.lines_only),
     )
 
 

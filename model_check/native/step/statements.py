@@ -24,8 +24,8 @@ A random ``draw`` would almost never pass, so its unused digits are dropped inst
 
 def lower_block(body: Sequence[n.Stmt], f: FunctionWriter) -> None:
     for i, s in enumerate(body):
-        if i and s.span.file != body[i - 1].span.file:  # a method of another file was inlined
-            _record_as_taken(s.span, f)
+        is_inlined = i > 0 and s.span.file != body[i - 1].span.file  # a method of another file
+        f.record_as_taken(s.span, begins_block=is_inlined)
         _lower_statement(s, f)
 
 
@@ -36,14 +36,13 @@ def lower_branch(body: Sequence[n.Stmt], f: FunctionWriter, place: Span | None =
         number = f.program.blocks.setdefault(body[0].span, len(f.program.blocks))
         f.write(f"M[{at.PATH}] |= {1 << number % at.MOST_MEMBERS}")
         for span in dict.fromkeys((body[0].span, place or body[0].span)):
-            _record_as_taken(span, f)
+            f.record_as_taken(span, begins_block=True)
     lower_block(body, f)
 
 
-def _record_as_taken(span: Span, f: FunctionWriter) -> None:
-    number = f.program.branches.setdefault(span, len(f.program.branches))
-    if number < at.MOST_BRANCHES:
-        f.write(f"M[{at.TAKEN + number}] = 1")
+def place_of_block(test: Span, is_else: bool) -> Span:
+    """Return a place on the line of an `if` or `for` that stands for one of its blocks."""
+    return Span(test.file, test.line, test.column, test.line, int(is_else))
 
 
 def _find_places(s: n.Branch) -> tuple[Span, Span]:
@@ -53,7 +52,7 @@ def _find_places(s: n.Branch) -> tuple[Span, Span]:
 
     def place(body: Sequence[n.Stmt], last_line: float, mark: int) -> Span:
         spans = (x.span for x in body if x.span.file == test.file)
-        at_test = Span(test.file, test.line, test.column, test.line, mark)
+        at_test = place_of_block(test, bool(mark))
         return next((x for x in spans if test.line <= x.line <= last_line), at_test)
 
     return place(s.then, test.end_line + 1, 0), place(s.orelse, math.inf, 1)
@@ -81,13 +80,16 @@ def _lower_statement(s: n.Stmt, f: FunctionWriter) -> None:
         case n.Branch():
             then_place, else_place = _find_places(s)
             with f.block(f"if {lower(s.test, f)}:"):
+                f.record_as_taken(place_of_block(s.span, is_else=False))
                 lower_branch(s.then, f, then_place)
             if s.orelse:
                 with f.block("else:"):
+                    f.record_as_taken(place_of_block(s.span, is_else=True))
                     lower_branch(s.orelse, f, else_place)
         case n.Loop():
             with each_element(s.domain, "1", f) as element:
                 f.write(f"{f.local(s.name)} = {element}")
+                f.record_as_taken(place_of_block(s.span, is_else=False))
                 lower_block(s.body, f)
         case n.EffectCall():
             arguments = ", ".join([lower(x, f) for x in s.args])

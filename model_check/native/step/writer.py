@@ -12,6 +12,7 @@ from ....spec.lang.errors import Span, Unsupported
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir import walk
+from ...support.user_code import is_users_file
 from . import layout as at
 
 __all__ = [
@@ -108,6 +109,8 @@ class ProgramWriter:
         self.blocks: dict[Span, int] = {}
         self.branches: dict[Span, int] = {}
         """A number for each block of an ``if``, by the place of its first statement."""
+        self.lines_only = set[Span]()
+        """Those of ``branches`` that begin no block: other statements, and parts of them."""
         self.functions: list[str] = []
 
     def parameter(self, kind: ParameterKind, sort: ir.Sort = ir.BOOL, name: str = "") -> str:
@@ -159,6 +162,18 @@ class FunctionWriter:
 
     def write(self, line: str) -> None:
         self.lines.append("    " * self._depth + line)
+
+    def record_as_taken(self, span: Span, *, begins_block: bool = False) -> None:
+        """Let the program record that a place has run. Of shipped code, only blocks count."""
+        branches = self.program.branches
+        if begins_block:
+            self.program.lines_only.discard(span)
+        elif not (span.line and is_users_file(span.file)):
+            return
+        elif span not in branches:
+            self.program.lines_only.add(span)
+        if (number := branches.setdefault(span, len(branches))) < at.MOST_BRANCHES:
+            self.write(f"M[{at.TAKEN + number}] = 1")
 
     def let(self, text: object) -> str:
         """Evaluate a text now, and return the new temporary that has its value."""

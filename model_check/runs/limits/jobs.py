@@ -22,7 +22,7 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 
 import msgspec
 
-from ...answers.verdict import ExitCode
+from ...answers.verdict import ExitCode, worst_exit_code
 from ...support.supervision import connect_to_supervisor, tell_supervisor
 from ...support.worker_pool import note_several_jobs
 from .overrun_text import describe_overrun
@@ -149,10 +149,12 @@ class _JobProcess(Watch):
                 os.kill(process, number)
 
     def poll(self) -> None:
-        folders = len(self.facts.folders)
+        folders, failures = len(self.facts.folders), len(self.facts.failures)
         self.receive(0)
         if new := self.facts.folders[folders:]:
             tell_supervisor(folders=new)
+        if found := self.facts.failures[failures:]:
+            tell_supervisor(failures=found)
         seconds = time.monotonic() - self.start_s
         try:
             ended, status = os.waitpid(self.child, os.WNOHANG)
@@ -174,8 +176,14 @@ class _JobProcess(Watch):
             with suppress(ChildProcessError):
                 os.waitpid(self.child, 0)
             self._finish(Stopped(ExitCode.INTERRUPTED, [], 0.0))
+        for _, text in self.facts.failures:  # nobody asks for its result any more
+            print(text, file=sys.stderr)
 
     def _finish(self, otherwise: Stopped) -> None:
+        if failures := self.facts.failures:
+            code = worst_exit_code([otherwise.code, *(ExitCode(x) for x, _ in failures)])
+            lines = [line for _, text in failures for line in text.splitlines()]
+            otherwise = Stopped(code, [*lines, *otherwise.lines], otherwise.seconds)
         self.end = otherwise if self.facts.answer is None else self.facts.answer
         for end in self._pipes:
             os.close(end)

@@ -40,6 +40,10 @@ class Facts(msgspec.Struct):
     progress_at_s: float = 0.0
     """How long after the start the command last told its progress."""
     results: list[tuple[int, str, Any, str]] = []
+    failures: list[tuple[int, str]] = []
+    """The exit code and the summary of each fault that has been found."""
+    partial_report: str = ""
+    """The report of the parts that are finished, if the command prints only at its end."""
     draft: tuple[int, str, Any, str] | None = None
     """A result whose report is not ready."""
     next_step: str = ""
@@ -139,7 +143,7 @@ class Watch:
         for message in messages:
             with suppress(msgspec.DecodeError):
                 for name, value in msgspec.json.decode(message).items():
-                    if name in ("results", "folders"):
+                    if name in ("results", "folders", "failures"):
                         getattr(self.facts, name).extend(value)
                     else:
                         setattr(self.facts, name, value)

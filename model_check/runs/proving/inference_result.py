@@ -12,6 +12,8 @@ from ....spec.lang.model import Model
 from ...answers.counterexample import Behaviour
 from ...answers.verdict import ExitCode
 from ...induction.inference.proof_source import ProofSource
+from ..plans.judge import judge
+from ..plans.stage import Record
 from .prove import ProofResult
 
 __all__ = ["MISREADINGS", "InferenceResult", "LogReport", "UnresolvedCti"]
@@ -80,8 +82,10 @@ class InferenceResult:
     other_argument: str = ""
     """Why the theorem of replicated logs was not applied to node code."""
     timed_out: bool = False
+    stages: tuple[Record, ...] = ()
+    """How each stage has ended; empty while the plan runs."""
 
     @property
     def code(self) -> ExitCode:
         """The exit code of the command."""
-        return ExitCode.INTERRUPTED if self.interrupted else self.result.code
+        return judge(self.stages).code if self.stages else self.result.code

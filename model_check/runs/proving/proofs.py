@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from ....spec.lang.classes import dataclass
@@ -34,8 +35,11 @@ from ...support.resources import count_processors
 from ...support.supervision import seconds_supervised
 from ...support.time_limit import Deadline, interrupt_after
 from ..options import Options
+from ..plans.judge import judge
+from ..plans.prove import PROOF, PROVE
+from ..plans.runner import Runner
+from ..plans.stage import CutShort, Record
 from ..settings import effort_from_options
-from ..vacuity import LostProperty, warn_of_unchecked_parts, warn_of_vacuous_proof
 from .certify import Certifier
 from .core_failures import format_core_run
 from .core_search import CoreSearch, is_shipped_core
@@ -67,6 +71,19 @@ class ProofAnswer:
     searched: tuple[str, ...] = ()
     """Where the code of a core with an open obligation was searched without finding a violation."""
     candidate: CandidateModel | None = None
+    stages: tuple[Record, ...] = ()
+
+
+class Proving:
+    """The subject of the plan ``PROVE``. The first stage makes the ``answer``; others add to it."""
+
+    def __init__(self, run: ProofRun, attempt: Callable[[], ProofAnswer]) -> None:
+        self.run, self.attempt = run, attempt
+        self.answer: ProofAnswer | None = None
+
+
+def has_core_search(proof: Proof) -> bool:
+    return is_shipped_core(proof) or bool(companions_of(proof.of).searches)
 
 
 def with_lemmas_first(found: FoundProof) -> FoundProof:
@@ -107,12 +124,31 @@ class ProofRun:
     ) -> ProofAnswer:
         """Prove a proof as it is written, or infer its lemmas from ``start``. The queries are
         written to the folder ``smtlib``. **Errors** as :func:`.prove.prove`."""
+        subject = Proving(self, partial(self._attempt, found, start, smtlib))
+        runner = Runner(PROVE, subject, self.deadline)
+        runner.run()
+        self.progress.clear()
+        runner.raise_error()
+        proof = runner.outcomes[PROOF]
+        if (answer := subject.answer) is None and not runner.is_interrupted:
+            raise TimeLimitError(f"no answer for the proof `{found.proof.name}`; raise --time")
+        if answer is None or (
+            runner.is_interrupted and not (self.reports_ctrl_c or isinstance(proof, CutShort))
+        ):
+            raise KeyboardInterrupt
+        code, _, warnings = judge(runner.records, strict=self.options.strict)
+        stages = (*(answer.inference.stages if answer.inference else ()), *runner.records)
+        return replace(answer, code=code, warnings=warnings, stages=stages)
+
+    def _attempt(
+        self, found: FoundProof, start: StartingProof | None, smtlib: Path | None
+    ) -> ProofAnswer:
         settings = replace(self.settings, smtlib=smtlib)
         inference = None if start is None else self._infer(found, start, settings)
-        search = cti = candidate = None
+        search = cti = None
         if inference is not None:
             result, cti = inference.result, inference.obstacle
-        elif is_shipped_core(found.proof) or companions_of(found.proof.of).searches:
+        elif has_core_search(found.proof):
             search = CoreSearch(found.proof, self.deadline, settings.jobs)
             result = self._prove_core(search, settings)
         else:
@@ -126,29 +162,8 @@ class ProofRun:
         code = ExitCode.INTERRUPTED if self._interrupted else (inference or result).code
         is_late = self.deadline.left_s == 0 or (inference is not None and inference.timed_out)
         timed_out = code is ExitCode.INCONCLUSIVE and is_late
-        self.keep_draft(ProofAnswer(found, result, code, (), inference, cti, timed_out))
-        with self.progress.during("preparing the report"):
-            warnings = (
-                *warn_of_unchecked_parts(found, has_results=bool(result.results)),
-                *warn_of_vacuous_proof(result, self.deadline),
-            )
-            if cti is None and code is ExitCode.INCONCLUSIVE and not self.options.quiet:
-                if search is None:
-                    cti = self._find_cti(result)
-                else:
-                    candidate = self._find_candidate_model(result)
-        if lost := tuple(x.name for x in warnings if isinstance(x, LostProperty)):
-            result = replace(result, witnesses=replace(result.witnesses, unmeetable=lost))
-            code = ExitCode.VACUOUS if code is ExitCode.HOLDS else code
-        if not self._certify(found, result) and code is ExitCode.HOLDS:
-            code = ExitCode.INCONCLUSIVE
-        if self.options.strict and warnings and code is ExitCode.HOLDS:
-            code = ExitCode.VACUOUS
-        self.progress.clear()
         searched = () if search is None else tuple(search.tried)
-        return ProofAnswer(
-            found, result, code, warnings, inference, cti, timed_out, searched, candidate
-        )
+        return ProofAnswer(found, result, code, (), inference, cti, timed_out, searched)
 
     def _prove_core(self, search: CoreSearch, settings: ProverSettings) -> ProofResult:
         """If the proof of a core fails in any way, look for a run of its code that shows why."""
@@ -184,7 +199,7 @@ class ProofRun:
             error.each[-1].advice += "".join(f"\n{x}" for x in lines)
         raise error
 
-    def _find_candidate_model(self, result: ProofResult) -> CandidateModel | None:
+    def find_candidate_model(self, result: ProofResult) -> CandidateModel | None:
         prover = Prover(result.conditions, replace(self.settings, thorough=True))
         names = [r.name for r in result.unproved if r.status is ProofStatus.UNKNOWN]
         cells = [c for c in result.conditions.obligations if c.name in names[:3]]
@@ -276,7 +291,7 @@ class ProofRun:
             return self._prove_as_written(without, settings)
         return result
 
-    def _find_cti(self, result: ProofResult) -> UnresolvedCti | None:
+    def find_cti(self, result: ProofResult) -> UnresolvedCti | None:
         if result.unproved and (seconds := self.deadline.cap(CTI_SEARCH_S)):
             with suppress(TimeoutError), interrupt_after(seconds):
                 if found := find_smallest_cti(result.conditions, result.unproved):
@@ -286,7 +301,7 @@ class ProofRun:
                     )
         return None
 
-    def _certify(self, found: FoundProof, result: ProofResult) -> bool:
+    def certify(self, found: FoundProof, result: ProofResult) -> bool:
         """Return False if a certificate was requested, and there is none."""
         if (certifier := self.certifier) is None:
             return True

@@ -11,6 +11,7 @@ from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
 from ...induction.bounded.bounded_json import ProofErrorJson, encode_itf_trace
 from ...induction.solving.prover import ProofStatus
+from ..plans.judge import describe_stage
 from .certify import CertificateJson
 from .core_search import CoreRun
 from .lemma_inference import InferenceJson, inference_to_json
@@ -80,6 +81,8 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """For a core, a run of its code that breaks the theorem."""
     rule_run: CoreRun | None = None
     """Without one, a run that breaks the protocol's rule ``reason``. The theorem may still hold."""
+    stages: tuple[dict[str, object], ...] = ()
+    """The ``name``, ``status``, ``reason`` and ``seconds`` of each stage."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -148,4 +151,9 @@ def answer_to_json(answer: ProofAnswer, certificate: CertificateJson | None = No
             for x in answer.warnings
         ),
         cti=trace,
+        stages=tuple(
+            {"name": x.name, "status": x.status, "reason": x.reason, "seconds": record.seconds}
+            for record in answer.stages
+            for x in [describe_stage(record)]
+        ),
     )

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from ...rounds.campaign import Campaign
     from ...sweep.incomplete_searches import ResumableSwarmSearch
 
-__all__ = ["Refuter", "refute_written_proof"]
+__all__ = ["RefutedError", "Refuter", "refute_written_proof"]
 
 CHECKED_STATES = 300_000
 """This many states of the user's models are searched for a violation."""
@@ -38,9 +38,17 @@ SHARDS_PER_TURN = 1.5
 """Two turns then sample three, four and five nodes."""
 
 
+class RefutedError(Exception):
+    """Ends a search for lemmas; its argument is the violation."""
+
+
 class Refuter:
     """Searches some ``models`` for violations of ``goals``. ``begin_phase`` reports a phase and
     returns the seconds that are left. Without ``may_grow``, no larger instance is searched."""
+
+    FIRST_TURNS, LAST_TURNS = 2, 10
+    """The turns of random search before lemmas are inferred, and before the attempt is given up. A
+    turn takes about a second."""
 
     def __init__(
         self,

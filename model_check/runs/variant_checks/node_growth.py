@@ -5,37 +5,39 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.errors import SpecError, Unsupported, UsageError
-from ....spec.lang.model import Model
+from ....spec.lang.errors import Span, SpecError, Unsupported, UsageError
+from ....spec.lang.model import Holds, Model
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.expectation import outcome_of
 from ...answers.text_report import ModelResult
-from ...answers.verdict import AssumptionFalse, Verdict, Violated
+from ...answers.verdict import AssumptionFalse, ExitCode, Verdict, Violated
 from ...checking.check import RuntimeErrorWithTrace, check
 from ...discovery.discover import FoundModel
 from ...discovery.tla_model import AnyModel
 from ...explore.search import Limits
 from ...explore.system import UnusedCodeWarning
 from ...frontend.read import read
-from ...rounds.campaign import Campaign, Spread, is_translated
+from ...rounds.campaign import Campaign, FailingRun, Spread, is_translated
 from ...rounds.confirmation import confirm, find_harmless_error_of_translation
 from ...rounds.instances import Growth, overrides_between, safety_names, why_not_sampled
-from ...rounds.scripts import parse_script
-from ...rounds.simulator import LIMITS, Reading, describe_limit
+from ...rounds.scripts import format_script, parse_script
+from ...rounds.simulator import ERROR, LIMITS, Reading, describe_limit
 from ...rounds.verdicts import verdict_of_run, without_constraints
 from ...support.resources import count_processors
 from ...support.shell import join_words
 from ...support.stage_status import report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
+from ..options import Options
+from ..plans.check import refuted_by
+from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
 from .brief_searches import BriefSearches, Candidate, Ending, identify_instance
 from .sampled_coverage import BranchCoverage, describe_extent
-from .subject import Findings, Subject
 from .unaltered_variants import LARGER_INSTANCE
 
 __all__ = ["NodeGrowth", "replay_run"]
@@ -63,34 +65,47 @@ SHARD_BYTES = 256 << 20
 
 
 class NodeGrowth:
-    """The two stages that look beyond the written models of node code.
+    """The two stages that look beyond the written models of node code. The arguments are the
+    attributes of a ``Subject``.
 
     **Errors** SpecError for a mistake in the code.
     """
 
-    def __init__(self, subject: Subject) -> None:
-        self._models, self._options = subject.models, subject.options
-        self._effort, self._jobs = effort_from_options(subject.options), subject.jobs
-        others = [x for x in subject.listed if x.model not in (y.model for y in self._models)]
-        self._origins = choose_origins([*self._models, *others])
+    def __init__(
+        self,
+        models: Sequence[FoundModel],
+        listed: Sequence[FoundModel],
+        options: Options,
+        jobs: int,
+        keeps_nodes: bool,
+    ) -> None:
+        self._models, self._options = models, options
+        self._effort, self._jobs = effort_from_options(options), jobs
+        others = [x for x in listed if x.model not in (y.model for y in self._models)]
+        self._origins = choose_origins(self._models if keeps_nodes else [*self._models, *others])
+        self._written = [*self._models, *others]
         written = [x.model for x in self._origins]
         is_read = all(map(is_translated, written))
         seed = self._options.seed or 0
-        self._campaign = Campaign(
-            written, is_translated=is_read, seed=seed, follows_dict_order=True
+        self.campaign = Campaign(
+            written,
+            is_translated=is_read,
+            seed=seed,
+            follows_dict_order=True,
+            keeps_nodes=keeps_nodes,
         )
-        self._complete = [x.model for x in self._models]
-        self._seconds, self.has_failed = 0.0, False
+        self._complete = [x.model for x in self._models if isinstance(x.model.expect, Holds | None)]
+        self._seconds = 0.0
 
     @property
     def has_sampled(self) -> bool:
         """False for a cluster that the search by rounds cannot run."""
-        return self._campaign.sampling.runs > 0
+        return self.campaign.sampling.runs > 0
 
     @property
     def is_compiled(self) -> bool:
         """Whether the sampling has run the handlers in native code."""
-        campaign = self._campaign
+        campaign = self.campaign
         return (
             self.has_sampled and campaign.reading.is_translated and not campaign.sampling.fallback
         )
@@ -109,37 +124,72 @@ class NodeGrowth:
         return partial(spread_over_processes, jobs)
 
     # ----------------------------------------------------------------------------------- sampling
-    def sample(self, found: Findings) -> None:
-        """Sample until a run fails or the work is done. A further call continues after an
-        interrupt. If ``has_failed`` is then true, :meth:`report_failure` has the run."""
-        start_s = time.monotonic()
+    def sample(self, turn: Turn) -> Outcome:
+        """Sample until a run fails or the work is done. A further call continues after a stop."""
+        start_s, campaign = time.monotonic(), self.campaign
         if not self._origins:
-            found.skip("no model has a safety property that is expected to hold")
-            return
+            return NotApplicable("no model has a safety property that is expected to hold")
         try:
-            self.has_failed = self._campaign.search(self._effort, self._choose_spread())
+            campaign.search(self._effort, self._choose_spread())
         finally:
             self._seconds += time.monotonic() - start_s
-            sampling = self._campaign.sampling
-            if sampling.runs and not self.has_failed:
-                self._describe_sampling(found)
-        if not (sampling.runs or self.has_failed):
-            found.skip(sampling.refusal or "no larger instance is allowed")
+            # An error may be one of the translation alone, which the search has yet to rule out.
+            if campaign.failing is not None and campaign.failing.violated != ERROR:
+                turn.refute(self._refute(campaign.failing))
+            elif campaign.failing is None and self.has_sampled:
+                self._describe_sampling(turn)
+        if campaign.failing is not None:
+            return self._refute(campaign.failing)
+        if self.has_sampled:
+            return Passed(campaign.sampling.describe_nodes())
+        refusal = campaign.sampling.refusal
+        if refusal and not all(why_not_sampled(x.model) for x in self._origins):
+            return CannotRun(refusal, "--no-grow checks only the models of the file")
+        return NotApplicable(refusal or "no larger instance is allowed")
 
-    def _describe_sampling(self, found: Findings) -> None:
-        campaign, sampling = self._campaign, self._campaign.sampling
+    def _refute(self, run: FailingRun) -> Refuted:
+        code, what = ExitCode.SAFETY, f"{run.violated} violated"
+        if run.violated == ERROR:
+            code, what = ExitCode.SPEC, "error: a handler fails"
+        flags = ["--run", format_script(run.script)]
+        command = self._format_replay(self._origins[run.origin], run.model, flags)
+        return Refuted(code, cache(self._report_failure), f"{what} in a sampled run\n  {command}")
+
+    def list_places(
+        self, models: Sequence[Model], *, may_grow: bool
+    ) -> Iterator[tuple[set[Span], set[Span]]]:
+        """Yield the places that the compiled handlers record, and those that have run: in the
+        samples so far, then within some models, and then in the samples of a whole check."""
+        campaign = self.campaign
+
+        def name(origin: int, taken: set[int]) -> tuple[set[Span], set[Span]]:
+            if isinstance(program := campaign.program_of(origin), str):
+                return set(), set()
+            return {*program.branches}, {program.branches[i] for i in taken}
+
+        yield from (name(*x) for x in campaign.sampling.branches.items())
+        for origin, found in enumerate(self._origins):
+            for model in models:
+                if model.protocol is found.model.protocol and not why_not_sampled(model):
+                    yield name(origin, campaign.list_branches_within(Growth(model).model, origin))
+        if may_grow and not self.has_sampled:
+            for shard in campaign.preview_plan(self._effort):
+                yield name(shard.origin, {*campaign.search_shard(shard).branches})
+
+    def _describe_sampling(self, turn: Turn) -> None:
+        campaign, sampling = self.campaign, self.campaign.sampling
         sampled = f"sampled: {sampling.describe()}"
         if tied := next(filter(None, (x.tied_to_size for x in campaign.growths)), None):
             sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
-        found.covered += [sampled, *describe_extent(sampling.extent)]
+        turn.covered += [sampled, *describe_extent(sampling.extent)]
         if sampling.fallback or not campaign.reading.is_translated:
-            found.covered += [IN_PYTHON, f"  {sampling.fallback or self._name_refusal()}"]
+            turn.covered += [IN_PYTHON, f"  {sampling.fallback or self._name_refusal()}"]
         if sampling.refusal:
             advice = "make the code fit that size, or exclude the size by an @assumption"
             message = f"some instances were not sampled: {sampling.refusal}"
-            found.warnings.append(UnusedCodeWarning(message, advice=advice))
+            turn.warnings.append(UnusedCodeWarning(message, advice=advice))
         if sampling.limit:
-            found.warnings.append(_warn_of_limit(sampling.limit))
+            turn.warnings.append(_warn_of_limit(sampling.limit))
 
     def _name_refusal(self) -> str:
         """Name the first line that the front end does not read."""
@@ -150,10 +200,10 @@ class NodeGrowth:
             return describe_limit(error.each[0])
         return "the history of calls is long"
 
-    def report_failure(self) -> ModelResult:
-        """Shrink the sampled run that has failed, and confirm it in plain Python."""
-        start_s, campaign = time.monotonic() - self._seconds, self._campaign
-        sampling = campaign.shrink_failure()
+    def _report_failure(self) -> ModelResult:
+        """Confirm the sampled run that has failed in plain Python, however short it is by now."""
+        start_s, campaign = time.monotonic() - self._seconds, self.campaign
+        sampling = campaign.confirm_failure()
         run = sampling.failure
         assert run is not None
         report = partial(
@@ -173,38 +223,43 @@ class NodeGrowth:
             return report(error)
 
     # -------------------------------------------------------------------------- complete searches
-    def search_completely(self, found: Findings) -> None:
+    def search_completely(self, turn: Turn) -> ModelResult | None:
         """Search a few instances in which one number is larger than in a finished one."""
         if not self._origins:
-            found.skip("no model has a safety property that is expected to hold")
-            return
-        coverage = BranchCoverage(self._campaign)
+            return None
+        coverage = BranchCoverage(self.campaign)
         coverage.add_complete_searches([Growth(x).model for x in self._complete])
         work = COMPLETE_WORK * math.sqrt(self._effort)
         try:
             with BriefSearches(self._options, work, self._jobs, self._follow) as searches:
-                found.failure = self._grow(found, coverage, searches)
+                if failure := self._grow(turn, coverage, searches):
+                    turn.refute(refuted_by(failure))
+                return failure
         finally:
-            if found.failure is None:
-                found.covered += [self._describe_complete(), *coverage.describe()]
+            if turn.refuted is None:
+                turn.covered += [
+                    f"searched completely: {self._describe_complete()}",
+                    *coverage.describe(),
+                ]
 
     def _follow(self, path: Sequence[int]) -> Model:
         """Return the instance that grows from an origin by the choices that follow its number."""
-        growth = self._campaign.growths[path[0]]
+        growth = self.campaign.growths[path[0]]
         model = growth.model
         for choice in path[1:]:
             model = growth.next_larger(model)[choice]
         return replace(model, name=LARGER_INSTANCE)
 
     def _list_larger(self, path: tuple[int, ...], model: Model) -> list[Candidate]:
-        larger = enumerate(self._campaign.growths[path[0]].next_larger(model))
+        larger = enumerate(self.campaign.growths[path[0]].next_larger(model))
         return [Candidate((*path, i), replace(x, name=LARGER_INSTANCE)) for i, x in larger]
 
     def _grow(
-        self, found: Findings, coverage: BranchCoverage, searches: BriefSearches
+        self, turn: Turn, coverage: BranchCoverage, searches: BriefSearches
     ) -> ModelResult | None:
         """The search is breadth first, but prefers an instance that lets more branches run."""
-        roots = [(i,) for i, x in enumerate(self._origins) if x in self._models]
+        checked = {x.model.name for x in self._models}
+        roots = [(i,) for i, x in enumerate(self._origins) if x.model.name in checked]
         waiting = [x for root in roots for x in self._list_larger(root, self._follow(root))]
         tried = [*map(identify_instance, self._complete)]
         most = int(COMPLETE_SEARCHES * math.sqrt(self._effort))
@@ -224,7 +279,7 @@ class NodeGrowth:
                 if error.code not in LIMITS and error.behaviour is not None:
                     return self._report(origin, model, [], [], error)
                 if error.code in LIMITS:
-                    found.warnings.append(_warn_of_limit(describe_limit(error)))
+                    turn.warnings.append(_warn_of_limit(describe_limit(error)))
                 continue
             except (SpecError, Unsupported) as error:
                 if isinstance(error, SpecError) and error.code == Diagnostic.NODE_CLASS.code:
@@ -240,13 +295,20 @@ class NodeGrowth:
 
     def _describe_complete(self) -> str:
         """Name the largest instances in which every state was checked."""
-        growths = self._campaign.growths
+        growths = self.campaign.growths
         bounds = {"max_time_ms", *(x for growth in growths for x in growth.bounds)}
         names = {x for growth in growths for x in growth.model.properties or ()}
         whole = [x for x in self._complete if names <= {*safety_names(x)}] or self._complete
         largest = [x for x in whole if not any(_is_smaller(x, y, bounds) for y in whole)]
         complete = dict.fromkeys(_describe_size(x, bounds) for x in largest)
-        return f"searched completely: {'; '.join(complete)}"
+        return "; ".join(complete)
+
+    def _format_replay(self, origin: FoundModel, model: Model, flags: Sequence[str]) -> str:
+        words = [origin.identity, *overrides_between(origin.model, model).words(), *flags]
+        is_narrowed = origin not in self._written  # by the properties that are expected to fail
+        names = safety_names(model) if is_narrowed else self._options.selected_properties
+        words += [word for x in names for word in ("--property", x)]
+        return f"to replay: ballotproof check {join_words(words)}"
 
     def _report(
         self,
@@ -257,8 +319,6 @@ class NodeGrowth:
         failure: Verdict | RuntimeErrorWithTrace,
     ) -> ModelResult:
         overrides = overrides_between(origin.model, model)
-        words = [origin.identity, *overrides.words(), *flags]
-        words += [word for x in self._options.selected_properties for word in ("--property", x)]
         needs = [
             *overrides.sizes,
             *overrides.constants,
@@ -270,7 +330,7 @@ class NodeGrowth:
                 f"outside the written model: it has {', '.join(needs)}",
                 "to exclude that, write an @assumption or @constraint(assumed=True); see --no-grow",
             ]
-        notes.append(f"to replay: ballotproof check {join_words(words)}")
+        notes.append(self._format_replay(origin, model, flags))
         found = replace(origin, model=replace(model, name=LARGER_INSTANCE))
         if isinstance(failure, RuntimeErrorWithTrace):
             if failure.code in CRASHES:

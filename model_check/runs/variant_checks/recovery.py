@@ -11,19 +11,24 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
+from ....impl.refine.recovery.variant_cluster import HandlerFailed
 from ....impl.refine.recovery.variants import Stall, find_stall, instance_for_recovery
-from ....spec.lang.errors import BallotproofError, UsageError
-from ....spec.lang.mistakes import explained
+from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
+from ....spec.lang.execute import parameter_names
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ...answers.counterexample import Behaviour, Counterexample, ViolatedProperty
 from ...answers.evidence import CheckedProperty, ReportOnlyDetails
 from ...answers.expectation import outcome_of
+from ...answers.node_steps import format_node_step
 from ...answers.phrases import pluralise
 from ...answers.text_report import ModelResult
-from ...answers.verdict import Violated, Violation
+from ...answers.verdict import ExitCode, Violated, Violation
+from ...checking.check import RuntimeErrorWithTrace
+from ...discovery.discover import FoundModel
 from ...explore.property_checks import PropertyKind
+from ...nodes.history_fields import only_adds_history
 from ...rounds.instances import Growth, assumed_constraints, is_admissible, needs_whole_states
 from ...rounds.scenario import Scenario
 from ...rounds.scripts import PlainStep
@@ -31,8 +36,11 @@ from ...rounds.verdicts import evidence_of_sampling
 from ...support.stage_status import report_stage
 from ...support.time_limit import poll_deadline
 from ...support.worker_pool import run_in_parallel
+from ..plans.check import refuted_by
+from ..plans.stage import CannotRun, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
-from .subject import Findings, Subject
+from ..stages.progress import OPT_OUT, ROLLS_BACK, TO_ACCEPT, list_tested
+from .subject import Subject, setting_of
 
 __all__ = ["check_recovery_on_a_clock", "find_first_stall"]
 
@@ -45,49 +53,115 @@ NODES = 3
 """The least number of nodes among which one can lag behind a quorum."""
 
 
-def _choose_instance(models: Sequence[Model]) -> Model:
+MOST_DRAWN, LAST_STEPS = 60, 10
+"""Only the end is shown of a longer run to a crash, or of one that depends on clocks or draws."""
+
+
+def _choose_origins(models: Sequence[FoundModel]) -> list[FoundModel]:
+    """Return one model of each setting. Of settings that are tied to a number of nodes, only those
+    count that are nearest to ``NODES``."""
+
+    def distance(found: FoundModel) -> int:
+        return abs(Growth(found.model).count_nodes(found.model) - NODES)
+
+    chosen: list[FoundModel] = []
+    for found in sorted(models, key=distance):
+        is_far = chosen and distance(found) > distance(chosen[0])
+        is_new = all(setting_of(x.model) != setting_of(found.model) for x in chosen)
+        if is_new and not (is_far and Growth(found.model).tied_to_size):
+            chosen.append(found)
+    return chosen
+
+
+def choose_instance(model: Model, least_nodes: int = NODES) -> Model:
     """**Errors** UsageError with the reason why there is none."""
-    model = min(models, key=lambda x: abs(Growth(x).count_nodes(x) - NODES))
-    if needs_whole_states(model) or assumed_constraints(model.protocol):
+    description = description_of(model.protocol)
+    if description.faulty_role:
+        raise UsageError(ROLLS_BACK)
+    has_more = needs_whole_states(model) and not only_adds_history(model.protocol)
+    if has_more or assumed_constraints(model.protocol):
         raise UsageError("the cluster has faults or assumptions of its own")
+    if "request" not in description.actions:
+        raise UsageError("the cluster takes no request")
     growth = Growth(model)
-    sampled = growth.for_sampling(max(NODES, growth.count_nodes(model))) or growth.model
+    sampled = growth.for_sampling(max(least_nodes, growth.count_nodes(model))) or growth.model
     if not is_admissible(instance := instance_for_recovery(sampled)):
         raise UsageError("an assumption allows too few values")
-    return instance
+    return replace(instance, name="progress on a clock", properties=())
 
 
 def check_recovery_on_a_clock(
-    subject: Subject, found: Findings, goal: RecoveryGoal, base: type[Any] | None, opt_out: str
-) -> None:
+    subject: Subject, turn: Turn, goal: RecoveryGoal, base: type[Any] | None
+) -> Outcome:
     """``base`` is the cluster that declares the goal. Only its requests must be served."""
-    options, start_s = subject.options, time.monotonic()
+    outcome: Outcome = Passed()
+    for origin in _choose_origins(list_tested(subject)):
+        try:
+            model = choose_instance(origin.model, 1 if subject.keeps_nodes else NODES)
+            _test_instance(subject, turn, replace(origin, model=model), goal, base)
+        except (UsageError, Unsupported, SpecError) as refusal:
+            outcome = CannotRun(str(getattr(refusal, "message", refusal)), TO_ACCEPT)
+        if turn.refuted is not None:
+            return turn.refuted
+    return outcome
+
+
+def _test_instance(
+    subject: Subject, turn: Turn, found: FoundModel, goal: RecoveryGoal, base: type[Any] | None
+) -> None:
+    model, options, start_s = found.model, subject.options, time.monotonic()
     count = max(LEAST_RECOVERIES, round(RECOVERIES * effort_from_options(options)))
 
+    def keep(stall: Stall) -> None:
+        def report() -> ModelResult:
+            return ModelResult(found, outcome_of(_verdict_of_stall(model, stall, seconds), None))
+
+        seconds = time.monotonic() - start_s
+        turn.refute(Refuted(ExitCode.LIVENESS, report, f"{NAME} violated: {stall.lines[1]}"))
+
+    request = None if base is None else description_of(base).types.request
+    roles = () if base is None else description_of(base).roles
+    is_compiled = subject.is_compiled and not needs_whole_states(model)
+    search = partial(
+        find_stall, model, goal, request, base_roles=roles, is_compiled=is_compiled, keep=keep
+    )
     try:
-        model = _choose_instance([x.model for x in subject.models])
-        if "request" not in description_of(model.protocol).actions:
-            raise UsageError("the cluster takes no request")
-        request = None if base is None else description_of(base).types.request
-        roles = () if base is None else description_of(base).roles
-        search = partial(
-            find_stall, model, goal, request, base_roles=roles, is_compiled=subject.is_compiled
-        )
         stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
-    except TimeoutError:
-        raise
-    except Exception as error:  # the simulator runs less code than the checker does
-        cause = error if isinstance(error, BallotproofError) else explained(error)
-        reason = getattr(cause, "message", cause)
-        found.skip(str(reason))
+    except HandlerFailed as failure:
+        turn.refute(refuted_by(ModelResult(found, None, _explain_crash(model, failure))))
         return
-    if stall is None:
-        nodes = pluralise(Growth(model).count_nodes(model), "node")
-        found.covered.append(f"no stall on a clock in {count:,} recoveries of {nodes}")
-        return
-    model = replace(model, name="progress on a clock", properties=())
-    verdict = _verdict_of_stall(model, stall, opt_out, time.monotonic() - start_s)
-    found.failure = ModelResult(replace(subject.models[0], model=model), outcome_of(verdict, None))
+    nodes = pluralise(Growth(model).count_nodes(model), "node")
+    line = f"no stall on a clock in {count:,} recoveries of {nodes}"
+    if stall is not None:
+        keep(stall)
+    elif line not in turn.covered:
+        turn.covered.append(line)
+
+
+def _explain_crash(model: Model, failure: HandlerFailed) -> RuntimeErrorWithTrace:
+    """Return the error of a handler with its run. **Errors** UsageError if the handler may have
+    failed only because the simulator does not call the cluster's ``init``."""
+
+    def show(step: PlainStep) -> str:
+        names = parameter_names(getattr(model.protocol, step.action))
+        return format_node_step(step.action, dict(zip(names, step.arguments, strict=False))) or ""
+
+    steps, has_init = failure.steps, "init" in description_of(model.protocol).overrides
+    is_doubtful = has_init and not only_adds_history(model.protocol)
+    behaviour = _replay(model, steps[:-1]) if is_doubtful or len(steps) <= MOST_DRAWN else None
+    is_repeated = behaviour is not None and _replay(model, steps) is None
+    if is_doubtful and not is_repeated:
+        raise UsageError(f"without the cluster's init(), {failure.error.message}")
+    error = RuntimeErrorWithTrace(failure.error, None)
+    error.advice = "a running node would crash here; the run below shows the cause"
+    error.instance = f"{pluralise(Growth(model).count_nodes(model), 'node')} on a clock"
+    if behaviour is not None and is_repeated and len(steps) <= MOST_DRAWN:
+        error.behaviour = replace(behaviour, _failing=show(steps[-1]))
+    else:
+        last = [*enumerate(steps, 1)][-LAST_STEPS:]
+        error.instance += ", in a run that ends with these steps:"
+        error.instance += "".join(f"\n{number:6}  {show(x)}" for number, x in last)
+    return error
 
 
 def find_first_stall(
@@ -120,14 +194,14 @@ def find_first_stall(
     return next(filter(None, (run(x, partial(report, x)) for x in range(passed, shards))), None)
 
 
-def _verdict_of_stall(model: Model, stall: Stall, opt_out: str, seconds: float) -> Violated:
+def _verdict_of_stall(model: Model, stall: Stall, seconds: float) -> Violated:
     kind, doc = (
         PropertyKind.LIVENESS,
         "Once faults end, a quorum serves its clients and catches up.",
     )
     claim = ViolatedProperty(kind, NAME, doc, because=tuple(stall.lines))
     behaviour = _replay(model, stall.past)
-    remarks = ReportOnlyDetails(qualifier="one run", notes=(opt_out,))
+    remarks = ReportOnlyDetails(qualifier="one run", notes=(OPT_OUT,))
     steps = 0 if behaviour is None else len(behaviour.steps)
     evidence = replace(
         evidence_of_sampling(model, remarks, seconds),

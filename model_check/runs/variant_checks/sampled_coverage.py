@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from pathlib import Path
 
 from ....spec.lang.errors import Span, shown_path
 from ....spec.lang.model import Model
 from ...rounds.campaign import Campaign
+from ...support.user_code import is_users_file
 
 __all__ = ["BranchCoverage", "describe_extent"]
 
-PACKAGE = Path(__file__).parents[3]
 MOST_MEASURES, MOST_LINES = 8, 6
 """The most items that a line of the report names."""
 
@@ -21,11 +20,6 @@ def describe_extent(extent: Mapping[str, int]) -> Iterator[str]:
     measures = [text.format(number) for text, number in extent.items()]
     if measures:
         yield f"the most in one run: {', '.join(measures[-MOST_MEASURES:])}"
-
-
-def _is_users(span: Span) -> bool:
-    file = Path(span.file)
-    return span.line > 0 and not any(file.is_relative_to(x) for x in (PACKAGE, PACKAGE.resolve()))
 
 
 def _format_places(spans: Iterable[Span]) -> str:
@@ -45,7 +39,11 @@ class BranchCoverage:
         self._own: dict[int, dict[int, Span]] = {}
         for origin in campaign.sampling.branches:
             if not isinstance(program := campaign.program_of(origin), str):
-                self._own[origin] = {i: x for i, x in enumerate(program.branches) if _is_users(x)}
+                self._own[origin] = {
+                    i: x
+                    for i, x in enumerate(program.branches)
+                    if x.line and is_users_file(x.file) and x not in program.lines_only
+                }
         self._every = {x for own in self._own.values() for x in own.values()}
         self._sampled = {
             span

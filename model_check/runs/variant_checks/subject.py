@@ -1,80 +1,80 @@
-"""What the stages of ``check`` know of the protocol that they examine, and what each returns."""
+"""What the stages of ``check`` know of the protocol that they examine."""
 
 from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from functools import cached_property
 from types import ModuleType
+from typing import TYPE_CHECKING
 
 from ....spec.lang.errors import UsageError
-from ....spec.lang.model import Model
+from ....spec.lang.model import Deadlocks, Holds, Model, Violated
 from ....spec.lang.nodes.description import is_cluster
-from ...answers.stages import StageStatus
-from ...answers.text_report import ModelResult
-from ...answers.verdict import Holds, Verdict, violations_of
+from ...answers.instance_bounds import liveness_property_names
+from ...answers.verdict import Verdict
 from ...discovery.discover import SPEC, FoundModel, own_or_inherited_models
-from ...explore.property_checks import PropertyKind
-from ...explore.system import UnusedCodeWarning
 from ...support.resources import count_processors
-from ...support.time_limit import Deadline
 from ...support.worker_pool import can_fork, is_one_of_several_jobs
+from ...sweep.grid import safety_property_names
 from ..options import Options
 from ..settings import apply_options_to_model
+from ..stages.written_models import WrittenModels
 from .unaltered_variants import is_same_variant
 
-__all__ = ["Findings", "Subject", "is_safe"]
+if TYPE_CHECKING:
+    from .node_growth import NodeGrowth
+
+__all__ = ["Subject", "setting_of"]
 
 
-@dataclass
-class Findings:
-    """A stage fills this in as it goes, so that it is also true when the stage is interrupted."""
+def setting_of(model: Model) -> object:
+    """Return what the larger instances of a model have in common with it."""
+    parameters = {name: x for name, x in model.constants.items() if type(x) is not int}
+    if is_cluster(model.protocol):
+        from ...rounds.instances import Growth  # noqa: PLC0415  # only for node code
 
-    status: StageStatus = StageStatus.PASSED
-    reason: str = ""
-    covered: list[str] = field(default_factory=list)
-    warnings: list[UnusedCodeWarning] = field(default_factory=list)
-    failure: ModelResult | None = None
-    is_untested: bool = False
-    """Whether the change of a variant has altered no step."""
-
-    def skip(self, reason: str) -> None:
-        self.status, self.reason = StageStatus.NOT_RUN, reason
-
-    def cut_short(self, reason: str) -> None:
-        self.status, self.reason = StageStatus.CUT_SHORT, self.reason or reason
+        parameters = Growth(model).parameters
+    return model.protocol, model.quorums, parameters
 
 
-def is_safe(verdict: Verdict) -> bool:
-    """Whether no safety property fails. An unreached state may need a larger instance."""
-    kinds = {x.kind for x in violations_of(verdict)}
-    return isinstance(verdict, Holds) or kinds == {PropertyKind.REACHABLE}
-
-
-class Subject:
-    """A user's protocol, of which the command checks the ``given`` models.
+class Subject(WrittenModels):
+    """A user's protocol, of which the command checks the ``written`` models.
 
     With ``stands_for_file``, each model of the file gets a check of its own, as in ``ci``, and that
-    of the first includes the stages for all.
+    of the first includes the stages for all. With ``is_alone``, as in ``verify``, nothing says that
+    the first is checked. So any other model of node code has the stages too, on its own nodes.
+
+    **Errors** UsageError if an option does not fit a model.
     """
 
     def __init__(
         self,
-        given: Sequence[FoundModel],
+        written: Sequence[FoundModel],
         options: Options,
-        deadline: Deadline,
         *,
-        stands_for_file: bool,
+        stands_for_file: bool = False,
+        is_alone: bool = False,
     ) -> None:
-        self.options, self.deadline = options, deadline
-        self._given, self._stands_for_file = [*given], stands_for_file
-        self.results: list[ModelResult] = []
-        """Those of the given models, once they are checked."""
-        self.is_node_code = is_cluster(given[0].model.protocol)
-        self.is_compiled = False
-        """Whether the sampling has run its handlers in native code, which later stages share."""
+        super().__init__(written)
+        self._given = [apply_options_to_model(x, options) for x in written]
+        self.options, self._stands_for_file = options, stands_for_file
+        self.is_node_code = is_cluster(written[0].model.protocol)
+        self.keeps_nodes = is_alone and self.is_node_code and self.is_left_to_first
+
+    @cached_property
+    def growth(self) -> NodeGrowth:
+        """The compiled handlers and the samples of node code, which the stages share."""
+        from .node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
+
+        return NodeGrowth(self.models, self.listed, self.options, self.jobs, self.keeps_nodes)
+
+    @property
+    def is_compiled(self) -> bool:
+        """Whether the sampling has run the handlers in native code."""
+        return "growth" in vars(self) and self.growth.is_compiled
 
     @cached_property
     def modules(self) -> list[ModuleType]:
@@ -129,12 +129,35 @@ class Subject:
         """The models that the later stages start from."""
         return self._quick if self._stands_for_file and not self.is_left_to_first else self._given
 
+    def list_expected_to_hold(self, *, of_progress: bool) -> list[FoundModel]:
+        """Return the models that a test of progress, or else of safety, starts from. A model that
+        expects a failure excuses only that kind of failure, and only with its own setting."""
+
+        def excuses(control: Model, model: Model) -> bool:
+            expect = control.expect
+            names = (
+                liveness_property_names(control) if of_progress else safety_property_names(model)
+            )
+            is_known = isinstance(expect, Violated) and expect.property in names
+            is_known |= of_progress and isinstance(expect, Deadlocks)
+            return is_known and setting_of(control) == setting_of(model)
+
+        holding = (x for x in self.models if isinstance(x.model.expect, Holds | None))
+        return [x for x in holding if not any(excuses(y.model, x.model) for y in self.models)]
+
+    @property
+    def why_not_enlarged(self) -> str:
+        """The reason for which no larger instance is searched completely, if there is one."""
+        return self.why_not_grown or ("the call chooses one instance" if self.keeps_nodes else "")
+
     @property
     def why_not_grown(self) -> str:
         """The reason for which only the given models are checked; empty if there is none."""
         options, models = self.options, [x.model for x in self.models]
         if not options.grow:
             return "--no-grow is given"
+        if self.keeps_nodes:
+            return ""
         if options.network:
             return "--network chooses one instance"
         if options.sizes or options.constants or options.quorums or options.restarts is not None:
@@ -156,13 +179,3 @@ class Subject:
     @property
     def verdicts(self) -> list[Verdict]:
         return [x.outcome.verdict for x in self.results if x.outcome is not None]
-
-    @property
-    def unsafe(self) -> list[tuple[Model, Verdict]]:
-        """The given models that are not known to be safe."""
-        checked = ((x.found.model, x.outcome) for x in self.results)
-        return [
-            (model, x.verdict)
-            for model, x in checked
-            if isinstance(model, Model) and x is not None and not is_safe(x.verdict)
-        ]

@@ -22,13 +22,16 @@ from ...answers.text_report import ModelResult
 from ...answers.verdict import Holds, Verdict, Violated
 from ...discovery.companions import companions_of
 from ...discovery.discover import SPEC, FoundModel
+from ...explore.system import UntestedChange
 from ...support.shell import join_words
 from ...sweep.inherited_instances import inherited_instances
 from ...sweep.large_instances import EnlargedInstance, grow_gradually
 from ...sweep.strategy import SearchAttempt
 from ...sweep.variant_search import VariantSearch
 from ..auxiliary import GuaranteeStatus, auxiliary_names, mark_as_auxiliary, violates_only_auxiliary
-from .subject import Findings, Subject
+from ..plans.check import refuted_by
+from ..plans.stage import Turn
+from .subject import Subject
 from .unaltered_variant_warning import (
     alters_a_step,
     changed_base_of,
@@ -46,24 +49,25 @@ GROWTH_S = 6.0
 
 
 class LargerInstances:
-    """Searches instances beyond the models of one variant, and adds to the stage's findings."""
+    """Searches instances beyond the models of one variant. Each search returns its failure."""
 
-    def __init__(self, subject: Subject, found: Findings) -> None:
-        self._subject, self._found = subject, found
-        self._models, self._deadline = subject.models, subject.deadline
+    def __init__(self, subject: Subject, turn: Turn) -> None:
+        self._subject, self._turn, self._deadline = subject, turn, turn.deadline
+        self._models = subject.list_expected_to_hold(of_progress=False)
 
-    def search_declared(self) -> None:
+    def search_declared(self) -> ModelResult | None:
         """Search the instances that the base of some node code declares for its variants."""
-        protocol = self._models[0].model.protocol
+        protocol = self._subject.models[0].model.protocol
         base = next((x for x in protocol.__mro__[1:] if companions_of(x).instances), None)
-        if base is not None:
-            instances = list(inherited_instances(self._models, base))
-            bases = {x.model.protocol: base for x in instances}
-            self._found.failure = self._search(instances, bases, only_guarantees=False)
+        if base is None or not self._models:
+            return None
+        instances = list(inherited_instances(self._models, base))
+        bases = {x.model.protocol: base for x in instances}
+        return self._search(instances, bases, only_guarantees=False)
 
-    def search_for_change(self) -> None:
+    def search_for_change(self) -> ModelResult | None:
         """Search the inherited instances, and one in which the change alters a step."""
-        subject, found = self._subject, self._found
+        subject = self._subject
         models, every, verdicts = [f.model for f in self._models], subject.listed, subject.verdicts
         classes = {f.model.protocol for f in (*self._models, *every)}
         bases = {cls: x for cls in classes if (x := changed_base_of(cls)) is not None}
@@ -72,35 +76,38 @@ class LargerInstances:
             return model.protocol in bases and model.expect in (None, ExpectHolds())
 
         is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
-        if is_translated and all(map(should_hold, models)):  # translations are compared
-            base = bases[models[0].protocol]
-            may_grow = not subject.why_not_grown and not is_copy_of_base(models[0], base)
-            if may_grow and _has_models_of_base(models):
-                slow = [f for f in every if f.model.slow and should_hold(f.model)]
-                instances = list(inherited_instances(self._models, base, slow))
-                found.failure = self._search(instances, bases, only_guarantees=bool(subject.unsafe))
-            if found.failure is None and all(isinstance(x, Holds) for x in verdicts):
-                self._test_change(bases, may_grow=may_grow)
-        if not (found.covered or found.failure or found.reason):
-            found.skip("the protocol inherits no larger instance")
+        if not (is_translated and any(map(should_hold, models))):  # translations are compared
+            return None
+        base = next(bases[x.protocol] for x in models if should_hold(x))
+        self._models = [x for x in self._models if x.model.protocol in bases]
+        may_grow = not subject.why_not_enlarged and not is_copy_of_base(models[0], base)
+        if may_grow and _has_models_of_base(models):
+            slow = [f for f in every if f.model.slow and should_hold(f.model)]
+            instances = list(inherited_instances(self._models, base, slow))
+            if failure := self._search(instances, bases, only_guarantees=bool(subject.failed)):
+                return failure
+        # A recorded count or violation shows that the author has seen the change at work.
+        is_plain = all(should_hold(x.model) for x in subject.models)
+        if is_plain and all(isinstance(x, Holds) for x in verdicts):
+            return self._test_change(bases, may_grow=may_grow)
+        return None
 
-    def _test_change(self, bases: dict[type[Protocol], type[Protocol]], *, may_grow: bool) -> None:
-        found, models = self._found, [f.model for f in self._models]
+    def _test_change(
+        self, bases: dict[type[Protocol], type[Protocol]], *, may_grow: bool
+    ) -> ModelResult | None:
+        turn, models, failure = self._turn, [f.model for f in self._models], None
         seconds = COMPARISON_S + sum(x.evidence.seconds for x in self._subject.verdicts)
         target = self._models[0].module
-        if not (
-            warning := warn_if_variant_equals_base(models, target, self._deadline.cap(seconds))
-        ):
-            return
-        found.warnings.append(warning)
-        found.is_untested = True
+        if not (same := warn_if_variant_equals_base(models, target, self._deadline.cap(seconds))):
+            return None
+        turn.warnings.append(UntestedChange(same.message, same.place, same.advice, same.urgent))
         if may_grow and (instance := self._grow_until_a_step_is_altered(bases)):
-            found.covered.append(f"the change first alters a step with {instance.model.name}")
-            reported = len(found.covered)
-            found.failure = self._search([instance], bases, only_guarantees=False)
-            if found.failure is not None or len(found.covered) > reported:
-                found.warnings.remove(warning)
-                found.is_untested = False
+            turn.covered.append(f"the change first alters a step with {instance.model.name}")
+            reported = len(turn.covered)
+            failure = self._search([instance], bases, only_guarantees=False)
+            if failure is not None or len(turn.covered) > reported:
+                turn.warnings.pop()
+        return failure
 
     def _grow_until_a_step_is_altered(
         self, bases: dict[type[Protocol], type[Protocol]]
@@ -127,11 +134,11 @@ class LargerInstances:
         found = search.find_violation(instances, auxiliary if only_guarantees else ())
         if found is not None and violates_only_auxiliary(found.model, found.verdict):
             same_first = sorted(instances, key=lambda x: x.overrides != found.overrides)
-            with suppress(KeyboardInterrupt):  # also that of the deadline: keep what was found
-                if worse := search.find_violation(same_first, auxiliary):
-                    return _result_of(worse, worse.verdict)
             status = GuaranteeStatus.undecided("a short search found no violation of a guarantee")
-            return _result_of(found, mark_as_auxiliary(found.origin.model, found.verdict, status))
+            first = _result_of(found, mark_as_auxiliary(found.origin.model, found.verdict, status))
+            self._turn.refute(refuted_by(first))
+            worse = search.find_violation(same_first, auxiliary)
+            return first if worse is None else _result_of(worse, worse.verdict)
         if found is not None:
             return _result_of(found, found.verdict)
         if search.error is not None and not only_guarantees:
@@ -141,7 +148,7 @@ class LargerInstances:
         if search.searched:
             what = "violation of a guarantee" if only_guarantees else "violation"
             where = pluralise(len(search.searched), "larger instance")
-            self._found.covered.append(f"a short search of {where} found no {what}")
+            self._turn.covered.append(f"a short search of {where} found no {what}")
         return None
 
 

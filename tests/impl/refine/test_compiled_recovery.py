@@ -12,7 +12,7 @@ from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.ir import nodes as n
 from ballotproof.model_check.native.step import expressions
 from ballotproof.model_check.native.step.compiled_node import CompiledNode, compile_steps
-from ballotproof.model_check.runs.variant_checks.recovery import _choose_instance
+from ballotproof.model_check.runs.variant_checks.recovery import choose_instance
 from ballotproof.spec.lang.leniency import as_in_host
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
 
@@ -35,7 +35,7 @@ def make_clusters(model, goal, universe):
 @pytest.mark.sampled(1, "nodes.paxos")
 @pytest.mark.parametrize("base", GOALS)
 def test_the_runs_are_the_same(base):
-    model = _choose_instance([find_models(base)[0].model])
+    model = choose_instance(find_models(base)[0].model)
     with model.universe() as universe, as_in_host():
         compiled, live = (
             [(x, x.recover_after_faults(y)) for x, y in islice(variants._list_recoveries(z, 0), 24)]
@@ -48,7 +48,7 @@ def test_the_runs_are_the_same(base):
 
 
 def test_no_recovery_counts_after_a_wrong_lowering(monkeypatch):
-    model = _choose_instance([find_models("nodes.paxos")[0].model])
+    model = choose_instance(find_models("nodes.paxos")[0].model)
 
     def count_successes():
         with model.universe() as universe, as_in_host():

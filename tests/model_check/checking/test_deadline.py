@@ -184,7 +184,9 @@ def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
 
 
 def test_ctrl_c_in_a_sweep_does_not_wait_for_the_known_bugs(monkeypatch):
-    monkeypatch.setattr(f"{PACKAGE}.runs.sweep.known_bugs_needing_larger_instances", never_end)
+    monkeypatch.setattr(
+        f"{PACKAGE}.runs.stages.portfolio.known_bugs_needing_larger_instances", never_end
+    )
     monkeypatch.setattr(
         f"{PACKAGE}.sweep.portfolio.DeclaredModelSearch.search_for_time_slice", interrupt
     )

@@ -140,7 +140,7 @@ main()
 def test_a_sweep_keeps_its_verdict_if_its_report_is_late():
     late = """
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.runs import sweep
+from ballotproof.model_check.runs.stages import portfolio as sweep
 def stall(*_):
     sweep.tell_supervisor(time_s=0.1)
     sum(range(10**12))

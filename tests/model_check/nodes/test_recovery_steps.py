@@ -16,7 +16,7 @@ from ballotproof.model_check.explore.search import Limits, SearchContext, StopRe
 from ballotproof.model_check.nodes.loading import tabulate
 from ballotproof.model_check.nodes.recovery_steps import TabulatedRecoverySteps
 from ballotproof.model_check.nodes.traffic import TabulatedTraffic
-from ballotproof.model_check.runs.variant_checks.progress import progress_models_of
+from ballotproof.model_check.runs.stages.progress import progress_models_of
 from ballotproof.spec.nodes import abd, paxos, raft
 
 WALKS, STEPS = 4, 25

@@ -14,7 +14,8 @@ from types import SimpleNamespace
 import pytest
 
 from ballotproof.model_check.induction.inference.search import LemmaSearch
-from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.proving.refutation import Refuter
+from ballotproof.model_check.runs.stages import inference
 from ballotproof.proofs.nodes.abd import AbdProof
 from ballotproof.spec.lang.values import Universe
 from ballotproof.spec.nodes import lease
@@ -94,10 +95,10 @@ def test_the_time_left_on_two_clocks_is_compared_with_the_real_drift(tmp_path):
 @pytest.mark.costly
 def test_a_counterexample_to_induction_says_what_stands_for_each_duration(tmp_path, monkeypatch):
     monkeypatch.setattr(LemmaSearch, "_open_tier", lambda _: False)
-    monkeypatch.setattr(infer._InferenceRun, "other_searches", lambda *_: iter(()))
-    monkeypatch.setattr(infer._InferenceRun, "add_instances_until_lemmas_fail", lambda *_, **k: k)
-    monkeypatch.setattr(infer.Refuter, "violation_in_models", None)
-    monkeypatch.setattr(infer, "LAST_TURNS", 0)
+    monkeypatch.setattr(inference.Inference, "other_searches", lambda *_: iter(()))
+    monkeypatch.setattr(inference.Inference, "add_instances_until_lemmas_fail", lambda *_, **k: k)
+    monkeypatch.setattr(Refuter, "violation_in_models", None)
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 0)
     assert "2 for 1000 ms, 3 for 1200 ms`" in prove(copy_of_lease(tmp_path, 1200)).output
 
 
@@ -245,7 +246,7 @@ def test_an_open_variant_names_the_broken_lemma_and_prints_its_override(tmp_path
 
 # --------------------------------------------------------------------------------------- reports
 def test_an_open_obligation_is_shown_once_while_the_search_goes_on(monkeypatch):
-    monkeypatch.setattr(infer, "SHOW_AFTER", 0)
+    monkeypatch.setattr(inference, "SHOW_AFTER", 0)
     run = prove(CASES / "epochs.py", "--no-cache")
     assert run.exit_code == 0
     assert run.stderr.count("open so far; the search goes on") == 1
@@ -266,7 +267,7 @@ def test_the_report_leads_from_the_property_to_the_open_lemma(monkeypatch):
 @pytest.mark.costly
 def test_more_time_is_not_advised_once_the_languages_are_exhausted(monkeypatch):
     monkeypatch.setattr(LemmaSearch, "_find_lemma", lambda *x: (x[3] + 1, None))
-    monkeypatch.setattr(infer, "LAST_TURNS", 0)
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 0)
     run = prove(CASES / "epochs.py", "--no-cache")
     assert run.exit_code == 14
     assert "--time" not in run.output

@@ -27,8 +27,9 @@ from ballotproof.model_check.induction.inference.instance_sizes import initial_i
 from ballotproof.model_check.induction.inference.search import LemmaSearch
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.solving.prover import ProverSettings
-from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.proving import proof_subject
 from ballotproof.model_check.runs.proving.infer import QUERY_RESOURCES, infer_lemmas_and_prove
+from ballotproof.model_check.runs.stages import inference
 from ballotproof.spec.lang import (
     Map,
     Protocol,
@@ -125,13 +126,13 @@ def test_an_outdated_proof_names_the_command_that_renews_it(tmp_path: Path) -> N
 
 @pytest.mark.costly
 def test_a_history_variable_is_added_written_and_checked(tmp_path, monkeypatch):
-    search_and_prove = infer._InferenceRun.search_and_prove
+    search_and_prove = inference.Inference.search_and_prove
 
     def give_way(run, search):
         search.pause_at = math.inf if search in run.histories else 0
         return search_and_prove(run, search)
 
-    monkeypatch.setattr(infer._InferenceRun, "search_and_prove", give_way)
+    monkeypatch.setattr(inference.Inference, "search_and_prove", give_way)
     file = tmp_path / "forgetful_voters_proof.py"
     run = prove(shutil.copy(CASES / "forgetful_voters.py", tmp_path), "--write", file)
     assert run.exit_code == 0, run.output
@@ -146,7 +147,7 @@ def test_a_second_run_continues_from_the_lemmas_of_the_first(tmp_path, monkeypat
         raise TimeoutError
 
     with monkeypatch.context() as patch:
-        patch.setattr(infer._InferenceRun, "prove", stop)
+        patch.setattr(proof_subject.ProofSubject, "prove", stop)
         first = answer_of(prove(file, "--json"))["inference"]
     run = prove(file, "--json")
     assert run.exit_code == 0
@@ -263,7 +264,9 @@ def test_a_counterexample_to_induction_has_distinct_quorums(
 
     monkeypatch.setattr(LemmaSearch, "_block_cti_or_drop_claim", stop)
     monkeypatch.setattr(search_module, "GRACE_S", 600)
-    monkeypatch.setattr(infer, "initial_instance_sizes", lambda x: initial_instance_sizes(x)[:1])
+    monkeypatch.setattr(
+        inference, "initial_instance_sizes", lambda x: initial_instance_sizes(x)[:1]
+    )
     run = prove(VARIANTS.parent / "inference_suite" / "vertical_paxos.py", "--json")
     assert run.exit_code == 14, run.output
     assert len(answer_of(run)["inference"]["cti"]["states"]) == 2
@@ -381,9 +384,8 @@ def test_what_new_writes_is_proved(
 
 
 def test_the_time_limit_ends_a_phase_that_does_not_poll(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ballotproof.model_check.runs.proving.infer.GRACE_S", 0.05)
     monkeypatch.setattr(
-        "ballotproof.model_check.runs.proving.infer._InferenceRun.run", lambda _: Event().wait(60)
+        "ballotproof.model_check.runs.stages.last_proof.run", lambda *_: Event().wait(60)
     )
     run = prove(CASES / "views.py", "--time", "0.05")
     assert run.exit_code == 14
@@ -567,7 +569,7 @@ def prove_bug(target: str, *, with_models: bool) -> int:
 
 
 def test_a_deep_bug_of_a_variant_is_found_before_any_proof(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr(infer, "prove")
+    monkeypatch.delattr(proof_subject, "prove")
     run = prove("broken.raft_no_prev_check", "--auto")
     assert run.exit_code == 12, run.output
 

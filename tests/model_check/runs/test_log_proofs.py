@@ -25,6 +25,8 @@ from ballotproof.model_check.runs.proving.log_proofs import (
     attempt_log_proof,
     guess_history,
 )
+from ballotproof.model_check.runs.proving.refutation import Refuter
+from ballotproof.model_check.runs.stages import given_lemmas, inference, refusals
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.nodes.raft import RaftCluster
 
@@ -152,7 +154,7 @@ def test_an_interrupted_attempt_shows_the_guess_and_its_stage(few_runs, monkeypa
     def interrupt(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
+    monkeypatch.setattr(Refuter, "FIRST_TURNS", 0)
     monkeypatch.setattr(Selection, "_prove_part", interrupt)
     run = command("prove", copy("viewstamped", tmp_path), "--no-cache")
     said = " ".join(run.stdout.split())
@@ -170,7 +172,7 @@ def test_the_last_proof_serves_a_safe_edit_and_never_an_unsafe_one(monkeypatch, 
 
     class FellThroughError(Exception): ...
 
-    def fall_through(_):
+    def fall_through(*_):
         raise FellThroughError
 
     def prove_edit(old, new):
@@ -179,11 +181,11 @@ def test_the_last_proof_serves_a_safe_edit_and_never_an_unsafe_one(monkeypatch, 
 
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
     monkeypatch.setattr(last_proof, "hash_key_parts", lambda _: "0" * 64)
-    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
+    monkeypatch.setattr(Refuter, "FIRST_TURNS", 0)
     test = "if pv.b == self.ballot_num:"
     first = prove_edit("", "")
     assert (first.code, first.log.is_from_last_proof) == (0, False)
-    monkeypatch.setattr(infer._InferenceRun, "refuse_unreadable_code", fall_through)
+    monkeypatch.setattr(refusals, "refuse_unreadable_code", fall_through)
     again = prove_edit(test, "if self.ballot_num == pv.b:")
     assert (again.code, again.log.is_from_last_proof) == (0, True)
     assert again.log.meaning == first.log.meaning
@@ -239,8 +241,8 @@ def test_the_prover_alone_rejects_a_saved_proof_of_unsafe_code(
 
 @pytest.mark.costly
 def test_a_bug_that_sampling_misses_is_found_in_the_models_before_any_proof(monkeypatch, tmp_path):
-    monkeypatch.setattr(infer, "FIRST_TURNS", 0)
-    monkeypatch.setattr(infer, "find_non_vacuity_witnesses", None)
+    monkeypatch.setattr(Refuter, "FIRST_TURNS", 0)
+    monkeypatch.setattr(given_lemmas, "find_non_vacuity_witnesses", None)
     old = "class NoOpNode(Raft):\n"
     new = f"{old}    def is_election_quorum(self, servers):\n        return True\n"
     run = command("prove", copy("raft_noop", tmp_path, old, new))
@@ -253,7 +255,7 @@ def test_a_large_protocol_without_a_log_is_told_so_before_general_inference(monk
     def interrupt(_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(infer._InferenceRun, "infer_and_prove_lemmas", interrupt)
+    monkeypatch.setattr(inference.Inference, "infer_and_prove_lemmas", interrupt)
     run = command("prove", copy("epaxos", tmp_path), "--no-cache")
     assert run.exit_code == 130
     for said in (run.stderr, run.stdout):

@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.runs import models
+from ballotproof.model_check.runs.plans.stage import Passed
 from ballotproof.model_check.runs.variant_checks.brief_searches import BriefSearches
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 
@@ -269,7 +270,7 @@ def test_a_run_is_not_said_to_be_within_a_constraint_that_it_exceeds(run):
 @pytest.mark.parametrize("edits", [[SAFE], []], ids=["safe", "unsafe"])
 def test_the_larger_searches_do_not_depend_on_the_number_of_processes(run, monkeypatch, edits):
     """Sampling would find the violation first, so it is left out."""
-    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: None)
+    monkeypatch.setattr(NodeGrowth, "sample", lambda *_: Passed(""))
     ahead, search_ahead = [], BriefSearches._search_ahead
 
     def count(searches, *given):

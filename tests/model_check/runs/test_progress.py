@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from ballotproof import Cluster, Holds, Violated, action, require
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.runs.variant_checks.progress import progress_models_of
+from ballotproof.model_check.runs.stages.progress import progress_models_of
 from ballotproof.spec.nodes import raft as nodes
 from ballotproof.spec.raft import replication
 from ballotproof.spec.raft.election import Quorum, Server

@@ -4,9 +4,10 @@ import pytest
 
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.runs.options import Options
+from ballotproof.model_check.runs.plans.stage import Passed, Refuted, Turn
+from ballotproof.model_check.runs.stages.recovery import run
 from ballotproof.model_check.runs.variant_checks import recovery
-from ballotproof.model_check.runs.variant_checks.progress import ProgressCheck
-from ballotproof.model_check.runs.variant_checks.subject import Findings, Subject
+from ballotproof.model_check.runs.variant_checks.subject import Subject
 from ballotproof.model_check.support.time_limit import Deadline
 
 WITH_OBSERVER = """from dataclasses import replace
@@ -35,10 +36,9 @@ MODELS = [replace(m := raft.MODELS[1], protocol=Group, sizes={{**m.sizes, Observ
 def test_the_goal_of_a_base_is_tested_beside_a_further_role(tmp_path, condition, stalls):
     file = tmp_path / f"observed_{stalls}.py"
     file.write_text(WITH_OBSERVER.format(condition=condition), "utf-8")
-    options, found = Options(effort=0.5), Findings()
-    subject = Subject(find_models(str(file)), options, Deadline(None), stands_for_file=False)
-    ProgressCheck(subject, found).run_on_a_clock()
-    assert (found.reason, found.failure is not None) == ("", stalls)
+    found = Turn(Deadline(None), {})
+    outcome = run(Subject(find_models(str(file)), Options(effort=0.5)), found)
+    assert type(outcome) is (Refuted if stalls else Passed)
     assert found.covered == ["no stall on a clock in 120 recoveries of 3 nodes"] * (not stalls)
 
 

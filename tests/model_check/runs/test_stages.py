@@ -13,7 +13,8 @@ from ballotproof.model_check.cli import main
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign
 from ballotproof.model_check.runs import models
-from ballotproof.model_check.runs.variant_checks import long_searches, stages
+from ballotproof.model_check.runs.plans.check import STAGES
+from ballotproof.model_check.runs.variant_checks import long_searches
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.model_check.runs.variant_checks.sampled_coverage import BranchCoverage
 from ballotproof.model_check.support.stage_status import showing_stages
@@ -107,7 +108,7 @@ def test_published_bugs(data, name, code, said):
 )
 def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     record = stages_in_json(safe, *options.split())
-    assert tuple(record) == stages.STAGES
+    assert tuple(record) == STAGES
     assert record["larger searches"] == record["progress"] == ("not run", reason)
     if "--max-states" not in options:
         line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
@@ -138,7 +139,7 @@ def test_no_pair_of_options_and_layouts_leaves_a_stage_out_in_silence(safe, layo
     pairs = combinations(OPTIONS, 2) if layout == "one file" else zip(OPTIONS)
     for words in (" ".join(x).split() for x in pairs):
         record, (_, out) = stages_in_json(target, *words), check(target, *words)
-        assert tuple(record) == stages.STAGES
+        assert tuple(record) == STAGES
         for name, (status, reason) in record.items():
             said = re.search(rf"{status}: .*{name}.*, since {re.escape(reason[:20])}", out)
             assert status == "passed" or said, (words, name, out)

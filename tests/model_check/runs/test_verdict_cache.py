@@ -11,7 +11,9 @@ import pytest
 
 from ballotproof.model_check.runs import run_inputs
 from ballotproof.model_check.runs.module_digests import ModuleDigests, read_code
-from ballotproof.model_check.runs.variant_checks import progress
+from ballotproof.model_check.runs.stages import (
+    progress,
+)
 from tests.model_check.commands.test_ci import afresh
 
 from .cache_edits import EDITS, VARIABLES, Project

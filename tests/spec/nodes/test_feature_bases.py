@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.stages import inference
 from ballotproof.running import LocalCluster
 from ballotproof.spec.nodes import multi_paxos, raft, raft_members
 
@@ -142,7 +142,7 @@ def test_an_open_proof_names_the_lemma_of_the_base(tmp_path, monkeypatch):
     def run_out_of_time(_):
         raise TimeoutError
 
-    monkeypatch.setattr(infer._InferenceRun, "infer_and_prove_lemmas", run_out_of_time)
+    monkeypatch.setattr(inference.Inference, "infer_and_prove_lemmas", run_out_of_time)
     code, said = run_on((TRACKED / "sole_voter_fix.py").read_text("utf-8"), tmp_path, "prove")
     assert (code, "decisions_held is no longer proved" in said) == (14, True), said
     assert "read as a replicated log" not in said

@@ -12,7 +12,7 @@ from ballotproof.model_check.induction.obligations.proof_obligations import gene
 from ballotproof.model_check.observed.history.linearize import NotLinearizable, linearize
 from ballotproof.model_check.observed.history.operation import History, Operation
 from ballotproof.model_check.observed.history.sequential_class import object_of_nodes
-from ballotproof.model_check.runs.proving import infer
+from ballotproof.model_check.runs.proving.refutation import Refuter
 from ballotproof.proofs.nodes.abd import AbdProof
 from ballotproof.running import LocalCluster
 from ballotproof.spec.lang import Set
@@ -221,7 +221,7 @@ def test_a_long_history_is_decided():
     ids=["safe", "unsafe"],
 )
 def test_points_that_do_not_fit_a_variant_refute_nothing(skips, code, said, tmp_path, monkeypatch):
-    monkeypatch.setattr(infer, "LAST_TURNS", 1)
+    monkeypatch.setattr(Refuter, "LAST_TURNS", 1)
     (tmp_path / (name := f"fast_read_{code}.py")).write_text(
         "from dataclasses import replace\n"
         "from ballotproof import Cluster\n"

@@ -18,8 +18,10 @@ from ballotproof.model_check.induction.replicated_log.earlier_proof import (
 )
 from ballotproof.model_check.induction.replicated_log.selection import Selection
 from ballotproof.model_check.induction.solving.prover import ProofStatus, ProverSettings
-from ballotproof.model_check.runs.proving import infer, log_proofs
+from ballotproof.model_check.runs.plans.stage import Passed
+from ballotproof.model_check.runs.proving import infer, log_proofs, proof_subject
 from ballotproof.model_check.runs.proving.prove import prove
+from ballotproof.model_check.runs.stages import bug_search
 from ballotproof.proofs.replicated_log import nodes_raft
 
 from .subjects import SAVED, copy, start_of
@@ -107,7 +109,7 @@ def prove_edit(monkeypatch, tmp_path):
     monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
     monkeypatch.setattr(last_proof, "hash_key_parts", lambda x: x[1].encode().hex().ljust(64, "0"))
     monkeypatch.setattr(log_proofs, "EFFORTS", (1,))
-    monkeypatch.setattr(infer._InferenceRun, "show_once", give_up)
+    monkeypatch.setattr(proof_subject.Status, "show_once", give_up)
     return run
 
 
@@ -152,7 +154,7 @@ def test_a_brief_attempt_that_fails_is_followed_by_one_with_all_runs(monkeypatch
     )
     monkeypatch.setattr(log_proofs, "guess_history", guess)
     monkeypatch.setattr(log_proofs, "attempt_log_proof", fail)
-    monkeypatch.setattr(infer._InferenceRun, "look_for_bug_before_proof", lambda _: None)
+    monkeypatch.setattr(bug_search, "before_proof", lambda *_: Passed())
     with pytest.raises(GaveUpError):
         infer.infer_lemmas_and_prove(start, ProverSettings(), cache=False)
     assert shares == [log_proofs.BRIEF_SHARE, 1]

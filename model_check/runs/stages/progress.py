@@ -1,4 +1,4 @@
-"""Check a variant for progress, in the progress models of its base.
+"""The stage that checks a variant for progress, in the progress models of its base.
 
 Such a model's class adds only bounds and liveness properties to the base, so it can be mixed with
 any variant. A variant's file opts out with ``PROGRESS = False``.
@@ -15,7 +15,6 @@ from typing import Any
 
 from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
 from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
-from ....spec.lang.model import Holds as ExpectHolds
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of, is_cluster, roles_of
@@ -30,7 +29,7 @@ from ...answers.verdict import Holds, Unknown, Verdict, Violated, headline, viol
 from ...checking.check import RuntimeErrorWithTrace, check, raise_if_interrupted
 from ...checking.recovery_on_tables import NoStall, look_for_stall_on_tables
 from ...discovery.companions import companions_of, load_companion
-from ...discovery.discover import SPEC
+from ...discovery.discover import SPEC, FoundModel
 from ...discovery.system_loading import Engine
 from ...explore.cpu_limit import CpuLimit
 from ...explore.search import Limits, SearchContext, StopReason
@@ -38,9 +37,9 @@ from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
 from ...support.stage_status import report_stage
 from ...support.worker_pool import run_in_parallel
-from .subject import Findings, Subject
-
-__all__ = ["ProgressCheck", "progress_models_of"]
+from ..plans.check import RECOVERY, refuted_by
+from ..plans.stage import CannotRun, NotApplicable, Open, Outcome, Passed, Turn
+from ..variant_checks.subject import Subject
 
 MOST_STATES, MOST_S = 25_000, 30.0
 """A variant may have far more states than its base. Only this many are examined in each model, and
@@ -52,6 +51,65 @@ STAGE = "models of progress"
 NO_GOAL = 'the file states no goal, such as `PROGRESS = "apply"`'
 GOALS = ("apply", "reply", "output")
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
+TO_ACCEPT = "to accept that, write `PROGRESS = False` in the file"
+ROLLS_BACK = "nodes may roll back for ever"
+
+
+def run(subject: Subject, turn: Turn) -> Outcome:
+    if reason := why_not_tested(subject):
+        return NotApplicable(reason)
+    own = [x.model for x in list_tested(subject)]
+    if not any(_pair_with_known(own)):
+        has_no_goal = subject.is_node_code and not isinstance(_read_setting(subject), str)
+        return NotApplicable(
+            NO_GOAL if has_no_goal else "the protocol has no base with models of progress"
+        )
+    if subject.is_node_code and description_of(own[0].protocol).faulty_role:
+        return CannotRun(ROLLS_BACK, TO_ACCEPT)
+    return ProgressCheck(subject, turn).run()
+
+
+def _read_setting(subject: Subject) -> object:
+    declared = (vars(x)["PROGRESS"] for x in subject.modules if "PROGRESS" in vars(x))
+    return next(declared, True)
+
+
+def list_tested(subject: Subject) -> list[FoundModel]:
+    """Return the models whose progress is tested. One with liveness properties has said itself what
+    progress means, unless the file names a goal too."""
+    models = subject.list_expected_to_hold(of_progress=True)
+    has_goal = isinstance(_read_setting(subject), str)
+    return [x for x in models if has_goal or not liveness_property_names(x.model)]
+
+
+def why_not_tested(subject: Subject) -> str:
+    """Return the reason for which no test of progress applies; empty if there is none."""
+    if subject.why_not_grown or subject.options.selected_properties:
+        return subject.why_not_grown or "--property is given"
+    if subject.keeps_nodes and subject.models[0].model.properties is not None:
+        return "the call selects properties"
+    if _read_setting(subject) is False:
+        return "the file has `PROGRESS = False`"
+    if list_tested(subject):
+        return ""
+    if any(liveness_property_names(x.model) for x in subject.models):
+        return "the models have liveness properties of their own"
+    return "a model is expected to fail"
+
+
+def choose_recovery(subject: Subject) -> tuple[RecoveryGoal, type[Any] | None] | None:
+    """Return the goal of the test on a clock, and the base that declares it, if one does."""
+    variant, setting = list_tested(subject)[0].model.protocol, _read_setting(subject)
+    if isinstance(setting, str):
+        if setting not in GOALS:
+            goals = ", ".join(f'"{x}"' for x in GOALS)
+            raise UsageError(f"PROGRESS = {setting!r} is no goal; write {goals} or False")
+        return RecoveryGoal(setting), None  # type: ignore[arg-type]  # it is one of the literals
+    base = next(filter(_is_base, variant.__mro__), None)
+    if base is None or (module := companions_of(base).progress) is None:
+        return None
+    goal = getattr(load_companion(base, module), "RECOVERY", {}).get(base)
+    return None if goal is None else (goal, base)
 
 
 def progress_models_of(models: Sequence[Model]) -> Iterator[Model]:
@@ -68,7 +126,15 @@ def _pair_with_known(models: Sequence[Model]) -> Iterator[tuple[Model, Model | N
     for known in getattr(load_companion(base, module), "MODELS", ()):
         if _base_of(known.protocol) is base:
             adapted = (_adapt(known, own, base) for own in models if own.protocol is variant)
-            yield known, next(filter(None, adapted), None)
+            distinct: list[Model] = []
+            for model in filter(None, adapted):
+                if all(
+                    (x.constants, x.quorums) != (model.constants, model.quorums) for x in distinct
+                ):
+                    distinct.append(model)
+            yield from ((known, x) for x in distinct)
+            if not distinct:
+                yield known, None
 
 
 def _is_base(cls: type[Any]) -> bool:
@@ -126,7 +192,7 @@ def _find_added_request(verdict: Verdict, base: type[Any]) -> str | None:
     return next((x.__name__ for x in kinds if is_dataclass(x) and x not in known), None)
 
 
-def _adds_history(variant: type[Any], base: type[Any]) -> bool:
+def adds_history(variant: type[Any], base: type[Any]) -> bool:
     """Whether only the variant bounds its calls. The base's goal may then need more than it has."""
     if not is_cluster(base):
         return False
@@ -147,18 +213,18 @@ def _mix(progress: type[Any], variant: type[Any]) -> type[Any]:
 
 
 class ProgressCheck:
-    """The two stages that test progress."""
+    """Searches the progress models of a variant's base."""
 
-    def __init__(self, subject: Subject, found: Findings) -> None:
-        self._subject, self._findings = subject, found
-        self._found, self._deadline = subject.models, subject.deadline
+    def __init__(self, subject: Subject, turn: Turn) -> None:
+        self._subject, self._turn = subject, turn
+        self._found, self._deadline = list_tested(subject), turn.deadline
+        self._is_partial = False
         self._undecided: dict[str, list[str]] = {}  # the names of models, by their verdict
 
     def _skip(self, message: str, advice: str = "") -> None:
         opt_out = "write `PROGRESS = False` in the file"
         advice = f"{advice}, or {opt_out}" if advice else f"to accept that, {opt_out}"
-        self._findings.warnings.append(UnusedCodeWarning(message, advice=advice))
-        self._findings.cut_short("a model of progress was left out or undecided")
+        self._turn.warnings.append(UnusedCodeWarning(message, advice=advice))
 
     def _warn_of_other_sizes(self, own: Sequence[Model]) -> None:
         """Only in the largest progress models may a node be down."""
@@ -172,71 +238,25 @@ class ProgressCheck:
                     "add a model of that size",
                 )
 
-    def run_on_a_clock(self) -> None:
-        """**Errors** UsageError for a wrong value of ``PROGRESS``."""
-        if not self._subject.is_node_code:
-            self._findings.skip("only node code has timers")
-        elif reason := self._why_not_run():
-            self._findings.skip(reason)
-        elif (recovery := self._choose_recovery(self._setting)) is None:
-            self._findings.skip(NO_GOAL)
-        else:
-            from .recovery import check_recovery_on_a_clock  # noqa: PLC0415  # only for node code
-
-            check_recovery_on_a_clock(self._subject, self._findings, *recovery, OPT_OUT)
-
-    def run(self) -> None:
-        """Check the progress models of the base."""
-        own = [x.model for x in self._found]
-        if reason := self._why_not_run():
-            self._findings.skip(reason)
-        elif any(_pair_with_known(own)):
-            self._findings.failure = self._check_models(own)
-            self._warn_of_undecided()
-        elif self._subject.is_node_code and not isinstance(self._setting, str):
-            self._findings.skip(NO_GOAL)
-        else:
-            self._findings.skip("the protocol has no base with models of progress")
-
-    @property
-    def _setting(self) -> object:
-        declared = (vars(x)["PROGRESS"] for x in self._subject.modules if "PROGRESS" in vars(x))
-        return next(declared, True)
-
-    def _why_not_run(self) -> str:
-        subject, own = self._subject, [x.model for x in self._found]
-        if subject.why_not_grown or subject.options.selected_properties:
-            return subject.why_not_grown or "--property is given"
-        if self._setting is False:
-            return "the file has `PROGRESS = False`"
-        if any(map(liveness_property_names, own)):
-            return "the models have liveness properties of their own"
-        if not all(isinstance(x.expect, ExpectHolds | None) for x in own):
-            return "a model is expected to fail"
-        may_roll_back = subject.is_node_code and description_of(own[0].protocol).faulty_role
-        return "nodes may roll back for ever" if may_roll_back else ""
-
-    def _choose_recovery(self, setting: object) -> tuple[RecoveryGoal, type[Any] | None] | None:
-        """Return the goal of the test on a clock, and the base that declares it, if one does."""
-        variant = self._found[0].model.protocol
-        if isinstance(setting, str):
-            if setting not in GOALS:
-                goals = ", ".join(f'"{x}"' for x in GOALS)
-                raise UsageError(f"PROGRESS = {setting!r} is no goal; write {goals} or False")
-            return RecoveryGoal(setting), None  # type: ignore[arg-type]  # it is one of the literals
-        base = next(filter(_is_base, variant.__mro__), None)
-        if base is None or (module := companions_of(base).progress) is None:
-            return None
-        goal = getattr(load_companion(base, module), "RECOVERY", {}).get(base)
-        if goal is None or _adds_history(variant, base):
-            return None
-        return goal, base
+    def run(self) -> Outcome:
+        if failure := self._check_models([x.model for x in self._found]):
+            return refuted_by(failure)
+        self._warn_of_undecided()
+        if self._turn.warnings:
+            return Open("a model of progress was left out or undecided")
+        if self._is_partial:
+            return Open(f"some of its models have over {MOST_STATES:,} states")
+        return Passed()
 
     def _check_models(self, own: Sequence[Model]) -> ModelResult | None:
         """Return the result of the first progress model that fails, if there is one."""
         variant, models = own[0].protocol, [*progress_models_of(own)]
         held = list[str]()
-        self._warn_of_other_sizes(own)
+        if self._subject.keeps_nodes:
+            nodes = node_types(roles_of(variant)[0]).id
+            models = [x for x in models if x.sizes[nodes] <= own[0].sizes[nodes]]
+        else:
+            self._warn_of_other_sizes(own)
         passed = self._pass_quickly(models)
         for done, model in enumerate(models):
             report_stage(STAGE, done / len(models))
@@ -269,7 +289,7 @@ class ProgressCheck:
                 reason = getattr(error, "message", error)
                 self._skip(f"progress was not checked ({name}): {reason}")
                 continue
-            if isinstance(verdict, Violated) and _adds_history(variant, _base_of(progress)):
+            if isinstance(verdict, Violated) and adds_history(variant, _base_of(progress)):
                 self._skip(f"progress is undecided, since `max_calls` limits the requests ({name})")
                 break
             if isinstance(verdict, Violated):
@@ -283,10 +303,15 @@ class ProgressCheck:
                 why = verdict.why if isinstance(verdict, Unknown) else None
                 self._note_unknown(name, headline(verdict), why)
         if held:
-            self._findings.covered.append(f"progress holds once faults end: {', '.join(held)}")
+            self._turn.covered.append(
+                f"progress holds once faults end: {', '.join(dict.fromkeys(held))}"
+            )
         return None
 
     def _note_unknown(self, name: str, said: str, why: StopReason | None) -> None:
+        if why is StopReason.STATES and isinstance(self._turn.earlier.get(RECOVERY), Passed):
+            self._is_partial = True  # progress is then sampled, as safety is in large instances
+            return
         if why is StopReason.TIME:
             note_search_cut_short()
         self._undecided.setdefault(said, []).append(name)

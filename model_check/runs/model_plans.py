@@ -1,0 +1,185 @@
+"""Run the plan of each protocol that some models belong to, and put the verdicts into the results.
+
+The command line, ``ci``, pytest, the editor and the Python API all check their models here.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from ...spec.lang.errors import BallotproofError, InternalError
+from ...spec.lang.reflection_cache import caching_reflection
+from ..answers.stages import StageStatus, format_stages
+from ..answers.text_report import ModelResult, format_warning
+from ..answers.verdict import ExitCode, Holds, TimeLimitError, violations_of, worst_exit_code
+from ..explore.search import Report, SearchProgress
+from ..explore.system import UntestedChange
+from ..support.stage_status import showing_stages
+from .models import ModelRun
+from .options import Options
+from .plans.check import CHECK, MODELS_ONLY, SAMPLING, STAGES, WRITTEN
+from .plans.judge import Judgement, describe_stage, judge
+from .plans.runner import Runner
+from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
+from .stages.written_models import WrittenModels
+from .variant_checks.unaltered_variants import variant_of
+
+if TYPE_CHECKING:
+    from .variant_checks.subject import Subject
+
+Search = Callable[[Report | None], ModelResult]
+
+
+def check_one_model(
+    found: Any, options: Options, report: Report | None = None, *, is_alone: bool = False
+) -> ModelResult:
+    """Check a model on its own, and return the worst result. The first model of a variant's file
+    stands for its larger instances too; ``Subject`` explains ``is_alone``.
+
+    **Errors** those of the specification.
+    """
+    plans = ModelPlans(ModelRun("check", options), stands_for_file=True, is_alone=is_alone)
+    with showing_stages(lambda text: report and report(SearchProgress(waiting=text))):
+        plans.run([found], lambda _, search: search(report))
+    results = plans.models.results
+    try:
+        plans.raise_error()
+    except Exception as error:
+        if known := [x.summarise() for x in results if x.needs_attention]:
+            raise InternalError(f"{error!r}, after this result: {known[-1]}") from error
+        raise
+    if (result := next((x for x in results[::-1] if x.code is plans.code), None)) is None:
+        raise KeyboardInterrupt(*(x.summarise() for x in plans.failures))
+    if result.error is not None:
+        raise result.error
+    return result
+
+
+class ModelPlans:
+    """After :meth:`run`, ``code`` is the verdict. ``models.results`` has the written models in
+    their order, and then the ``failures`` of other stages. ``scope`` is for each ``Subject``."""
+
+    def __init__(self, models: ModelRun, **scope: bool) -> None:
+        self.models, self._scope, self.code = models, scope, ExitCode.INCONCLUSIVE
+        self.failures: list[ModelResult] = []
+        self.on_stage_end: Callable[[Record], object] = lambda _: None
+        self.closing_lines: list[str] = []
+        """The stages that did not run, and the warnings of all."""
+        self._runs: list[tuple[WrittenModels, Subject | None, Runner]] = []
+
+    def group(self, found: Sequence[Any]) -> list[list[Any]]:
+        """Return the models of each plan, in the order in which they are checked."""
+        groups: dict[object, list[Any]] = {}
+        for number, one in enumerate(found):
+            groups.setdefault(self._key_of(one) or number, []).append(one)
+        return [*groups.values()]
+
+    def _key_of(self, found: Any) -> object | None:
+        has_stages = self.models.method == "check" and self.models.options.run is None
+        return variant_of(found.model) if has_stages else None
+
+    @caching_reflection()
+    def run(
+        self,
+        found: Sequence[Any],
+        check: Callable[[Any, Search], ModelResult],
+        skips: Callable[[Any], bool] = lambda _: False,
+    ) -> None:
+        """``check`` gets each written model with its search, which it has to call. All written
+        models come before any later stage, so that a time limit goes to them first."""
+        for group in self.group(found):
+            if not (self._is_stopped or skips(group[0])):
+                self._start(group, check).run(through=WRITTEN)
+        for *_, runner in self._runs:
+            if self._is_stopped and not runner.is_stopped:
+                runner.interrupt()
+            runner.run()
+        self.code = worst_exit_code([self._conclude(x, runner) for _, x, runner in self._runs])
+        pairs = (zip(x.written, x.results, strict=False) for x, *_ in self._runs)
+        results = {id(model): result for each in pairs for model, result in each}
+        self.models.results[:] = [results[id(x)] for x in found if id(x) in results] + self.failures
+
+    @property
+    def _is_stopped(self) -> bool:
+        return any(runner.is_stopped for *_, runner in self._runs)
+
+    @property
+    def is_interrupted(self) -> bool:
+        return any(runner.is_interrupted for *_, runner in self._runs)
+
+    def raise_error(self) -> None:
+        """Call this after the report. It raises what has kept a plan from its verdict."""
+        for *_, runner in self._runs:
+            runner.raise_error()
+            if runner.outcomes[WRITTEN] == CutShort() and not self.failures:
+                raise TimeLimitError("stopped at the time limit; raise --time")
+
+    def _start(self, group: Sequence[Any], check: Callable[[Any, Search], ModelResult]) -> Runner:
+        options, subject = self.models.options, None
+        if self._key_of(group[0]) is not None:
+            from .variant_checks.subject import Subject  # noqa: PLC0415  # only for a user's protocol
+
+            with suppress(BallotproofError):  # the search of that model reports it
+                subject = Subject(group, options, **self._scope)
+
+        def search(found: Any, is_refuted: bool) -> ModelResult:
+            run = partial(self.models.check_model, found, subject=subject, is_refuted=is_refuted)
+            return check(found, run)
+
+        written = subject or WrittenModels(group)
+        written.search = search
+        runner = Runner(
+            [x for x in CHECK if not (x.is_early and options.resume)] if subject else MODELS_ONLY,
+            written,
+            self.models.deadline,
+            on_end=self.on_stage_end,
+        )
+        self._runs.append((written, subject, runner))
+        return runner
+
+    def _conclude(self, subject: Subject | None, runner: Runner) -> ExitCode:
+        judgement = judge(runner.records, strict=self.models.options.strict)
+        failures = [x.value() for x in judgement.faults if x.value is not None]
+        self.failures += failures
+        if subject is not None:
+            self._annotate(subject, failures, runner.records, judgement)
+        return judgement.code
+
+    def _annotate(
+        self,
+        subject: Subject,
+        failures: Sequence[ModelResult],
+        records: Sequence[Record],
+        judgement: Judgement,
+    ) -> None:
+        """The first model carries what concerns the whole protocol, also if it expects to fail."""
+        named = [next(x for x in records if x.name == name) for name in STAGES]
+        stages, warnings = tuple(map(describe_stage, named)), judgement.warnings
+        for failure in failures:
+            failure.amend(stages=stages)
+        has_passed = any(isinstance(x.outcome, Established) for x in named) and not judgement.faults
+        not_run = [describe_stage(x) for x in named if isinstance(x.outcome, NotApplicable)]
+        not_run = not_run if has_passed and subject.is_node_code else []
+        self.closing_lines += format_stages(not_run)
+        self.closing_lines += [line for x in warnings for line in format_warning(x)]
+        if not subject.results or (first := subject.results[0]).outcome is None:
+            return
+        verdict, remarks = first.outcome.verdict, first.outcome.verdict.evidence.remarks
+        if judgement.code is ExitCode.VACUOUS and warnings:
+            first.outcome = replace(first.outcome, code=judgement.code)
+        if warnings or not violations_of(verdict):
+            ran = [x for x in stages if x.status is not StageStatus.NOT_RUN and x.name != WRITTEN]
+            remarks = replace(remarks, notes=(*remarks.notes, *format_stages([*ran, *not_run])))
+        if any(isinstance(x, UntestedChange) for x in warnings):
+            remarks = replace(remarks, caveat="the change is untested")
+        if isinstance(sampled := named[STAGES.index(SAMPLING)].outcome, Passed):
+            remarks = replace(remarks, sampled=sampled.value)
+        if not isinstance(verdict, Holds):
+            warnings = tuple(replace(x, urgent=True) for x in warnings)
+        first.amend(
+            remarks=remarks, warnings=(*verdict.evidence.warnings, *warnings), stages=stages
+        )

@@ -1,0 +1,45 @@
+"""The plan of ``check``.
+
+The two random stages begin before the written models, whose search may never end. If a random stage
+fails, the written models still get a few seconds, since their counterexamples are the shortest.
+"""
+
+from __future__ import annotations
+
+from ...answers.text_report import ModelResult
+from ...support.time_limit import Deadline
+from .stage import Refuted, Stage, in_file
+
+STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS = (
+    "sampling", "recovery", "written models", "larger searches", "progress",
+)  # fmt: skip
+"""The stages that reports name."""
+
+LEAST_SHARED_S = 10.0
+"""A shorter time limit goes to the written models first."""
+
+
+def refuted_by(result: ModelResult) -> Refuted:
+    """In ``check``, the value of a fault is a function that returns its result."""
+    return Refuted(result.code, lambda: result, result.summarise())
+
+
+def _take_half(deadline: Deadline) -> Deadline:
+    left_s = deadline.left_s
+    return deadline if left_s is None else Deadline(left_s / 2 if left_s >= LEAST_SHARED_S else 0)
+
+
+MODELS_ONLY = (Stage(WRITTEN, in_file("written_models"), grace_s=None, always=True),)
+"""For shipped protocols, TLA+, the lab, ``bound`` and ``simulate``."""
+
+CHECK = (
+    Stage(SAMPLING, in_file("sampling"), _take_half, is_early=True),
+    Stage(RECOVERY, in_file("recovery"), _take_half, is_early=True),
+    *MODELS_ONLY,
+    Stage(SAMPLING, in_file("sampling")),
+    Stage("shortening", in_file("sampling", "shorten"), always=True, is_optional=True),
+    Stage(RECOVERY, in_file("recovery")),
+    Stage(LARGER, in_file("larger_searches")),
+    Stage(PROGRESS, in_file("progress")),
+)
+"""For a user's node code, and a user's variant of a specification."""

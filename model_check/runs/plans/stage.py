@@ -1,0 +1,163 @@
+"""What a plan consists of: stages, and the outcomes that they return.
+
+A *plan* is a tuple of stages. A stage gets the *subject* that the command examines, and its *turn*.
+It has to return an outcome, since nothing counts as passed by default.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from importlib import import_module
+from typing import Any, NamedTuple
+
+from ....spec.lang.classes import dataclass
+from ...answers.verdict import ExitCode
+from ...explore.system import UnusedCodeWarning
+from ...support.supervision import tell_supervisor
+from ...support.time_limit import GRACE_S, Deadline
+
+
+@dataclass(frozen=True)
+class Established:
+    """The stage has shown what the command claims, by a complete search or a proof. Nothing passes
+    without this outcome. ``code`` may still object, for example to a wrong count of states."""
+
+    value: Any = None
+    code: ExitCode = ExitCode.HOLDS
+
+
+@dataclass(frozen=True)
+class Passed:
+    """The stage has done all its work, and found no fault."""
+
+    value: Any = None
+
+
+@dataclass(frozen=True)
+class Refuted:
+    """The stage has found a fault of the protocol, which ``value`` reports."""
+
+    code: ExitCode
+    value: Any = None
+    summary: str = ""
+    """What the user gets if the process is killed before the report."""
+    replaces: tuple[ExitCode, ...] = ()
+    """The earlier faults for which this one is the clearer report."""
+    is_final: bool = True
+    """False if the plan should go on, to look for a worse fault."""
+
+
+@dataclass(frozen=True)
+class Open:
+    """The stage has done the work that it may do, without an answer. ``code`` is the verdict unless
+    another stage establishes the claim."""
+
+    reason: str
+    value: Any = None
+    code: ExitCode = ExitCode.INCONCLUSIVE
+    is_final: bool = False
+    """Whether no other stage can make up for this one, so that ``code`` always counts."""
+
+
+@dataclass(frozen=True)
+class CutShort:
+    """The time limit or Ctrl-C has ended the stage. ``value`` is what it had kept by then."""
+
+    is_interrupt: bool = False
+    value: Any = None
+
+    @property
+    def reason(self) -> str:
+        return "it was interrupted" if self.is_interrupt else "the time limit was reached"
+
+
+@dataclass(frozen=True)
+class NotApplicable:
+    """Nothing asks for the stage, or the user has turned it off."""
+
+    reason: str
+
+
+@dataclass(frozen=True)
+class CannotRun:
+    """The file asks for the stage or inherits it, but has something that the stage cannot run."""
+
+    reason: str
+    advice: str = ""
+    value: Any = None
+
+
+@dataclass(frozen=True)
+class Crashed:
+    """The stage has raised an error."""
+
+    error: Exception
+
+
+Outcome = Established | Passed | Refuted | Open | CutShort | NotApplicable | CannotRun | Crashed
+
+
+def conclude(code: ExitCode, value: object, reason: str) -> Outcome:
+    """Return the outcome of an engine that has its own exit code. ``reason`` is for an open one."""
+    if code in (ExitCode.HOLDS, ExitCode.VACUOUS):
+        return Established(value, code)
+    if code in (ExitCode.INCONCLUSIVE, ExitCode.LIMIT):
+        return Open(reason, value, code, is_final=True)
+    return CutShort(True, value) if code is ExitCode.INTERRUPTED else Refuted(code, value)
+
+
+class Record(NamedTuple):
+    """How a stage has ended. ``covered`` has a line for each thing that it has checked."""
+
+    name: str
+    outcome: Outcome
+    covered: tuple[str, ...] = ()
+    warnings: tuple[UnusedCodeWarning, ...] = ()
+    seconds: float = 0.0
+
+
+class Turn:
+    """One run of a stage. What the stage puts here survives a limit, Ctrl-C and an error."""
+
+    def __init__(self, deadline: Deadline, earlier: Mapping[str, Outcome]) -> None:
+        self.deadline, self.earlier = deadline, earlier
+        self.covered: list[str] = []
+        self.warnings: list[UnusedCodeWarning] = []
+        self.refuted: Refuted | None = None
+        self.draft: Any = None
+        """The ``value`` of the outcome if the stage is cut short or refused."""
+
+    def refute(self, outcome: Refuted) -> Refuted:
+        """Record a fault as soon as it is found. Only a better report of it can replace it."""
+        if outcome.summary and self.refuted is None:
+            tell_supervisor(failures=[(outcome.code, outcome.summary)])
+        self.refuted = outcome
+        return outcome
+
+
+class Stage(NamedTuple):
+    """A row of a plan. A stage may have a second row, which runs if the first did not apply."""
+
+    name: str
+    run: Callable[[Any, Turn], Outcome]
+    budget: Callable[[Deadline], Deadline] = lambda deadline: deadline
+    """Gives the stage its part of the command's time."""
+    grace_s: float | None = GRACE_S
+    """How late the stage may be before it is interrupted; None if it stops by itself."""
+    is_early: bool = False
+    """Whether the second row also takes over after a time-out, or an error of the user's."""
+    always: bool = False
+    """Whether the stage also runs when an earlier one has decided the verdict."""
+    is_optional: bool = False
+    """Whether it only improves the report, so that the verdict is whole without it."""
+
+
+def in_file(module: str, function: str = "run") -> Callable[[Any, Turn], Outcome]:
+    """Name the function of a stage in ``runs/stages``. It is loaded when its turn comes."""
+
+    def run(subject: object, turn: Turn) -> Outcome:
+        stage = getattr(import_module(f"..stages.{module}", __package__), function)
+        outcome: Outcome = stage(subject, turn)
+        return outcome
+
+    return run

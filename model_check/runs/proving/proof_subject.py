@@ -1,0 +1,270 @@
+"""What the stages of an automatic proof share: the given lemmas, the prover and the bug search."""
+
+from __future__ import annotations
+
+import math
+import sys
+import time
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from ....spec.lang.errors import SOURCE_MAPS, Unsupported
+from ....spec.lang.nodes.description import is_cluster
+from ...induction.inference.concepts import authors_lemmas
+from ...induction.inference.proof_source import ProofSource
+from ...induction.inference.search import (
+    SearchLimits,
+)
+from ...induction.inference.starting_proof import StartingProof
+from ...induction.obligations.proof_obligations import VerificationConditions, generate_obligations
+from ...induction.solving.cache import CachedProof
+from ...induction.solving.prover import (
+    RESOURCES,
+    ProverSettings,
+)
+from ...induction.solving.queries import QueryEncoder, is_trivially_preserved
+from ...induction.solving.strategies import default_encoding
+from ...induction.vacuity_witnesses import (
+    InvariantViolation,
+    NonVacuityEvidence,
+)
+from ..plans.stage import (
+    Outcome,
+    conclude,
+)
+from .inference_result import InferenceResult
+from .prove import ProofResult, prove
+from .refutation import Refuter
+
+QUERY_RESOURCES = 1_600_000
+"""The default limit for one query, in Z3's resource units; other lemmas may be easier to prove."""
+
+WRONG_POINTS = (
+    "the proof's linearization points do not fit this code, although no run was found that is not "
+    "linearizable; define them in a proof with the base LinearizationPoints"
+)
+
+
+class GivenLemmas(NamedTuple):
+    """The hypotheses and goals of a proof. Inherited lemmas are ``optional``. Those of the
+    ``authors`` are goals, until a reachable state violates them."""
+
+    conditions: VerificationConditions
+    names: list[str]
+    unused: list[str]
+    authors: list[str]
+    optional: list[str]
+    false: Sequence[str]
+
+
+def read_given_lemmas(start: StartingProof, false: Sequence[str]) -> GivenLemmas:
+    conditions = generate_obligations(start.proof)
+    names = list(conditions.invariants_by_name)
+    steps = [p.name for p in conditions.steps if p.name not in conditions.goals]
+    # A step invariant is never a hypothesis.
+    if unused := [*steps, *false] if start.inherited else [*false]:
+        conditions = replace(
+            conditions,
+            invariants=tuple(p for p in conditions.invariants if p.name not in unused),
+            steps=tuple(p for p in conditions.steps if p.name not in unused),
+        )
+    may_drop = start.inherited or start.may_drop_lemmas
+    lemmas = [x for x in conditions.invariants_by_name if may_drop and x not in conditions.goals]
+    authors = [x for x in authors_lemmas(conditions) if x in lemmas]
+    optional = [x for x in lemmas if x not in authors]
+    return GivenLemmas(conditions, names, unused, authors, optional, false)
+
+
+class Status:
+    """Tells the user how far an attempt has come; see :func:`.infer.infer_lemmas_and_prove`."""
+
+    def __init__(
+        self,
+        report: Callable[[str], None],
+        show: Callable[[InferenceResult], None] | None,
+        keep: Callable[[InferenceResult], None],
+    ) -> None:
+        self._report, self.show, self.keep = report, show, keep
+        self.stage = self.text = "reading the protocol"
+
+    def begin_stage(self, name: str) -> None:
+        self.stage = name
+
+    def report(self, text: str) -> None:
+        self.text = f"{self.stage}: {text}"
+        self._report(self.text)
+
+    def show_once(self, made: InferenceResult) -> None:
+        if self.show:
+            self.show(made)
+        self.show = None
+
+
+class Effort(NamedTuple):
+    """How the search and the prover work. With ``least``, the prover minimises its hypotheses."""
+
+    limits: SearchLimits
+    cache: bool
+    least: bool
+
+
+class ProofSubject:
+    """A protocol that is to be proved. ``last`` is the prover's latest result for a whole proof."""
+
+    def __init__(
+        self, start: StartingProof, settings: ProverSettings, effort: Effort, status: Status
+    ) -> None:
+        self.settings, self.effort, self.status = settings, effort, status
+        self.start, self.given = start, read_given_lemmas(start, ())
+        self.last: tuple[ProofSource, ProofResult] | None = None
+        self.refuted: dict[str, str] = {}
+        self.unpreserved: dict[str, str] = {}
+        self.refuter = Refuter(
+            start.models,
+            self.given.conditions.goals,
+            self.begin_phase,
+            restarts=start.proof.restarts,
+            may_grow=not self.is_imported_from_tla,
+        )
+
+    def begin_with(self, start: StartingProof, false: Sequence[str] = ()) -> None:
+        """Take the lemmas from another proof, or leave out further ones that are ``false``."""
+        self.given = read_given_lemmas(start, [*self.given.false, *false])
+        self.start, self.last = start, None
+
+    @property
+    def is_node_code(self) -> bool:
+        return is_cluster(self.start.proof.of)
+
+    @property
+    def has_no_lemmas_of_user(self) -> bool:
+        return bool(self.start.inherited) or self.start.proof.protocol is self.start.proof.of
+
+    @property
+    def is_variant_of_log(self) -> bool:
+        """Whether the inherited lemmas are about a node's sequences, and so slow to check."""
+        is_inherited = is_cluster(self.start.proof.of) and self.start.inherited is not None
+        return is_inherited and self.given.conditions.uses_sequences
+
+    @property
+    def is_imported_from_tla(self) -> bool:
+        """Whether the protocol is an import of a TLA+ module, which defines its quorums itself."""
+        return getattr(sys.modules[self.start.proof.of.__module__], "__file__", "") in SOURCE_MAPS
+
+    @property
+    def log_prover_settings(self) -> ProverSettings:
+        return replace(self.settings, resources=max(self.settings.resources, RESOURCES))
+
+    @property
+    def quick_prover_settings(self) -> ProverSettings:
+        return replace(self.settings, thorough=False, is_inferred=not self.start.inherited)
+
+    def note_refuted(self, broken: InvariantViolation) -> None:
+        action = broken.behaviour.steps[-1].action if broken.behaviour.steps else "init"
+        self.refuted |= dict.fromkeys(broken.claims, action)
+
+    def begin_phase(self, text: str) -> float:
+        """Report a phase, and return the seconds that are left. **Errors** TimeoutError."""
+        if (seconds := (self.effort.limits.deadline_s or math.inf) - time.monotonic()) <= 0:
+            raise TimeoutError
+        self.status.report(text)
+        return seconds
+
+    def obligations_without_first_order_form(self) -> list[str]:
+        """Return the obligations that no lemma can help with, so that none is searched for."""
+        encoder, found = (
+            QueryEncoder(self.given.conditions, default_encoding(self.given.conditions)),
+            [],
+        )
+        for cell in self.given.conditions.obligations:
+            if cell.property_name not in self.given.optional and not is_trivially_preserved(cell):
+                try:
+                    encoder.queries(cell, ())
+                except Unsupported:
+                    found.append(cell.name)
+        return found
+
+    def prove_some(self, start: StartingProof, selection: Sequence[str]) -> ProofResult:
+        whole = self.last
+        try:
+            return self.prove(ProofSource(start), self.quick_prover_settings, selection)
+        finally:
+            self.last = whole  # a part must never be the answer
+
+    def prove(
+        self,
+        source: ProofSource,
+        settings: ProverSettings,
+        selection: Sequence[str] = (),
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,
+        closed: Mapping[str, CachedProof] | None = None,
+    ) -> ProofResult:
+        def report(done: int, of: int, name: str) -> None:
+            self.status.report(f"proving {done} of {of}: {name}")
+
+        self.begin_phase("proving")
+        result = prove(
+            source.proof,
+            settings,
+            selection=selection,
+            cache=self.effort.cache,
+            least=self.effort.least,
+            report=report,
+            related=source.start.inherited,
+            is_refuted=is_refuted,
+            closed=closed,
+        )
+        self.last = source, result
+        if result.unproved and time.monotonic() >= (settings.deadline_s or 0):
+            raise TimeoutError
+        return result
+
+    # ------------------------------------------------------------------------------------ results
+    def conclude(self, made: InferenceResult) -> Outcome:
+        """Return the outcome of a result that ends the plan. A proof stands only once the user's
+        models on the networks that it does not cover have been searched."""
+        scope, others = made.result.scope, self.start.models_on_other_networks
+        if others and scope is not None and (scope.absences or scope.network):
+            self.last = None
+            if violation := self.refuter.model_check(others):
+                return self.refute(violation)
+        return conclude(made.code, made, made.reason or "an obligation is open")
+
+    def refute(self, violation: InvariantViolation) -> Outcome:
+        return self.conclude(self.build_refuted_result(violation))
+
+    def build_refuted_result(self, violation: InvariantViolation) -> InferenceResult:
+        if violation.refutes_only_points:
+            real = self.refuter.violation_in_models or self.refuter.continue_swarm_search(
+                Refuter.LAST_TURNS
+            )
+            if real is None or real.refutes_only_points:
+                return self.build_incomplete_result(WRONG_POINTS)
+            violation = real
+        source = ProofSource(self.start)
+        found = NonVacuityEvidence(instances=(violation.model.name,), broken=violation)
+        return self.build_inference_result(source, self.build_empty_proof_result(found))
+
+    def build_incomplete_result(self, reason: str) -> InferenceResult:
+        """Return the prover's last result if that is open, and otherwise an empty one."""
+        if self.last is not None and self.last[1].unproved and not self.last[1].witnesses.broken:
+            return self.build_inference_result(*self.last, reason)
+        source = ProofSource(self.start, dropped=self.given.false)
+        found = NonVacuityEvidence(instances=tuple(m.name for m in self.start.proof.instances))
+        return self.build_inference_result(source, self.build_empty_proof_result(found), reason)
+
+    def build_empty_proof_result(self, found: NonVacuityEvidence) -> ProofResult:
+        return ProofResult(self.given.conditions, {}, found, None, 0.0, partial=True)
+
+    def build_inference_result(
+        self, source: ProofSource, result: ProofResult, reason: str = ""
+    ) -> InferenceResult:
+        return InferenceResult(
+            source=source,
+            result=result,
+            invariants=self.given.names,
+            reason=reason,
+            refuted=self.refuted,
+            unpreserved=self.unpreserved,
+        )

@@ -1,0 +1,26 @@
+"""The stage that searches instances which are a little larger than the written models."""
+
+from __future__ import annotations
+
+from ..plans.check import refuted_by
+from ..plans.stage import NotApplicable, Outcome, Passed, Turn
+from ..variant_checks.subject import Subject
+from ..variant_checks.variants import LargerInstances
+
+
+def run(subject: Subject, turn: Turn) -> Outcome:
+    if subject.is_left_to_first:
+        return NotApplicable(subject.why_not_enlarged)
+    instances, failure, reason = LargerInstances(subject, turn), None, subject.why_not_enlarged
+    is_grown = subject.is_node_code and not (reason or subject.failed)
+    if is_grown:
+        failure = subject.growth.search_completely(turn)
+    if failure is None and is_grown and subject.growth.has_sampled:
+        failure = instances.search_declared()
+    elif failure is None:
+        failure = instances.search_for_change()
+    if failure is not None:
+        return refuted_by(failure)
+    if reason or not turn.covered:
+        return NotApplicable(reason or "the protocol inherits no larger instance")
+    return Passed()

@@ -1,0 +1,135 @@
+"""The stages that apply the theorem of replicated logs to node code."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...answers.verdict import ExitCode
+from ...discovery.companions import companions_of
+from ...induction.replicated_log.last_proof import LastProofCache
+from ..plans.prove import AGAIN, THEOREM
+from ..plans.stage import (
+    NotApplicable,
+    Open,
+    Outcome,
+    Passed,
+    Turn,
+)
+from ..proving.inference_result import MISREADINGS, InferenceResult
+from ..proving.proof_subject import ProofSubject
+from ..proving.refutation import Refuter
+
+NO_LOG = NotApplicable("the protocol is not read as a replicated log")
+
+
+def start_from_base(subject: ProofSubject, turn: Turn) -> Outcome:
+    if subject.is_node_code and subject.start.inherited and _fits_inferred_proof(subject):
+        return run(subject, turn, is_brief=True)
+    return NotApplicable("no base has an inferred proof")
+
+
+def run_if_quicker(subject: ProofSubject, turn: Turn) -> Outcome:
+    """Come before the lemmas of a base, if those are slow to succeed or to fail."""
+    if subject.is_node_code and subject.start.inherited:
+        fails_slowly = subject.is_variant_of_log or subject.start.proof.triggers != "positions"
+        if _fits_inferred_proof(subject) or (fails_slowly and _outgrows_base_lemmas(subject)):
+            return run(subject, turn)
+    return NotApplicable("the given lemmas are quicker")
+
+
+def _fits_inferred_proof(subject: ProofSubject) -> bool:
+    """Whether the base declares an inferred proof, which is checked sooner than its written
+    one. That has only the lemmas that the base's own goals need."""
+    assert subject.start.inherited is not None
+    base = subject.start.inherited.of
+    has_own_goals = not all(hasattr(base, x) for x in subject.given.conditions.goals)
+    return bool(companions_of(base).inferred) and not has_own_goals
+
+
+def _outgrows_base_lemmas(subject: ProofSubject) -> bool:
+    """Whether a message that the base's lemmas know nothing about can change a log or cause an
+    output. Those lemmas then take a minute to fail."""
+    from ...induction.replicated_log.blame import has_new_message_for_log  # noqa: PLC0415  # slow to load
+
+    assert subject.start.inherited is not None
+    return has_new_message_for_log(subject.start.proof.of, subject.start.inherited.of)
+
+
+def run(subject: ProofSubject, turn: Turn, *, is_brief: bool = False) -> Outcome:
+    """If the theorem fails, its report is the answer unless general inference succeeds. An attempt
+    that ``is_brief`` samples few runs, and leaves any failure to a full one."""
+    start, report, cache = subject.start, subject.begin_phase, subject.effort.cache
+    if not (subject.is_node_code and subject.has_no_lemmas_of_user and start.proof.instances):
+        return NO_LOG
+    from ..proving import log_proofs as logs  # noqa: PLC0415  # slow to load
+
+    try:
+        report("guessing what the fields mean")
+        history = logs.guess_history(start, logs.BRIEF_SHARE if is_brief else 1)
+    except MISREADINGS as error:
+        if not is_brief:
+            subject.start = replace(start, note=logs.describe_misreading(error))
+            report(subject.start.note)
+        return NO_LOG
+    if history is None:
+        return NO_LOG
+    unproved = subject.build_incomplete_result("the time limit was reached")
+
+    def keep(made: InferenceResult) -> None:
+        def explain(cause: str) -> InferenceResult:
+            reason = made.reason if made.is_exhausted else f"{cause} while {subject.status.text}"
+            return replace(made, reason=reason)
+
+        turn.draft = explain
+        subject.status.keep(made)
+
+    keep(replace(unproved, log=logs.describe_guess(history)))
+    turns = 0 if subject.is_variant_of_log else Refuter.FIRST_TURNS  # a variant has had these turns
+    if violation := subject.refuter.continue_swarm_search(turns):
+        return subject.refute(violation)
+    source, reason, log, closed = logs.attempt_log_proof(
+        start,
+        history,
+        report,
+        cache=cache,
+        settings=subject.log_prover_settings,
+        keep=lambda log: keep(replace(unproved, log=log)),
+        is_brief=is_brief,
+    )
+    if log.is_outside and history.meaning.is_single and not start.inherited:
+        return NO_LOG  # a register has ballots too
+    if source is not None:
+        result = subject.prove(source, subject.log_prover_settings, closed=closed)
+        if result.code is ExitCode.HOLDS:
+            LastProofCache(start.proof.of, enabled=cache).write(source, log.meaning, log.lemmas)
+        reason = "the prover does not confirm the selected lemmas"
+        unproved = replace(subject.build_inference_result(source, result), log=log)
+        if result.code is not ExitCode.INCONCLUSIVE:
+            return subject.conclude(unproved)
+    if is_brief:
+        subject.last = None
+        return Open(reason)
+    # The theorem may not even fit the base, whereas its lemmas say what the variant changes.
+    of_base = turn.earlier.get(AGAIN)
+    failure = (
+        of_base.value if isinstance(of_base, Open) else replace(unproved, reason=reason, log=log)
+    )
+    keep(failure := replace(failure, is_exhausted=True))
+    subject.status.show_once(failure)
+    if violation := subject.refuter.continue_swarm_search(Refuter.LAST_TURNS):
+        return subject.refute(violation)
+    return Open(reason, failure)
+
+
+def announce_other_argument(subject: ProofSubject, turn: Turn) -> Outcome:
+    """Tell the author of a new protocol that only general inference is left."""
+    start = subject.start
+    is_new = subject.is_node_code and subject.has_no_lemmas_of_user and not start.inherited
+    if not (is_new and start.proof.instances) or start.note or turn.earlier[THEOREM] is not NO_LOG:
+        return NotApplicable("an argument has been chosen")
+    from ..proving import log_proofs as logs  # noqa: PLC0415  # slow to load
+
+    argument, is_urgent = logs.explain_other_argument(start)
+    if is_urgent and (show := subject.status.show):
+        show(replace(subject.build_incomplete_result(""), other_argument=argument))
+    return Passed(argument)

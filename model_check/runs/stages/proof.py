@@ -1,0 +1,60 @@
+"""The stages that every proof has: the attempt, and what its answer must pass or should show."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...answers.verdict import ExitCode
+from ..plans.stage import NotApplicable, Open, Outcome, Passed, Turn, conclude
+from ..proving.proofs import Proving, has_core_search
+from ..vacuity import LostProperty, warn_of_unchecked_parts, warn_of_vacuous_proof
+
+NO_ANSWER = NotApplicable("the attempt has no answer")
+
+
+def run(subject: Proving, _: Turn) -> Outcome:
+    subject.answer = answer = subject.attempt()
+    subject.run.keep_draft(answer)
+    return conclude(answer.code, answer, "the proof is open")
+
+
+def look_for_vacuity(subject: Proving, turn: Turn) -> Outcome:
+    if (answer := subject.answer) is None:
+        return NO_ANSWER
+    result = answer.result
+    with subject.run.progress.during("preparing the report"):
+        turn.warnings += warn_of_unchecked_parts(answer.found, has_results=bool(result.results))
+        turn.warnings += warn_of_vacuous_proof(result, turn.deadline)
+    if not (lost := tuple(x.name for x in turn.warnings if isinstance(x, LostProperty))):
+        return Passed()
+    witnesses = replace(result.witnesses, unmeetable=lost)
+    subject.answer = replace(answer, result=replace(result, witnesses=witnesses))
+    return Open("a premise cannot be met", code=ExitCode.VACUOUS, is_final=True)
+
+
+def explain(subject: Proving, _: Turn) -> Outcome:
+    """Look for a counterexample to induction."""
+    answer, run = subject.answer, subject.run
+    if (
+        answer is None
+        or answer.cti
+        or answer.code is not ExitCode.INCONCLUSIVE
+        or run.options.quiet
+    ):
+        return NotApplicable("no open obligation needs an example")
+    with run.progress.during("preparing the report"):
+        if answer.inference is None and has_core_search(answer.found.proof):
+            subject.answer = replace(answer, candidate=run.find_candidate_model(answer.result))
+        else:
+            subject.answer = replace(answer, cti=run.find_cti(answer.result))
+    return Passed()
+
+
+def certify(subject: Proving, _: Turn) -> Outcome:
+    if (answer := subject.answer) is None:
+        return NO_ANSWER
+    if subject.run.certifier is None:
+        return NotApplicable("--certify is not given")
+    if subject.run.certify(answer.found, answer.result):
+        return Passed()
+    return Open("there is no certificate", is_final=answer.result.code is ExitCode.HOLDS)

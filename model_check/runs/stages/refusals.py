@@ -1,0 +1,49 @@
+"""The stages for code that the prover, or the search for lemmas, cannot read."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from ....spec.lang.errors import Unsupported
+from ...induction.inference.proof_source import ProofSource
+from ..plans.stage import (
+    CannotRun,
+    NotApplicable,
+    Outcome,
+    Passed,
+    Turn,
+)
+from ..proving.proof_subject import ProofSubject
+from ..proving.refutation import Refuter
+
+
+def refuse_unreadable_code(subject: ProofSubject, _: Turn) -> Outcome:
+    if not subject.is_node_code:
+        return NotApplicable("a specification is read when lemmas are inferred")
+    if not (refused := subject.obligations_without_first_order_form()):
+        return Passed()
+    subject.prove(
+        ProofSource(subject.start, dropped=subject.given.unused), subject.settings, refused
+    )
+    reason = "no lemma can help until the prover reads this"
+    return subject.conclude(subject.build_incomplete_result(reason))
+
+
+def prove_without_inference(subject: ProofSubject, turn: Turn) -> Outcome:
+    """After a refusal, the protocol may still have a bug, or need no further lemma."""
+    refusal = next((x for x in turn.earlier.values() if isinstance(x, CannotRun)), None)
+    if refusal is None:
+        return NotApplicable("no stage was refused")
+    with suppress(Unsupported):
+        refuter = subject.refuter
+        if violation := refuter.violation_in_models or refuter.continue_swarm_search(
+            Refuter.FIRST_TURNS
+        ):
+            return subject.refute(violation)
+    if subject.last is None and subject.start.proof.instances:
+        source = ProofSource(subject.start, dropped=subject.given.unused)
+        result = subject.prove(source, subject.settings)
+        if not (result.unproved or result.witnesses.broken):
+            return subject.conclude(subject.build_inference_result(source, result))
+    explain = refusal.value or subject.build_incomplete_result
+    return subject.conclude(explain(f"no lemmas were inferred: {refusal.reason}"))
