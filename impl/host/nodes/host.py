@@ -177,6 +177,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         self.clock = Clock() if code.timing else None
         self.fields: NodeFields | ObjectFields
         self.delays_ms: dict[Hashable, int] = {}
+        self._unpacked: tuple[Any, Any] | None = None
+        """The JSON form and the value of the message that has just arrived, until its step."""
         super().__init__(given)
 
     def recover(self, durable: str) -> tuple[Node[Any, Any], Sequence[Any]]:
@@ -275,7 +277,11 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         types = self.code.types
         match given:
             case Receive(sender, data):
-                code, message = self.code, self.decode(data, self.code.whole.message)
+                code, unpacked, self._unpacked = self.code, self._unpacked, None
+                if unpacked is not None and unpacked[0] is data:
+                    message = unpacked[1]
+                else:
+                    message = self.decode(data, code.whole.message)
                 if not takes(code.cls, code.classes, "on_message", code.ids[sender], message):
                     raise StepRefused("its role does not take this message")
                 return node, self.call_handler(node, "on_message", code.ids[sender], message)
@@ -338,7 +344,8 @@ class NodeHost(RequestHost[Node[Any, Any]]):
         code, kind = self.code, self.code.whole.message
         try:
             if isinstance(frame, Envelope) and frame.layout == code.layout:
-                self.decode(data := json.loads(frame.message), kind)
+                data = json.loads(frame.message)
+                self._unpacked = data, self.decode(data, kind)
                 return data
             data = json.loads(open_envelope(frame, code.protocol))
             if isinstance(frame, Envelope) and frame.layout:

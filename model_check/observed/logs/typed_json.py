@@ -43,11 +43,24 @@ SETS, SEQUENCES, MAPPINGS = (set, frozenset, Set), (list, deque, tuple), (dict, 
 POSITIONAL = "*"
 """The key for the positional arguments of a record that was typed as a call."""
 
+MOST_SPLIT_TYPES = 4096
+_SPLIT_TYPES: dict[int, tuple[Any, tuple[Any, tuple[Any, ...]]]] = {}
+"""A cache by identity, because equal unions may list their members in different orders. It holds
+each type, so that no other gets its address. Some types are made for one call, so it is bounded."""
+
 
 def split_type(kind: Any) -> tuple[Any, tuple[Any, ...]]:
     """Return the class or the form of a type, and its arguments."""
     if type(kind) is type:
         return kind, ()
+    if (known := _SPLIT_TYPES.get(id(kind))) is None:
+        if len(_SPLIT_TYPES) >= MOST_SPLIT_TYPES:
+            _SPLIT_TYPES.clear()
+        known = _SPLIT_TYPES[id(kind)] = kind, _split_new_type(kind)
+    return known[1]
+
+
+def _split_new_type(kind: Any) -> tuple[Any, tuple[Any, ...]]:
     origin, parts = get_origin(kind) or kind, get_args(kind)
     if origin is Annotated:
         return split_type(parts[0])
@@ -213,6 +226,11 @@ class TypedJson:
 
     def encode(self, value: Any, kind: Any = Any) -> Any:
         """Return the JSON form. For the type ``Any``, the value's own classes decide."""
+        if type(value) is kind:  # the most frequent cases, which need no analysis of the type
+            if kind is int or kind is str:
+                return value
+            if isinstance(value, Sort) and value in self.names:
+                return self.names[value]
         if kind is Any or isinstance(kind, TypeVar):
             kind = next((x for x in (list, deque, set, dict) if isinstance(value, x)), type(value))
             if kind in (*SETS, *SEQUENCES, *MAPPINGS):
@@ -284,7 +302,14 @@ class TypedJson:
         raise _mismatch(value, kind)
 
     def decode(self, data: Any, kind: Any) -> Any:
+        if type(data) is kind and (kind is int or kind is str):
+            return data
+        if type(data) is str and isinstance(kind, type) and data in self._elements.get(kind, ()):
+            if not issubclass(kind, Enum):
+                return self._elements[kind][data]
         cls, parts = split_type(kind)
+        if data is None and cls is Union and NoneType in parts:
+            return None
         if cls is Union or cls is Literal:
             return self._decode_alternative(data, kind)
         if field_types(kind) is not None:
@@ -340,9 +365,10 @@ class TypedJson:
                 return self._decode_record(data, subclass)
         if name != cls.__name__ or not isinstance(listed, list) or len(listed) > len(fields):
             raise _mismatch(data, kind)
-        if not given.keys() <= set([*fields][len(listed) :]):
+        if not given.keys() <= (set([*fields][len(listed) :]) if listed else fields.keys()):
             raise _mismatch(data, kind)
-        given.update(zip(fields, listed, strict=False))
+        if listed:
+            given.update(zip(fields, listed, strict=False))
         values = {x: self.decode(value, fields[x]) for x, value in given.items()}
         try:
             return _construct(cls, values, restores=self._restores)
