@@ -8,7 +8,8 @@ they crash and restart and messages are lost, repeated and reordered.
 **Modelled** Every node is a proposer, an acceptor and a learner. A node that hears no leader runs
 phase 1 once, for all slots that it has not applied. It proposes again what the acceptors report,
 fills the gaps with no-ops, and then needs only phase 2 for each command. Its heartbeats keep the
-others from standing, and let them catch up.
+others from standing, and let them catch up. Only votes are durable, so after all nodes have
+restarted, the leader proposes the whole log again, a window at a time.
 
 **Left out** Snapshots, membership changes and client sessions. A node that does not lead ignores a
 command, and its client tries another. A message of a lower ballot gets no reply: its sender learns
@@ -39,6 +40,10 @@ from ..lang.nodes.output_class import OutputClass
 
 ELECTION_TIMEOUT_MS = 300  # the host draws each delay between this and twice this
 HEARTBEAT_MS = 50
+WINDOW = 32  # the proposals that a leader has in flight
+REPEATED_SLOTS = 4  # the oldest of them go with each heartbeat; more would swamp a slow node
+CATCH_UP_SLOTS = 32  # the commands that a node that is behind gets for one heartbeat
+SLOTS_PER_TIMEOUT = 250  # phase 1 gets a further election timeout for so many slots of the log
 
 
 class Id(TotalOrder, prefix="n"):
@@ -205,7 +210,8 @@ class MultiPaxos(Node[Id, Message, Applied]):
         self.proposals = {}
         self.last_slot = 0
         self.acks = frozenset()
-        self.set_timer("timer", ELECTION_TIMEOUT_MS)
+        further = len(self.accepted) // (4 * SLOTS_PER_TIMEOUT)  # late promises delay a leader
+        self.set_timer("timer", ELECTION_TIMEOUT_MS * (1 + further))
 
     # ------------------------------------------------------------------------------------ phase 1
     def next_round(self) -> int:
@@ -222,6 +228,14 @@ class MultiPaxos(Node[Id, Message, Applied]):
         if self.may_join(m.ballot):
             self.join(m.ballot)
             self.send(sender, Promise(m.ballot, dict(self.accepted)))
+            self.wait_for_phase_1()
+
+    def wait_for_phase_1(self) -> None:
+        """A promise reports the whole log. With a fixed timeout, rivals would interrupt every
+        phase 1 once the log is long enough."""
+        further = max(self.accepted, default=0) // SLOTS_PER_TIMEOUT
+        if further > 0 and self.role != Role.LEADER:
+            self.set_timer("timer", ELECTION_TIMEOUT_MS * (1 + further))
 
     def on_promise(self, sender: Id, m: Promise) -> None:
         if self.role != Role.CANDIDATE or m.ballot != self.ballot:
@@ -245,6 +259,9 @@ class MultiPaxos(Node[Id, Message, Applied]):
         self.promisers = frozenset()
         self.reported = {}
         self.send_heartbeats()
+        for slot in self.proposals:
+            if slot > self.applied + REPEATED_SLOTS:  # the others went with the heartbeats
+                self.send_if_in_window(slot)
 
     def recovered_command(self, slot: int) -> Command | None:
         """Nothing is chosen in a gap. A no-op fills it, so that later slots can be applied."""
@@ -259,7 +276,12 @@ class MultiPaxos(Node[Id, Message, Applied]):
         """Phase 1 has shown that the slots after the reported ones are free."""
         self.last_slot += 1
         self.proposals[self.last_slot] = Proposal(self.ballot, command)
-        self.broadcast(Accept(self.ballot, self.last_slot, command))
+        self.send_if_in_window(self.last_slot)
+
+    def send_if_in_window(self, slot: int) -> None:
+        """A proposal waits until the one that is a window before it has been chosen."""
+        if slot in self.proposals and slot - WINDOW not in self.proposals:
+            self.broadcast(Accept(self.ballot, slot, self.proposals[slot].command))
 
     def on_accept(self, sender: Id, m: Accept) -> None:
         if self.may_join(m.ballot):
@@ -273,6 +295,7 @@ class MultiPaxos(Node[Id, Message, Applied]):
         self.acks |= {(m.slot, sender)}
         if self.is_phase_2_quorum(frozenset(n for n in Id if (m.slot, n) in self.acks)):
             self.announce(Chosen(m.slot, self.proposals[m.slot].command))
+            self.send_if_in_window(m.slot + WINDOW)
 
     def announce(self, m: Chosen) -> None:
         del self.proposals[m.slot]
@@ -286,16 +309,19 @@ class MultiPaxos(Node[Id, Message, Applied]):
     def learn(self, m: Chosen) -> None:
         """Slots are chosen in any order, and applied in their own."""
         self.chosen[m.slot] = m
-        slot, highest = self.applied + 1, max(self.chosen)
+        slot = self.applied + 1
+        highest = max(self.chosen) if slot + 1 in self.chosen else slot  # max() reads the whole log
         while slot <= highest and slot in self.chosen:
             self.output(Applied(slot, self.chosen[slot].command))
             slot += 1
         self.applied = slot - 1
 
     def send_heartbeats(self) -> None:
-        """Any message may be lost, so the leader also repeats its open proposals."""
+        """Any message may be lost, so the leader also repeats its oldest open proposals."""
+        end = min(self.proposals, default=0) + REPEATED_SLOTS
         for slot, proposal in self.proposals.items():
-            self.broadcast(Accept(self.ballot, slot, proposal.command))
+            if slot < end:
+                self.broadcast(Accept(self.ballot, slot, proposal.command))
         for peer in Id:
             if peer != self.me:
                 self.send(peer, Heartbeat(self.ballot, self.applied))
@@ -309,7 +335,7 @@ class MultiPaxos(Node[Id, Message, Applied]):
 
     def on_catch_up(self, sender: Id, m: CatchUp) -> None:
         for slot, chosen in self.chosen.items():
-            if slot >= m.slot:
+            if m.slot <= slot < m.slot + CATCH_UP_SLOTS:
                 self.send(sender, chosen)
 
 
