@@ -73,7 +73,9 @@ SORT_OPTIONS = frozenset({"_pool", "origin", "prefix"})
 _TRUSTED_MODULES = frozenset(
     {"abc", "builtins", "enum", "msgspec", "msgspec._core", "typing", Sort.__module__}
 )
-_NO_EFFECT = frozenset({"RESUME", "NOP", "LOAD_CONST", "RETURN_VALUE", "RETURN_CONST"})
+_NO_EFFECT = frozenset(
+    {"RESUME", "NOP", "LOAD_CONST", "LOAD_COMMON_CONSTANT", "RETURN_VALUE", "RETURN_CONST"}
+)
 _RELATED = "a subclass relation with"
 RECORD_BASE_ADVICE = (
     "a record cannot extend a record; repeat the fields, or nest the base record as a field"
