@@ -132,13 +132,16 @@ PORT := 8000
 serve: docs  ## build the manual, and serve it at http://127.0.0.1:8000 (PORT=...)
 	$(BIN)/python -m http.server --bind 127.0.0.1 --directory docs/_build/html $(PORT)
 
-site: playground  ## the same in English and Chinese, to be published (a minute)
-	$(SPHINX) --tag site --write-all --doctree-dir docs/_build/doctrees docs docs/_build/html
-	$(SPHINX) --define language=zh_CN --doctree-dir docs/_build/doctrees-zh docs docs/_build/html/zh_CN
+PUBLISHED = --define "site_url=$(SITE_URL)" --define "repository_url=$(REPOSITORY_URL)" \
+	--define "wheel=$$(echo $(WHEEL)/dist/*.whl)"
+
+site: playground wheel  ## the same in English and Chinese with the wheel, to be published (SITE_URL=, REPOSITORY_URL=)
+	$(SPHINX) $(PUBLISHED) --tag site --write-all --doctree-dir docs/_build/doctrees docs docs/_build/html
+	$(SPHINX) $(PUBLISHED) --define language=zh_CN --doctree-dir docs/_build/doctrees-zh docs docs/_build/html/zh_CN
 
 translations: $(READY_DEV)  ## bring the Chinese catalogues in docs/locale in line with the English pages (10 s)
 	rm -rf docs/_build/gettext
-	$(BIN)/sphinx-build --builder gettext --silent --define 'include_patterns=index.md,glossary.md,tutorial/*,themes/*' docs docs/_build/gettext
+	$(BIN)/sphinx-build --builder gettext --silent --define 'include_patterns=index.md,glossary.md,playground.md,topics/*,tutorial/*,themes/*' docs docs/_build/gettext
 	$(BIN)/sphinx-intl update --pot-dir docs/_build/gettext --locale-dir docs/locale --language zh_CN --line-width 0 --no-obsolete --jobs 1
 
 # basedpyright has brought node and npm along.

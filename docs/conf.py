@@ -32,6 +32,7 @@ extensions = [
     "book",
     "navigation",
     "llms_txt",
+    "publishing",
     "plain_markdown",
     "chinese",
 ]
@@ -80,6 +81,7 @@ myst_heading_anchors = 3
 
 html_theme = "furo"
 html_title = f"ballotproof {release}"
+html_favicon = "_static/icon.svg"
 html_static_path = ["_static"]
 html_css_files = ["ballotproof.css"]
 html_js_files = [("copy.js", {"defer": "defer"}), ("indent.js", {"defer": "defer"})]

@@ -1,6 +1,6 @@
 """What the checker in the page costs a reader: bytes to download, and time to a counterexample.
 
-Chromium opens the landing page of a built site (``make docs``) from a server on loopback, which
+Chromium opens the first editor of a built site (``make docs``) from a server on loopback, which
 compresses text with gzip as a web host does. Each run has a new browser, with an empty cache.
 """
 
@@ -59,7 +59,7 @@ def measure_playground(settings: Settings) -> list[Row]:
             with playwright.chromium.launch(executable_path=chromium, args=OFFLINE) as browser:
                 page = browser.new_page()
                 sent.clear()
-                page.goto(f"{address}/index.html", wait_until="networkidle")
+                page.goto(f"{address}/tutorial/break_raft.html", wait_until="networkidle")
                 page_bytes = sum(sent)
                 cold_s.append(_time_check(page))
                 page.get_by_role("button", name="Edit", exact=True).click()
@@ -70,7 +70,7 @@ def measure_playground(settings: Settings) -> list[Row]:
                     warm_s.append(_time_check(page))
     found = "from pressing Check to the double-vote counterexample"
     return [
-        Row("the landing page, before the first edit", f"{page_bytes / 1e3:.0f} kB", "300 kB"),
+        Row("the first editor, before the first edit", f"{page_bytes / 1e3:.0f} kB", "300 kB"),
         Row("all downloads until the first edit is checked", f"{check_bytes / 1e6:.2f} MB", "9 MB"),
         Row(f"{found}, with nothing loaded", _format_seconds(cold_s), "10 s"),
         Row(f"{found}, after another edit", _format_seconds(warm_s), "1 s"),
@@ -82,7 +82,7 @@ def _time_check(page: Page) -> float:
     seconds = float(editor.evaluate(TIME_A_CHECK))
     said = editor.locator(".message").inner_text()
     if not said.startswith("election_safety violated in 10 steps"):
-        raise Failed(f"the landing page says: {said}")
+        raise Failed(f"the first editor says: {said}")
     return seconds
 
 

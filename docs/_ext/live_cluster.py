@@ -101,10 +101,10 @@ def render_rows(script: Script, frames: list[Frame]) -> Iterator[str]:
 
 
 class LiveCluster(SphinxDirective):
-    """The cluster; the directive's content is for readers on a code host."""
+    """The cluster, from the millisecond ``:start:``. The content is for readers on a code host."""
 
     has_content = True
-    option_spec = {"paxos": directives.flag}  # noqa: RUF012  # as docutils has it
+    option_spec = {"paxos": directives.flag, "start": int}  # noqa: RUF012  # as docutils has it
 
     def run(self) -> list[nodes.Node]:
         self.env.metadata[self.env.docname]["live_cluster"] = True
@@ -125,9 +125,8 @@ class LiveCluster(SphinxDirective):
             "</table></div>"
         )
         element = f'{table}<script type="application/json">{data}</script>'
-        return [
-            unindexed(f'<ballotproof-cluster class="{protocol}">{element}</ballotproof-cluster>')
-        ]
+        attributes = f'class="{protocol}" data-start="{self.options.get("start", 0)}"'
+        return [unindexed(f"<ballotproof-cluster {attributes}>{element}</ballotproof-cluster>")]
 
 
 def write_assets(app: Sphinx) -> None:

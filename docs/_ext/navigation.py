@@ -15,7 +15,7 @@ from sphinx.application import Sphinx
 
 BEFORE_THE_THEME, AFTER_THE_THEME = 100, 900
 LONG = 30
-OPEN_GROUPS = 3
+OPEN_GROUPS = 4
 """The first groups are always unfolded; a later one only for a reader who is inside it."""
 ARROW = '<span class="icon"><svg><use href="#svg-arrow-right"></use></svg></span>'
 

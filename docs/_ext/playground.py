@@ -11,7 +11,6 @@ import inspect
 import json
 from html import escape
 from importlib import import_module
-from itertools import groupby
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +29,27 @@ from ballotproof.spec.lang.source import class_ast
 
 SAMPLING_EFFORT = 0.3
 """Of the search by rounds, since a browser is about three times slower."""
+
+FIRST_EXAMPLES = {
+    "Find the bug": {
+        "broken.paxos_own_value": "Paxos: a leader ignores earlier votes",
+        "broken.paxos_ignored_promise": "Paxos: an acceptor breaks its promise",
+        "broken.raft_double_vote": "Raft: a server votes twice",
+        "broken.node_raft_no_up_to_date_check": "Raft: voters do not compare logs",
+    },
+    "Change a correct protocol": {
+        "nodes.paxos": "Paxos",
+        "nodes.raft": "Raft",
+        "paxos.flexible": "Flexible Paxos",
+        "commit.two_phase": "Two-phase commit",
+    },
+    "Start small": {
+        "examples.election": "An election",
+        "examples.lease": "A lock with a lease",
+        "examples.seat": "Two ticket offices",
+    },
+}
+"""The head of the playground's menu. All other modules follow under their names."""
 
 NEEDS_SCRIPTS = (
     '<p class="needs-scripts facts"><strong>The editor is not running.</strong> '
@@ -140,12 +160,16 @@ def write_examples(folder: Path, selected: str) -> str:
     """Write a file for each example, and return the menu of them."""
     (folder / "examples").mkdir(parents=True, exist_ok=True)
     examples, parts = build_examples(), []
-    for group, members in groupby(examples, key=lambda name: name.rpartition(".")[0]):
-        parts.append(f'<optgroup label="{group or "abstract"}">')
-        for name in members:
+    groups = dict(FIRST_EXAMPLES)
+    for name in examples:
+        if not any(name in first for first in FIRST_EXAMPLES.values()):
+            groups.setdefault(f"More: {name.rpartition('.')[0] or 'abstract'}", {})[name] = name
+    for group, members in groups.items():
+        parts.append(f'<optgroup label="{group}">')
+        for name, label in members.items():
             (folder / "examples" / f"{name}.json").write_text(json.dumps(examples[name]), "utf-8")
             mark = " selected" if name == selected else ""
-            parts.append(f"<option{mark}>{escape(name)}</option>")
+            parts.append(f'<option value="{name}"{mark}>{escape(label)}</option>')
         parts.append("</optgroup>")
     return f'<select autocomplete="off" hidden>{"".join(parts)}</select>'
 

@@ -22,6 +22,7 @@ class LiveCluster extends HTMLElement {
     const data = this.querySelector('script[type="application/json"]');
     if (!data) return;
     this.timeline = new Timeline(JSON.parse(data.textContent ?? ""), () => this.animation || this.render());
+    this.clock = Number(this.dataset.start);
     this.replaceChildren();
     this.classList.add("bp-run");
     this.setAttribute("role", "group");

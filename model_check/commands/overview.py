@@ -17,7 +17,7 @@ CHOICES = (
     ("replicate a Python object", "ballotproof.raft", ""),
     ("run a key-value store", "ballotproof serve", ""),
 )
-"""A purpose, its Raft and its Paxos. The README and the manual's front page have the same table."""
+"""A purpose, its Raft and its Paxos. docs/reference/names.md has these rows too."""
 
 
 def format_overview() -> Iterator[str]:

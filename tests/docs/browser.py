@@ -31,10 +31,11 @@ sys.exit(failed or chinese == "True" and main([*options, f"{out}/zh_CN", "-D", "
 """
 
 
-def build_site(folder, pages, *, chinese=False, playground=True):
+def build_site(folder, pages, *, chinese=False, playground=True, **settings):
     """Build the pages, given as ``index.md,glossary.md``, as `make site` builds them all."""
     options = ["-Q", "-t", "site", "-D", f"include_patterns={pages}", DOCS]
     options += [] if playground else ["-D", "playground=0"]
+    options += [f"-D{name}={value}" for name, value in settings.items()]
     subprocess.run([sys.executable, "-c", BUILD, folder, str(chinese), *options], check=True)
 
 

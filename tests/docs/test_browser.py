@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import re
+from urllib.parse import urljoin
 
 import pytest
 from playwright.sync_api import expect
@@ -51,6 +52,8 @@ def test_our_preact_is_the_published_one():
 def test_a_saved_run_moves_by_button_key_and_swipe(tab, tmp_path):
     check(Lease, {Client: 2}).save(tmp_path / "run.html")
     tab.goto((tmp_path / "run.html").as_uri())
+    expect(tab.locator(".end strong")).to_have_text("one_holder is false after 4 steps")
+    tab.locator("ballotproof-run").press("Home")
     press(tab, "next ▶")
     shows(tab, "grant(c1)")
     expect(tab.locator("tr.new th")).to_have_text(["free_at", "mine_until[c1]"])
@@ -81,8 +84,8 @@ def test_each_output_of_a_notebook_has_its_own_player(tab, tmp_path):
         wrap_in_html_page("cells", check(Lease, {Client: 2})._repr_html_() * 2), "utf-8"
     )
     tab.goto(file.as_uri())
-    press(tab.locator("ballotproof-run").last, "next ▶")
-    shows(tab, ["initial state", "grant(c1)"])
+    tab.locator("ballotproof-run").last.press("ArrowLeft")
+    shows(tab, ["grant(c2)", "tick()"])
     assert tab.url == file.as_uri()
 
 
@@ -127,15 +130,28 @@ LESSON = "tutorial/1_consensus"
 def site(browser, tmp_path_factory):
     """A few pages in both languages, built without Pyodide."""
     folder = tmp_path_factory.mktemp("site")
-    pages = f"index.md,playground.md,glossary.md,{LESSON}.md,themes/consistency.md"
+    pages = f"index.md,playground.md,glossary.md,{LESSON}.md,tutorial/break_*,themes/consistency.md"
     build_site(folder, pages, chinese=True, playground=False)
     with static(folder) as address:
         yield address
 
 
 @pytest.mark.costly
-def test_the_landing_page_invites_explains_and_shows_roles(tab, site):
+def test_the_front_page_leads_on_from_its_first_screen_and_opens_at_the_violation(tab, site):
+    tab.emulate_media(reduced_motion="reduce")
     tab.goto(site)
+    for part in (".install", ".doors"):
+        expect(tab.locator(part)).to_be_in_viewport(ratio=1)
+    expect(tab.locator("ballotproof-cluster .server .leader")).to_have_count(1)
+    expect(tab.locator("#run .end strong")).to_contain_text("state_machine_safety is false")
+    assert not too_wide(tab)
+    assert not (MODULES.exists() and serious(tab))
+    tab.emulate_media(reduced_motion="no-preference")
+
+
+@pytest.mark.costly
+def test_a_narrated_run_invites_explains_and_shows_roles(tab, site):
+    tab.goto(f"{site}/tutorial/break_raft.html")
     run = tab.locator("#run")
     expect(run.locator(".invitation p")).to_contain_text("Can two of them")
     expect(run.locator("table:visible")).to_have_count(0)
@@ -185,12 +201,14 @@ def test_search(tab, site, language, query, found):
 @pytest.mark.costly
 def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
     with browser.new_page(java_script_enabled=False) as plain:
-        plain.goto(site)
+        plain.goto(f"{site}/tutorial/break_raft.html")
         expect(plain.locator("#run pre")).to_contain_text("role[s2]: CANDIDATE -> LEADER")
         expect(plain.locator("#run .notes li[value='6']")).to_have_text(
             "s2 also votes a second time."
         )
-        trace = plain.request.get(f"{site}/{plain.locator('.where a').get_attribute('href')}")
+        trace = plain.request.get(
+            urljoin(plain.url, plain.locator(".where a").get_attribute("href"))
+        )
         (tmp_path / "run.itf.json").write_bytes(trace.body())
     code, text = run_here(["replay", "run.itf.json"], tmp_path)
     assert (code, "election_safety" in text) == (12, True)
@@ -198,7 +216,7 @@ def test_without_scripts_a_run_is_text_and_a_trace(browser, site, tmp_path):
 
 @pytest.mark.costly
 def test_a_build_without_pyodide_keeps_the_code_and_the_recorded_run(tab, site):
-    tab.goto(site)
+    tab.goto(f"{site}/tutorial/break_raft.html")
     expect(tab.locator(".highlight-python")).to_contain_text("def grants")
     expect(tab.locator("#run .bar")).to_be_visible()
     assert "_static/playground" not in tab.content()

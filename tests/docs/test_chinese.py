@@ -10,7 +10,14 @@ from markdown_it import MarkdownIt
 
 from .pages import DOCS
 
-PATTERNS = ("index.md", "glossary.md", "tutorial/*.md", "themes/*.md")
+PATTERNS = (
+    "index.md",
+    "glossary.md",
+    "playground.md",
+    "topics/*.md",
+    "tutorial/*.md",
+    "themes/*.md",
+)
 PAGES = sorted(page.relative_to(DOCS) for pattern in PATTERNS for page in DOCS.glob(pattern))
 MARKDOWN = MarkdownIt().enable("table")
 

@@ -28,7 +28,8 @@ pytestmark = with_playground
 @pytest.fixture(scope="module")
 def site(browser, tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
-    build_site(folder, "index.md,playground.md,tutorial/8_your_own.md,book/08_*,book/13_*,lab/*")
+    pages = "index.md,playground.md,tutorial/break_raft.md,tutorial/8_*,book/08_*,book/13_*,lab/*"
+    build_site(folder, pages)
     with static(folder) as address:
         yield address
 
@@ -131,8 +132,8 @@ def test_an_unsafe_edit_gets_a_failing_run_in_the_page(tab, site, edit):
 
 
 @pytest.mark.costly
-def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, site):
-    tab.goto(site)
+def test_a_reader_finds_the_double_vote_and_repairs_it(tab, site):
+    tab.goto(f"{site}/tutorial/break_raft.html")
     says(tab, "press Check")
     assert not re.search(r"\.bin|editor\.js", downloaded(tab))
 
@@ -140,7 +141,6 @@ def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, 
     says(tab, "election_safety violated in 10 steps")
     expect(tab.locator("#run")).to_be_hidden()
     own = tab.locator(".result ballotproof-run")
-    own.press("End")
     shows(own, re.compile("become_leader"))
 
     append(tab, " and self.voted_fro[s] is None")
@@ -157,6 +157,16 @@ def test_a_reader_of_the_landing_page_finds_the_double_vote_and_repairs_it(tab, 
     says(tab, "holds for Server=3")
     expect(tab.locator(".result")).to_contain_text(re.compile(r"cross-checked.* plain Python"))
     assert not too_wide(tab)
+
+
+@pytest.mark.costly
+def test_a_reader_of_the_front_page_crashes_the_leader(tab, site):
+    tab.emulate_media(reduced_motion="reduce")
+    tab.goto(site)
+    assert ".bin" not in downloaded(tab)
+    press(tab, "Crash the leader")
+    expect(tab.locator('.row[data-role="crashed"] .who b')).to_have_text("s1")
+    tab.emulate_media(reduced_motion="no-preference")
 
 
 PROBE = """
@@ -258,7 +268,7 @@ def test_a_damaged_link_is_refused(tab, site):
 
 
 def test_a_failed_download_is_reported(tab, site):
-    tab.goto(site)
+    tab.goto(f"{site}/tutorial/break_raft.html")
     tab.route("**/runtime.json", lambda route: route.fulfill(status=404), times=1)
     press(tab, "Check")
     says(tab, "failed in this browser")
@@ -268,7 +278,7 @@ def test_a_failed_download_is_reported(tab, site):
 @pytest.mark.costly
 def test_without_scripts_the_code_and_the_recorded_run_remain(browser, site):
     with browser.new_page(java_script_enabled=False) as plain:
-        plain.goto(site)
+        plain.goto(f"{site}/tutorial/break_raft.html")
         expect(plain.locator("ballotproof-edit pre")).to_contain_text("def grants")
         expect(plain.locator("#run pre")).to_be_visible()
         assert not plain.locator("ballotproof-edit button").count()
@@ -279,7 +289,7 @@ def test_without_scripts_the_code_and_the_recorded_run_remain(browser, site):
 
 @with_modules
 @pytest.mark.slow
-@pytest.mark.parametrize("page", ["index", "playground"])
+@pytest.mark.parametrize("page", ["tutorial/break_raft", "playground"])
 def test_axe_finds_nothing_serious_in_a_result_or_an_error(tab, site, page):
     tab.goto(f"{site}/{page}.html")
     for text, said in ((" ", "violated"), ("(", "has an error")):
@@ -306,7 +316,7 @@ CHECK_EXAMPLES = """async (names) => {
 @pytest.mark.parametrize("broken", [False, True], ids=["protocols", "bugs"])
 def test_every_example_runs_in_the_browser(tab, site, broken):
     tab.goto(f"{site}/playground.html")
-    options = tab.locator("optgroup option").all_text_contents()
+    options = tab.locator("optgroup option").evaluate_all("(all) => all.map((x) => x.value)")
     names = [name for name in options if name.startswith("broken.") == broken]
     assert len(names) > 40
     errors = tab.evaluate(CHECK_EXAMPLES, names)

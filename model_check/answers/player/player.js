@@ -39,7 +39,7 @@ class Run extends HTMLElement {
     this.setAttribute("role", "group");
     this.setAttribute("aria-label", this.story.title);
     this.addEventListener("keydown", (event) => this.keyed(event));
-    this.show(0);
+    this.show(this.opening);
     if (!this.id) return; // in a notebook the address is not ours
     addEventListener("hashchange", () => this.follow());
     this.follow();
@@ -52,6 +52,12 @@ class Run extends HTMLElement {
   /** @param {unknown} data */
   begin(data) {
     this.story = /** @type {Story} */ (data);
+  }
+
+  /** A counterexample opens at its violation, unless the page tells it step by step. */
+  get opening() {
+    const isTold = [...this.notes.keys()].some((step) => step < this.last);
+    return this.story.good || isTold || !this.story.end.length ? 0 : this.last;
   }
 
   get last() {

@@ -61,8 +61,8 @@ def test_all_models_are_listed_on_request_and_to_programs(on_terminal):
     assert chosen <= {*described}
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/index.md"])
-def test_the_front_pages_have_the_same_table(page):
+def test_the_reference_has_the_same_table():
+    page = "docs/reference/names.md"
     text = re.sub(r"[`\[]|\]\(.*?\)", "", (ROOT / page).read_text(encoding="utf-8"))
     rows = [tuple(x.strip() for x in line.split("|")[1:-1]) for line in text.splitlines()]
     assert [x for x in CHOICES if x not in rows] == []
