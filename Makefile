@@ -250,7 +250,7 @@ durations: $(READY_DEV)  ## record how long each test took in the last runs, in 
 quick-tests: $(READY_DEV) kernels  ## choose the tests of `make test` by the branches that they cover (half an hour; resumes; needs an environment of Python 3.14)
 	$(BIN)/python -m tests.levels.cover
 
-test-arm: $(READY_DEV)  ## the README's example and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
+test-arm: $(READY_DEV)  ## the example `lease` and both native engines on Linux arm64, under QEMU (five minutes; needs Debian 12 for x86-64)
 	tests/packaging/arm.sh
 
 # Something of each package that users install: commands, native code, solvers, TLA+, certificates.

@@ -11,7 +11,8 @@ from ballotproof.model_check.checking.languages.python import LoadedProtocol
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.spec.lang.errors import InternalError
 
-from .pages import DOCS, ROOT, blocks
+from .first_examples import LEASE
+from .pages import DOCS, ROOT
 
 sys.path.insert(0, str(DOCS / "_ext"))  # Sphinx's place for extensions
 
@@ -118,13 +119,12 @@ def test_a_text_that_is_no_specification_gets_a_diagnostic(source):
     assert (answer["status"], "error[BP" in answer["report"]) == ("error", True)
 
 
-def test_the_example_of_the_readme_is_checked_as_it_stands():
-    lease = next(x.text for x in blocks(ROOT / "README.md") if x.language == "python")
-    answer = check_source(lease)
+def test_a_file_without_models_is_checked_as_it_stands():
+    answer = check_source(LEASE)
     assert answer["headline"] == "one_holder violated in 4 steps"
     assert answer["bounds"] == "Client=2; within short_run"
     offered = answer["warnings"].partition("add:")[2].replace("Client: 2", "Client: 1")
-    assert check_source(lease + offered)["bounds"] == "Client=1; within short_run"
+    assert check_source(LEASE + offered)["bounds"] == "Client=1; within short_run"
 
 
 def test_what_the_code_prints_is_returned():

@@ -52,6 +52,5 @@ def test_the_sidebar_is_short():
     assert 0 < len(re.findall(r"(?m)^\w", tables)) <= 25
 
 
-@pytest.mark.skipif(not (ROOT / "Makefile").exists(), reason="only the repository has the file")
 def test_the_citation_is_of_this_version():
     assert yaml.safe_load((ROOT / "CITATION.cff").read_bytes())["version"] == __version__

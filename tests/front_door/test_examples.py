@@ -10,7 +10,6 @@ from ballotproof.examples import lease
 from ballotproof.model_check.discovery.discover import example_modules, find_models, find_protocol
 
 from ..docs.command import run
-from ..docs.pages import ROOT, blocks
 
 
 @pytest.mark.costly
@@ -58,10 +57,3 @@ def test_nothing_is_overwritten(tmp_path: Path) -> None:
 def test_an_unknown_one_is_told(name: str, said: str, tmp_path: Path) -> None:
     code, text = run(["example", name], tmp_path)
     assert (code, said in text) == (64, True)
-
-
-def test_the_readme_has_the_same_lease() -> None:
-    """But for the model, which makes ``check examples.lease`` work as it is."""
-    shown = next(b.text for b in blocks(ROOT / "README.md") if b.language == "python")
-    text = Path(lease.__file__).read_text(encoding="utf-8").replace("Map, Model,", "Map,")
-    assert shown.strip() in text

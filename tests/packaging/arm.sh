@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs the README's example and both native engines on Linux arm64 under QEMU: `make test-arm`.
+# Runs the example `lease` and both native engines on Linux arm64 under QEMU: `make test-arm`.
 # Needs Debian 12 for x86-64. It installs nothing on the machine, and keeps its files in build/arm.
 set -eu
 project=$(cd "$(dirname "$0")/../.." && pwd)

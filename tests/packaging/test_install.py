@@ -1,4 +1,4 @@
-"""Installed as a user would, from each form of the package, the README's first example works.
+"""Installed as a user would, from each form of the package, the example of a lock works.
 
 Nothing is downloaded: a new environment sees the libraries of this one, and not this checkout.
 """
@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from ..docs.pages import blocks
+from ..docs.first_examples import LEASE
 from .test_layout import ROOT, SOURCES, checkout_only, modules
 
 HAS_KERNELS = """
@@ -112,10 +112,9 @@ def test_the_installation_is_complete_and_the_first_example_finds_its_bug(
         assert modules(package) == modules(forms["repository"] / "src" / "ballotproof")
     assert succeeded(python, "-c", HAS_KERNELS, cwd=tmp_path) == "True\n"
 
-    lease = next(b.text for b in blocks(ROOT / "README.md") if b.language == "python")
     folder = tmp_path / "anywhere"
     folder.mkdir()
-    (folder / "lease.py").write_text(lease, encoding="utf-8")
+    (folder / "lease.py").write_text(LEASE, encoding="utf-8")
     ballotproof = Path(paths["scripts"]) / "ballotproof"
     run = subprocess.run(
         [ballotproof, "check", "lease.py", "--size", "Client=2"],
