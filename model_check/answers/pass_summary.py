@@ -30,7 +30,8 @@ def summarise_pass(verdicts: Sequence[Verdict]) -> str:
     elif len(names) > MOST_NAMED:
         claim = f"All {len(names)} properties hold"
     models = "this model" if len(verdicts) == 1 else join_names(f"`{x.model}`" for x in held)
-    said = f"{claim} in every run of {models}."
+    runs = "fair run" if any(x.bounds.fairness for x in held) else "run"
+    said = f"{claim} in every {runs} of {models}."
     if nodes := next(filter(None, (x.evidence.remarks.sampled for x in verdicts)), ""):
         return f"{said} Longer runs, on {nodes}, were only sampled."
     return said
