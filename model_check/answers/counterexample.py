@@ -177,6 +177,8 @@ class ViolatedProperty:
     """Whether a refinement is a mapping, and not the initial predicate of a TLA+ PROPERTY."""
     is_postcondition: bool = field(default=False, repr=False)
     """Whether a property of the kind ``REACHABLE`` is a TLA+ POSTCONDITION."""
+    missed: str = field(default="", repr=False)
+    """Of a stall on a clock, the sentence that says who misses which goal."""
 
     def with_reasons(self, *reasons: str) -> ViolatedProperty:
         """Return the property with further reasons why it is false."""

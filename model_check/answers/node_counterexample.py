@@ -81,7 +81,7 @@ def describe_cause(counterexample: Counterexample, model: Model | None) -> str:
     """Say in a sentence or two what has gone wrong, for the end of a long report."""
     claim, run = counterexample.claim, study_counterexample(counterexample, model)
     if claim.kind in OF_PROGRESS:
-        return f"{claim.name} is violated, since the cluster stalls as shown above."
+        return f"{claim.name} is violated. {claim.missed or 'The cluster stalls after this run.'}"
     if claim.place is None and claim.doc:
         return f"{claim.doc.rstrip('.')}."
     said = _describe_witnesses(counterexample, run, model) or _describe_last_step(run)

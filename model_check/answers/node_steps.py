@@ -9,7 +9,7 @@ from ...spec.lang.network import Network
 from ...spec.lang.node import Node
 from ...spec.lang.nodes.description import is_layer, is_node_class, roles_of
 from ...spec.lang.values import Map
-from .value_formatting import element_multiplicities, is_record, record_fields, render
+from .value_formatting import element_multiplicities, is_record, record_fields, render, sort_key
 
 __all__ = [
     "append_prints",
@@ -82,11 +82,22 @@ def render_abridged(node: Any) -> str:
 
 
 def _render_ends(value: Any) -> str:
-    if is_record(value) or not isinstance(value, tuple | list) or len(value) <= 3 * SHOWN_AT_END:
+    """Leave out the middle of a long sequence, dict or set.
+
+    >>> _render_ends(dict.fromkeys(range(77), 0))
+    '{0: 0, 1: 0, ... 73 more ..., 75: 0, 76: 0}'
+    """
+    kinds = tuple, list, dict, set, frozenset
+    if is_record(value) or not isinstance(value, kinds) or len(value) <= 3 * SHOWN_AT_END:
         return render(value)
-    first, last = value[:SHOWN_AT_END], value[-SHOWN_AT_END:]
-    left_out = f"... {len(value) - 2 * SHOWN_AT_END} more ..."
-    return f"({', '.join([*map(render, first), left_out, *map(render, last)])})"
+    is_sequence = isinstance(value, tuple | list)
+    keys = [*value] if is_sequence else sorted(value, key=sort_key)
+    ends = *keys[:SHOWN_AT_END], *keys[-SHOWN_AT_END:]
+    shown = [
+        f"{render(x)}: {render(value[x])}" if isinstance(value, dict) else render(x) for x in ends
+    ]
+    shown.insert(SHOWN_AT_END, f"... {len(value) - 2 * SHOWN_AT_END} more ...")
+    return f"({', '.join(shown)})" if is_sequence else f"{{{', '.join(shown)}}}"
 
 
 def append_prints(step: str | None, printed: Iterable[str]) -> str | None:

@@ -5,6 +5,7 @@ The command line, ``ci``, pytest, the editor and the Python API all check their 
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -53,7 +54,11 @@ def check_one_model(
             raise InternalError(f"{error!r}, after this result: {known[-1]}") from error
         raise
     if (result := next((x for x in results[::-1] if x.code is plans.code), None)) is None:
-        raise KeyboardInterrupt(*(x.summarise() for x in plans.failures))
+        if plans.is_interrupted:
+            raise KeyboardInterrupt(*(x.summarise() for x in plans.failures))
+        if not plans.failures:
+            raise InternalError(f"no result explains the exit code {plans.code}")
+        result = plans.failures[-1]  # plain Python has seen another fault in the same run
     if result.error is not None:
         raise result.error
     return result
@@ -143,11 +148,15 @@ class ModelPlans:
 
     def _conclude(self, subject: Subject | None, runner: Runner) -> ExitCode:
         judgement = judge(runner.records, strict=self.models.options.strict)
-        failures = [x.value() for x in judgement.faults if x.value is not None]
+        try:
+            failures = [x.value() for x in judgement.faults if x.value is not None]
+        except KeyboardInterrupt:  # while plain Python repeats a run
+            print(*(x.summary for x in judgement.faults), sep="\n", file=sys.stderr)
+            raise
         self.failures += failures
         if subject is not None:
             self._annotate(subject, failures, runner.records, judgement)
-        return judgement.code
+        return worst_exit_code([judgement.code, *(x.code for x in failures)])
 
     def _annotate(
         self,

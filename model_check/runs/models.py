@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import time
 from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext
@@ -125,7 +126,13 @@ class ModelRun:
             seconds = deadline.cap(GUARANTEES_S / min(self.count, 4) + verdict.evidence.seconds)
             limits = replace(search_limits_from_options(self.options), seconds=seconds)
             tell_supervisor(failures=[(exit_code_of_verdict(verdict), str(verdict))])
-            status = self._unsafe.get(model.protocol) or auxiliary.check_guarantees(model, limits)
+            try:
+                status = self._unsafe.get(model.protocol) or auxiliary.check_guarantees(
+                    model, limits
+                )
+            except KeyboardInterrupt:
+                print(verdict, file=sys.stderr)  # it gets no report
+                raise
         if status.is_violated:
             self._unsafe[model.protocol] = status
         return auxiliary.mark_as_auxiliary(model, verdict, status)

@@ -129,13 +129,14 @@ def check(
     )
     results = []
     for model in models:
-        results.append(_check_model(model, options))
+        is_alone = bool(given) or not results  # otherwise the first has had the stages of all
+        results.append(_check_model(model, options, is_alone))
         if not results[-1]:
             return results[-1]
     return results[0]
 
 
-def _check_model(model: Model | TlaModel, options: Options) -> Result:
+def _check_model(model: Model | TlaModel, options: Options, is_alone: bool) -> Result:
     __tracebackhide__ = True  # as above
     from .model_check.answers.result import Result, pair_with_origin  # noqa: PLC0415  # keeps the import light
     from .model_check.answers.verdict import Unknown  # noqa: PLC0415  # likewise
@@ -145,7 +146,7 @@ def _check_model(model: Model | TlaModel, options: Options) -> Result:
     report = _InfiniteStateSpaceWarner().warn_once_if_growing
     try:
         with nullcontext() if isinstance(model, Model) else _TLA_LOCK:
-            result = check_one_model(pair_with_origin(model), options, report, is_alone=True)
+            result = check_one_model(pair_with_origin(model), options, report, is_alone=is_alone)
     except InternalError:
         raise
     except BallotproofError as error:  # the author's error: our traceback would not help

@@ -174,6 +174,10 @@ def _shorten(
 def _describe(cluster: VariantCluster, missed: str) -> list[str]:
     """Say who misses which goal, what repeats meanwhile, and in which states the nodes wait."""
     ids, first, kinds = cluster.code.ids, len(cluster.steps), Counter[str]()
+    # These come first, since a stall that needs load ends once the clients are silent.
+    states = [f"  {render_abridged(cluster.servers[n])}" for n in sorted(cluster.healthy)]
+    behind = ", ".join(str(ids[n]) for n in sorted(cluster.healthy - cluster.served))
+    is_partial = cluster.goal.goal == "apply" and cluster.served and behind
     cluster.run(OBSERVED_TIMEOUTS * cluster.timeout)
     for action, (me, *rest) in cluster.steps[first:]:
         if action == "receive":
@@ -185,9 +189,9 @@ def _describe(cluster: VariantCluster, missed: str) -> list[str]:
     return [
         "Then the faults end, and the messages in flight are lost."
         + f" {down} stays down." * bool(down),
-        f"{healthy} {missed}.",
+        f"{healthy} {missed}." + (f" It is missing at {behind}." if is_partial else ""),
         "Only these steps repeat:" if kinds else "No timer is set, so nothing happens any more.",
         *(f"  {x}" for x in kinds),
         "The nodes wait in these states:",
-        *(f"  {render_abridged(cluster.servers[n])}" for n in sorted(cluster.healthy)),
+        *states,
     ]

@@ -136,6 +136,8 @@ class ProofRun:
             runner.is_interrupted and not (self.reports_ctrl_c or isinstance(proof, CutShort))
         ):
             raise KeyboardInterrupt
+        if self.certifier and found.identity not in self.certifier.answers:
+            self.certifier.record_certification_failure(found.identity, "the proof was stopped")
         code, _, warnings = judge(runner.records, strict=self.options.strict)
         stages = (*(answer.inference.stages if answer.inference else ()), *runner.records)
         return replace(answer, code=code, warnings=warnings, stages=stages)

@@ -13,6 +13,8 @@ __all__ = ["LongSearchNotice"]
 
 LONG_S = 10.0
 """A search whose end cannot be estimated after this time seldom ends within a minute."""
+LEAST = {"max_calls": 2}
+"""Below this, a bound empties a property: one call cannot show a stale read."""
 
 
 class LongSearchNotice:
@@ -31,7 +33,7 @@ class LongSearchNotice:
         """The highest bound usually costs most, since each multiplies the states."""
         constants = self._model.constants
         said = f"note: the search of `{self._model.name}` is unlikely to end soon"
-        if bounds := [x for x in Growth(self._model).bounds if constants[x] > 1]:
+        if bounds := [x for x in Growth(self._model).bounds if constants[x] > LEAST.get(x, 1)]:
             name = max(bounds, key=constants.__getitem__)
             return f"{said}; lower {name} in the model, for example to {constants[name] - 1}"
         return f"{said}; lower its sizes, or bound what grows by a @constraint"

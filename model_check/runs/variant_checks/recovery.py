@@ -199,7 +199,7 @@ def _verdict_of_stall(model: Model, stall: Stall, seconds: float) -> Violated:
         PropertyKind.LIVENESS,
         "Once faults end, a quorum serves its clients and catches up.",
     )
-    claim = ViolatedProperty(kind, NAME, doc, because=tuple(stall.lines))
+    claim = ViolatedProperty(kind, NAME, doc, because=tuple(stall.lines), missed=stall.lines[1])
     behaviour = _replay(model, stall.past)
     remarks = ReportOnlyDetails(qualifier="one run", notes=(OPT_OUT,))
     steps = 0 if behaviour is None else len(behaviour.steps)

@@ -181,6 +181,7 @@ def test_ctrl_c_before_a_proof_is_validated_reports_it_as_open(monkeypatch):
     assert "raft.election" not in result.stdout
     answer = json.loads(run("prove voting --json").stdout)
     assert [(x["proved"], x["exit_code"]) for x in answer["proofs"]] == [(False, 130)]
+    assert run("prove voting --certify certificates").exit_code == 130
 
 
 def test_ctrl_c_in_a_sweep_does_not_wait_for_the_known_bugs(monkeypatch):

@@ -123,7 +123,7 @@ def test_what_the_users_code_prints_does_not_wait_for_a_slow_reader():
 def test_a_proof_is_kept_if_its_report_is_late():
     late = """
 from ballotproof.model_check.cli import main
-from ballotproof.model_check.runs.proving import proofs
+from ballotproof.model_check.runs.stages import proof as proofs
 from ballotproof.model_check.support.supervision import tell_supervisor
 proofs.warn_of_vacuous_proof = lambda *_: tell_supervisor(time_s=0.1) or sum(range(10**12))
 main()

@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+from dataclasses import replace
 from itertools import combinations
 from pathlib import Path
 
@@ -18,7 +19,7 @@ from ballotproof.model_check.runs.variant_checks import long_searches
 from ballotproof.model_check.runs.variant_checks.node_growth import NodeGrowth
 from ballotproof.model_check.runs.variant_checks.sampled_coverage import BranchCoverage
 from ballotproof.model_check.support.stage_status import showing_stages
-from ballotproof.spec.nodes import raft
+from ballotproof.spec.nodes import abd, raft
 
 from .test_node_growth import ENDLESS, SAFE, TEXT
 
@@ -227,3 +228,15 @@ def test_a_long_search_names_the_bound_to_lower():
     assert [x.notice.partition("; ")[2] for x in reports] == [
         "", "lower max_term in the model, for example to 1", "",
     ]  # fmt: skip
+
+
+def test_the_advice_leaves_two_calls():
+    reports, model = (
+        [],
+        replace(abd.MODELS[0], constants={**abd.MODELS[0].constants, "max_calls": 2}),
+    )
+    long_searches.LongSearchNotice(model, reports.append)(long_searches.SearchProgress(seconds=11))
+    assert ("unlikely to end" in reports[0].notice, "max_calls" in reports[0].notice) == (
+        True,
+        False,
+    )
