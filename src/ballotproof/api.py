@@ -68,7 +68,7 @@ def check(
     config: str | PathLike[str] | None = None,
     deadlock: bool | None = None,
     strict: bool = False,
-    grow: bool = True,
+    grow: bool | None = None,
     **search_options: Any,
 ) -> Result:
     """Model-check a protocol or a TLA+ module: explore every state, and check every property.
@@ -82,8 +82,9 @@ def check(
     ``check(Eager)``, for a variant ``class Eager(Raft)``, checks the models of its file or base.
     It returns the first result that does not hold, or else that of the first model.
 
-    Your node code is also sampled in long runs, and tested for progress, on the given number of
-    nodes. ``grow=False`` checks only the instance itself.
+    The first model of a file has all stages of ``ballotproof check``, unless ``grow`` is false.
+    With ``grow=True``, any other instance of your node code is also sampled in long runs, and
+    tested for progress, on the given number of nodes.
 
     ``check("Foo.tla")`` takes the instance from ``Foo.cfg``, or from the file ``config``. Its
     ``constants`` are ints, bools or TLA+ expressions: ``{"Server": "{s1, s2}"}``.
@@ -123,14 +124,14 @@ def check(
         max_states=max_states,
         time_s=timeout,
         strict=strict,
-        grow=grow,
+        grow=grow is not False,
         **_parse_thread_and_memory_options(threads, memory),
         **SearchOptions(forget_outside=forget_outside, **search_options).search_options(),
     )
     results = []
     for model in models:
         is_alone = bool(given) or not results  # otherwise the first has had the stages of all
-        results.append(_check_model(model, options, is_alone))
+        results.append(_check_model(model, options, is_alone and bool(grow or is_node_class(what))))
         if not results[-1]:
             return results[-1]
     return results[0]
@@ -182,7 +183,8 @@ def verify(
     **search_options: Any,
 ) -> Result:
     """:func:`check` for tests: return the result only if every property holds. Vacuity, such as a
-    dead action, raises a ``UserWarning``, which pytest shows.
+    dead action, raises a ``UserWarning``, which pytest shows. Unlike there, ``grow`` is true by
+    default, so your node code is always sampled.
 
     **Errors** AssertionError with the counterexample if a property is violated, or with the
     progress of the search if it ended early; and those of :func:`check`.

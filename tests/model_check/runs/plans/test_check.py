@@ -203,8 +203,8 @@ def test_verify_samples_on_the_given_nodes():
     )
     (found,) = find_models(write(deep, model()))
     (nodes,) = found.model.sizes
-    assert check(found.model, {nodes: 3})
-    assert check(found.model, {nodes: 4}, grow=False)
+    assert check(found.model, {nodes: 3}, grow=True)
+    assert check(found.model, {nodes: 4})
     with pytest.raises(AssertionError, match="one_leader violated"):
         verify(found.model, {nodes: 4})
 
