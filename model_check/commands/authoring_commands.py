@@ -29,13 +29,6 @@ from .arguments import (
 from .main_command import main
 
 
-def _take_last_rule(_: click.Context, __: click.Parameter, rules: tuple[str, ...]) -> str | None:
-    if left_out := [x for x in rules if x != rules[-1]]:
-        names = ", ".join(left_out)
-        click.echo(f"warning: only the last --change is copied; override {names} by hand", err=True)
-    return rules[-1] if rules else None
-
-
 @main.command(short_help="Create a protocol or a variant, with a test.")
 @click.argument("name")
 @click.option(
@@ -48,24 +41,25 @@ def _take_last_rule(_: click.Context, __: click.Parameter, rules: tuple[str, ...
     "--change",
     metavar="RULE",
     multiple=True,
-    callback=_take_last_rule,
-    help="The action or helper to change. [default: the first]",
+    help="A method to change; may be repeated. [default: the first]",
 )
 @click.option("--node", is_flag=True, help="Create node code, which can also be run.")
 @click.option(
     "--lab", type=click.Choice(["paxos", "raft"]), help="Create a skeleton that `check` grades."
 )
 @DEBUG
-def new(name: str, base: str | None, change: str | None, node: bool, lab: str | None = None) -> int:
+def new(
+    name: str, base: str | None, change: tuple[str, ...], node: bool, lab: str | None = None
+) -> int:
     """Write NAME.py and test_NAME.py: a small starter protocol, or a variant of BASE with a copy
-    of one action or helper for you to change.
+    of some methods for you to change.
 
     \b
     Examples:
       ballotproof new my_lock
       ballotproof new my_vote --node
       ballotproof new solution --lab raft
-      ballotproof new my_raft --base raft
+      ballotproof new my_raft --base nodes.raft --change may_commit
       ballotproof new my_paxos --base paxos.single_decree --change accept
     """
     from .new import run_new  # noqa: PLC0415  # keeps --help quick

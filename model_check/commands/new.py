@@ -9,7 +9,7 @@ import keyword
 import re
 import sys
 import textwrap
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from importlib import import_module, resources
 from pathlib import Path
 from typing import Any
@@ -22,6 +22,7 @@ from ...spec.lang.errors import UsageError
 from ...spec.lang.model import Holds, Model
 from ...spec.lang.node import HANDLERS, Node
 from ...spec.lang.nodes.description import is_cluster, roles_of
+from ...spec.lang.nodes.variants import cluster_for
 from ...spec.lang.protocol import Protocol, methods_of
 from ..answers.spelling_suggestions import did_you_mean_hint_unquoted
 from ..discovery.discover import CORE_SOURCES, CORES, PROOFS, find_models
@@ -148,7 +149,7 @@ from dataclasses import replace
 
 
 class {name}Node({node}):
-    """{node}, but for one rule."""
+    """{node}, but for {rules}."""
 
 {source}
 
@@ -163,13 +164,41 @@ MODELS = [
     if model.protocol is {cluster}{quick}
 ]
 '''
+SHORT_VARIANT = '''\
+{imports}
+
+
+class {name}({node}):
+    """{node}, but for {rules}."""
+
+{source}
+'''
+SHORT_TEST = '''\
+"""{node} has every property of its base."""
+
+import pytest
+from {module} import {node}
+
+from ballotproof import verify
+
+
+@pytest.mark.repeats_models  # left out if pytest also collects {module}.py
+def test_it_is_safe():
+    verify({node})
+'''
 NODE_NAMES = ("Ask", "Cluster", "Grant", "Id")
 
 
 def run_new(
-    name: str, base: str | None, change: str | None, *, node: bool = False, lab: str | None = None
+    name: str,
+    base: str | None,
+    change: str | Sequence[str] | None,
+    *,
+    node: bool = False,
+    lab: str | None = None,
 ) -> int:
     """Write ``NAME.py`` and ``test_NAME.py`` and say what to do next. NAME may have a folder."""
+    changes = [*dict.fromkeys([change] if isinstance(change, str) else change or ())]
     folder = Path(name).parent
     module = re.sub(r"\W", "_", Path(name).name.removesuffix(".py"))
     if not module.isidentifier() or keyword.iskeyword(module) or module != module.lower():
@@ -186,11 +215,11 @@ def run_new(
     file, test_file = folder / f"{module}.py", folder / f"test_{module}.py"
     target, test_target = quote_word(str(file)), quote_word(str(test_file))
     if lab is not None:
-        if node or base is not None or change is not None:
+        if node or base is not None or changes:
             raise UsageError("--lab writes a skeleton; leave out --node, --base and --change")
         return _write_skeleton(lab, file)
     if node:
-        if base is not None or change is not None:
+        if base is not None or changes:
             raise UsageError("--node writes a new protocol; leave out --base and --change")
         write_new_files({file: NODE.format(name=own), test_file: test})
         click.echo(
@@ -203,12 +232,12 @@ def run_new(
         )
         return 0
     if base is None:
-        if change is not None:
+        if changes:
             raise UsageError("--change is for a variant; say of which protocol, with --base")
         write_new_files({file: BEGINNING.format(name=own), test_file: test})
         click.echo(
             f"{file} and {test_file} are written. {own} is a small protocol of your own; "
-            f"to begin with Raft or Paxos, add --base raft.\n\n"
+            f"to begin with Raft or Paxos, add --base nodes.raft.\n\n"
             f"  ballotproof check {target}      explore it\n"
             f"  ballotproof prove {target}      every size\n"
             f"  pytest {test_target}            the same as a test"
@@ -217,18 +246,24 @@ def run_new(
     protocol = resolve_base_protocol(base)
     core = describe_core(protocol)
     if is_cluster(protocol):
+        is_short = not core and _has_short_variants(protocol)
         try:
-            source, changed, methods = generate_node_variant(own, protocol, change)
+            source, changed, methods = generate_node_variant(
+                own, protocol, changes, is_short=is_short
+            )
         except UsageError as error:
             raise UsageError(f"{error}{core}") from None
+        summary = f"{own}Node has {changed} to be changed, and {own} has the properties"
+        if is_short:
+            test = SHORT_TEST.format(node=own, module=module)
+            summary = f"{own} has {changed} to be changed"
         write_new_files({file: source, test_file: test})
         for_own_nodes = (
             f"  ballotproof prove {target}            every size\n"
             f"  ballotproof run {target} --nodes 3    three processes\n"
         )
         click.echo(
-            f"{file} and {test_file} are written. {own}Node has {changed} to be changed, and "
-            f"{own} has the properties.\n\n"
+            f"{file} and {test_file} are written. {summary}.\n\n"
             f"  ballotproof check {target}            explore it\n"
             f"  ballotproof compare {target}          how it differs from {protocol.__name__}\n"
             f"{'' if core else for_own_nodes}"
@@ -242,22 +277,22 @@ def run_new(
         for name, method in inspect.getmembers_static(protocol, inspect.isfunction)
         if not name.startswith("_") and not hasattr(method, "__kind__")
     ]
-    if change is not None and change not in (rules := [*actions, *helpers]):
-        advice = did_you_mean_hint_unquoted(change, rules)
-        raise UsageError(f"{protocol.__name__} has no action or helper {change!r}; {advice}{core}")
-    changed = change or next(iter(actions), "init")
-    if own == protocol.__name__ or own in getattr(protocol, changed).__globals__:
+    for unknown in (x for x in changes if x not in (*actions, *helpers)):
+        advice = did_you_mean_hint_unquoted(unknown, [*actions, *helpers])
+        raise UsageError(f"{protocol.__name__} has no action or helper {unknown!r}; {advice}{core}")
+    changes = changes or [next(iter(actions), "init")]
+    if own == protocol.__name__ or any(own in getattr(protocol, x).__globals__ for x in changes):
         raise UsageError(f"the base has a {own} already; choose another name: my_{module}")
     files = {
-        file: generate_variant_source(own, protocol, changed),
+        file: generate_variant_source(own, protocol, *changes),
         test_file: test,
     }
     write_new_files(files)
     proved = next((f"::{x}" for x in subclasses_needed_by_models(own, protocol).values()), "")
-    others = [action for action in actions if action != changed]
+    others = [action for action in actions if action not in changes]
     click.echo(
         f"{' and '.join(map(str, files))} are written. {own} is {protocol.__name__} with "
-        f"{changed} to be changed.\n\n"
+        f"{', '.join(changes)} to be changed.\n\n"
         f"  ballotproof check {target}      explore it\n"
         f"  ballotproof compare {target}    how it differs from {protocol.__name__}\n"
         f"  ballotproof sweep {target}      look for deep bugs, for a minute\n"
@@ -325,6 +360,12 @@ def copy_method(method: Any) -> tuple[str, list[tuple[str, object, str]]]:
     return source, [(n, vars(home)[n], home.__name__) for n in sorted(names) if n in vars(home)]
 
 
+def copy_methods(methods: Iterable[Any]) -> tuple[str, list[tuple[str, object, str]]]:
+    """The same, for several methods."""
+    copies = [*map(copy_method, methods)]
+    return "\n\n".join(text for text, _ in copies), [x for _, used in copies for x in used]
+
+
 def own_models_of(protocol: type[Protocol]) -> list[Model]:
     """Return the models of a protocol in its file. **Errors** UsageError if there is none."""
     models = getattr(sys.modules[protocol.__module__], "MODELS", ())
@@ -352,34 +393,48 @@ def reset_expectation(protocol: type[Protocol]) -> str:
     return ", expect=None" * isinstance(models_to_copy(protocol)[0].expect, Holds | None)
 
 
+def _has_short_variants(cluster: type[Any]) -> bool:
+    """Whether a subclass of the node inherits this very cluster, and only models that hold."""
+    node, *others = roles_of(cluster)
+    are_kept = all(isinstance(x.expect, Holds | None) for x in own_models_of(cluster))
+    is_together = node.__module__ == cluster.__module__
+    return are_kept and is_together and not others and cluster_for(node) is cluster
+
+
 def generate_node_variant(
-    name: str, cluster: type[Any], change: str | None
+    name: str, cluster: type[Any], change: str | Sequence[str] | None, *, is_short: bool = False
 ) -> tuple[str, str, list[str]]:
-    """Generate a subclass of a cluster's node class with a copy of one method, and its cluster.
-    Return the text, the name of that method, and the names of all. **Errors** UsageError."""
-    wanted, _, change = (change or "").rpartition(".")
+    """Generate a subclass of a cluster's node class with a copy of some methods; unless it
+    ``is_short``, also its cluster and models. Return the text, the names of those methods, and the
+    names of all. **Errors** UsageError."""
+    changes = [change] if isinstance(change, str) else [*(change or ())]
+    wanted, _, first = next(iter(changes), "").rpartition(".")
     roles = roles_of(cluster)
-    fitting = (x for x in roles if wanted in ("", x.__name__) and _is_own_method(x, change))
+    fitting = (x for x in roles if wanted in ("", x.__name__) and _is_own_method(x, first))
     node = next(fitting, next((x for x in roles if x.__name__ == wanted), roles[0]))
     classes = (c for c in reversed(node.__mro__) if Node in c.__mro__[1:])
     members = {k: x for c in classes for k, x in vars(c).items() if not k.startswith("_")}
     methods = [k for k, x in members.items() if inspect.isfunction(x)]
-    changed = change or next((x for x in methods if x in HANDLERS), "")
-    if changed not in methods:
-        advice = did_you_mean_hint_unquoted(changed, methods)
-        raise UsageError(f"{node.__name__} has no method {changed!r}; {advice}")
-    source, used = copy_method(members[changed])
+    names = [x.removeprefix(f"{node.__name__}.") for x in changes]
+    names = [*filter(None, names)] or [next((x for x in methods if x in HANDLERS), "")]
+    for unknown in (x for x in names if x not in methods):
+        advice = did_you_mean_hint_unquoted(unknown, methods)
+        raise UsageError(f"{node.__name__} has no method {unknown!r}; {advice}")
+    source, used = copy_methods(members[x] for x in names)
+    changed = " and ".join(names)
+    imports = import_lines([*used, (node.__name__, node, node.__module__)], None)
     used += [*((x.__name__, x, x.__module__) for x in roles), ("Cluster", Cluster, "ballotproof")]
     if taken := {name, f"{name}Node"} & {cluster.__name__, *(x for x, _, _ in used)}:
         raise UsageError(f"the base has a {min(taken)} already; choose another name")
     is_all_slow = all(model.slow for model in models_to_copy(cluster))
-    text = NODE_VARIANT.format(
+    text = (SHORT_VARIANT if is_short else NODE_VARIANT).format(
+        rules="some rules" if names[1:] else "one rule",
         name=name,
         node=node.__name__,
         roles=", ".join(f"{name}Node" if x is node else x.__name__ for x in roles),
         cluster=cluster.__name__,
         method=changed,
-        imports="\n".join(import_lines(used, cluster)),
+        imports="\n".join(imports if is_short else import_lines(used, cluster)),
         source=textwrap.indent(source, "    "),
         quick=" and not model.slow" * (not is_all_slow) + exclude_failing_models(cluster),
         expect=reset_expectation(cluster),
@@ -391,10 +446,10 @@ def _is_own_method(node: type[Any], name: str) -> bool:
     return inspect.isfunction(x := getattr(node, name, None)) and x is not getattr(Node, name, None)
 
 
-def generate_variant_source(name: str, protocol: type[Protocol], action: str) -> str:
-    """Generate a subclass with a copy of one action, and with the models of the protocol."""
-    method = getattr(protocol, action)
-    source, used = copy_method(method)
+def generate_variant_source(name: str, protocol: type[Protocol], action: str, *others: str) -> str:
+    """Generate a subclass with a copy of some actions, and with the models of the protocol."""
+    source, used = copy_methods(getattr(protocol, x) for x in (action, *others))
+    action = " and ".join((action, *others))
     slow = [model.slow for model in models_to_copy(protocol)]
     needed = getattr(sys.modules[protocol.__module__], "FOR_VARIANTS", ())
     extensions = subclasses_needed_by_models(name, protocol)
@@ -429,7 +484,7 @@ def generate_variant_source(name: str, protocol: type[Protocol], action: str) ->
             "",
             "",
             f"class {name}({protocol.__name__}):",
-            f'    """{protocol.__name__}, but for one rule."""',
+            f'    """{protocol.__name__}, but for {"some rules" if others else "one rule"}."""',
             "",
             textwrap.indent(source, "    "),
             "",
@@ -490,10 +545,10 @@ def _is_importable(module: str) -> bool:
 
 
 def import_lines(
-    used: Iterable[tuple[str, object, str]], protocol: type[Protocol]
+    used: Iterable[tuple[str, object, str]], protocol: type[Protocol] | None
 ) -> Iterator[str]:
     """Generate one import per module for the used names, the protocol and its models."""
-    of = {protocol.__module__: [protocol.__name__]}
+    of = {protocol.__module__: [protocol.__name__]} if protocol else {}
     for name, value, home in used:
         if inspect.ismodule(value) and _is_importable(value.__name__):
             yield f"import {value.__name__}" + f" as {name}" * (name != value.__name__)
@@ -507,6 +562,6 @@ def import_lines(
             )
         of.setdefault(source, []).append(name)
     for module in sorted(of):
-        if module == protocol.__module__:
+        if protocol and module == protocol.__module__:
             yield f"from {module} import MODELS as KNOWN"
         yield f"from {module} import {', '.join(sorted(set(of[module])))}"

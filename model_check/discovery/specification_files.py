@@ -47,6 +47,7 @@ BASES = re.compile(r"^class (\w+)\(([^)]*)\)", re.MULTILINE)
 CLUSTER = re.compile(r"Cluster\[|^class \w+\([^)]*(?:Cluster|Progress)\b", re.MULTILINE)
 PLAIN_CLASS = re.compile(r"^(?!@).*\nclass \w+\(", re.MULTILINE)
 """A class without the decorator of a record, which may extend a message of a base."""
+ROLE = re.compile(r"Cluster\[(\w+)")
 NODE_BASES = "ballotproof.spec.nodes"
 TEST_FILE = re.compile(r"test_.*|.*_test|conftest")
 STRINGS = re.compile(r"('{3}|\"{3}).*?\1", re.DOTALL)
@@ -66,8 +67,8 @@ def is_specification(file: Path) -> bool:
 
 
 def _is_short_variant(file: Path) -> bool:
-    """Whether a file has neither models nor a cluster, and extends a shipped node class, directly
-    or through its neighbours."""
+    """Whether a file has neither models nor a cluster, and extends a node class that is shipped, or
+    for which a neighbour has models."""
     text = _source_without_strings(file)
     if TEST_FILE.fullmatch(file.stem) or CLUSTER.search(text) or not BASES.search(text):
         return False
@@ -81,6 +82,8 @@ def _is_short_variant(file: Path) -> bool:
             if NODE_BASES in (home or names):
                 if "*" in names or not waiting.isdisjoint(re.findall(r"\w+", names)):
                     return bool(PLAIN_CLASS.search(text))
+        if LISTS.search(source) and not waiting.isdisjoint(ROLE.findall(source)):
+            return True
     return False
 
 

@@ -117,7 +117,9 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     checked = {_identify(x, getattr(x, "found", None)) for x in items if marked and not _is_slow(x)}
     for item in marked:
         key = _identify(item, getattr(item, "callspec", None))
-        if key is not None and key in checked:
+        file = item.path.with_name(item.path.name.removeprefix("test_"))
+        is_whole = not hasattr(item, "callspec") and any(x and x[0] == file for x in checked)
+        if is_whole or (key is not None and key in checked):
             items.remove(item)
             item.config.hook.pytest_deselected(items=[item])
 

@@ -32,7 +32,7 @@ def test_a_new_file_passes_its_test(options, shell):
 @pytest.mark.slow
 def test_pytest_passes_an_unedited_variant_of_raft_at_the_full_effort(shell):
     shell.run("ballotproof new my_raft --base nodes.raft --change is_up_to_date")
-    assert "2 passed" in shell.run("pytest test_my_raft.py")
+    assert "1 passed" in shell.run("pytest test_my_raft.py")
 
 
 def test_pytest_refutes_figure_8(shell):

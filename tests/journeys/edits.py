@@ -78,7 +78,7 @@ class Project:
 
     def __init__(self, base, text):
         self.base, self.text, self.others = base, text, {}
-        self.own = "MineNode" if base.is_node_code else "Mine"
+        self.own = "MineNode" if "class MineNode(" in text else "Mine"
         self.module = f"ballotproof.spec.{base.name}"
 
     def replace(self, old, new):
@@ -110,7 +110,7 @@ class Project:
         return text
 
     def import_line(self, line):
-        self.replace("from dataclasses", f"{line}\nfrom dataclasses")
+        self.replace("from ballotproof", f"{line}\nfrom ballotproof")
 
     def on_request(self, *lines):
         head = "def on_request(self, request: REQUEST) -> None:"

@@ -13,6 +13,7 @@ from random import Random
 
 import pytest
 
+from ballotproof.model_check.commands.new import generate_node_variant, resolve_base_protocol
 from ballotproof.running import LocalCluster, NoAnswer
 
 from ..docs.command import run_here
@@ -21,12 +22,17 @@ from .edits import BASES, EDITS, Project
 COMMANDS = ("check", "simulate", "bound", "sweep", "compare", "ci", "prove", "run")
 HOLDS, VIOLATED, UNKNOWN, REFUSED = 0, 12, 14, 64
 SEED = 1
+OF_THE_LONG_FORM = ("role", "constant", "renaming", "second_file", "variant_of_variant")
+"""These edits change the cluster class or the models."""
 
 
 def write_project(base, edit, folder, *, is_broken):
     code, said = run_here(["new", "mine", "--base", base.name, "--change", base.method], folder)
     assert code == 0, said
-    project = Project(base, (folder / "mine.py").read_text("utf-8"))
+    text = (folder / "mine.py").read_text("utf-8")
+    if base.is_node_code and EDITS[edit].__name__ in OF_THE_LONG_FORM:
+        text = generate_node_variant("Mine", resolve_base_protocol(base.name), base.method)[0]
+    project = Project(base, text)
     if is_broken:
         project.replace(*base.bug)
     EDITS[edit](project)

@@ -135,10 +135,22 @@ def test_a_core_as_the_base_says_how_to_change_the_core(core, change, tmp_path):
     assert "prove mine.py" not in text
 
 
-def test_a_rule_that_is_not_copied_is_named(tmp_path, monkeypatch):
+def test_several_rules_are_copied(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     rules = ["--change", "promise", "--change", "accept"]
     run = CliRunner().invoke(main, ["new", "two_rules", "--base", "paxos.single_decree", *rules])
     assert run.exit_code == 0, run.output
-    assert "override promise by hand" in run.stderr
+    assert "def promise(" in (tmp_path / "two_rules.py").read_text("utf-8")
     assert "def accept(" in (tmp_path / "two_rules.py").read_text("utf-8")
+
+
+def test_a_variant_of_node_code_is_one_class(tmp_path):
+    rules = ["--change", "may_commit", "--change", "is_up_to_date"]
+    assert run_here(["new", "mine", "--base", "nodes.raft", *rules], tmp_path)[0] == 0
+    lines = (tmp_path / "mine.py").read_text("utf-8").splitlines()
+    assert [x for x in lines if x.startswith(("from", "class", "MODELS", "    def"))] == [
+        "from ballotproof.spec.nodes.raft import Raft, RequestVote",
+        "class Mine(Raft):",
+        "    def may_commit(self, index: int) -> bool:",
+        "    def is_up_to_date(self, m: RequestVote) -> bool:",
+    ]

@@ -45,7 +45,7 @@ def test_a_variant_with_a_bug_is_refuted_and_differs_from_its_base(tmp_path):
     write_variant(tmp_path, "Promise(m.ballot, self.accepted)", "Promise(m.ballot, None)")
     assert run_here(["check", "mine.py"], tmp_path)[0] == 12
     said = run_here(["compare", "mine.py", "--no-proof", "--jobs", "1"], tmp_path)[1]
-    assert "Mine does what PaxosCluster forbids" in said, said
+    assert "MineCluster does what PaxosCluster forbids" in said, said
 
 
 @pytest.mark.slow

@@ -23,7 +23,7 @@ def blocks(page, language="python"):
 THESIS, JOINT = blocks("bases.md")
 PRE_VOTE = blocks("extend.md")[0]
 ADDED = re.sub(r"(?m)^\+", "", blocks("bases.md", "diff")[0])
-WITH_PRE_VOTE = PRE_VOTE.partition("MODELS = [")[0] + ADDED
+WITH_PRE_VOTE = PRE_VOTE + ADDED
 
 
 @pytest.fixture(autouse=True)
