@@ -26,6 +26,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from difflib import get_close_matches
 from functools import partial
+from itertools import product
 from pathlib import Path
 from types import ModuleType
 from typing import Any
@@ -38,7 +39,7 @@ from ...spec.lang.errors import (
     UsageError,
 )
 from ...spec.lang.model import Model, constants_of, sorts_of
-from ...spec.lang.nodes.description import is_node_class
+from ...spec.lang.nodes.description import is_cluster, is_node_class
 from ...spec.lang.proof import Proof
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
@@ -471,6 +472,8 @@ def _find_models_in_module(place: str, name: str | None) -> list[FoundModel]:
         for node in _node_classes_in(module)[-1:]:
             _cluster_for(node)  # says what a node class lacks
         error = Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=place)
+        for base in filter(is_node_class, vars(module).values()):
+            raise error.advised(f"a variant extends its base, as in `class Mine({base.__name__}):`")
         raise error.advised("write one in it: a class such as `class Lease(Protocol):`")
     with_models = {f.model.protocol for f in models}
     extended = {base for p in protocols for base in p.__mro__[1:]}
@@ -647,6 +650,19 @@ def _implied_clusters_in(module: ModuleType) -> list[type[Protocol]]:
     return [_cluster_for(x) for x in variants if x in listed or x not in extended]
 
 
+def _find_monitored_cluster(module: ModuleType, name: str) -> type[Protocol] | None:
+    """Resolve a name such as ``RaftClusterOrder``, which a broken clause of a contract prints."""
+    from ...spec.lang.contract import monitoring  # noqa: PLC0415  # only for an unknown name
+
+    implied = (x.protocol for x in getattr(module, "MODELS", ()) if isinstance(x, Model))
+    clusters: list[Any] = [*filter(is_cluster, (*protocols_in(module), *implied))]
+    for cluster, (clauses, suffix) in product(clusters, monitoring.SUFFIX.items()):
+        if name == cluster.__name__ + suffix:
+            if not any(monitoring.why_not_monitored(cluster, x) for x in clauses):
+                return monitoring.monitored(cluster, clauses)
+    return None
+
+
 def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Protocol]:
     value: Any = getattr(module, name, None)
     if isinstance(value, type) and issubclass(value, Protocol) and value is not Protocol:
@@ -656,6 +672,8 @@ def _find_protocol_class(module: ModuleType, name: str, place: str) -> type[Prot
     for node in _node_classes_in(module) if value is None else ():
         if name.endswith(f"{node.__name__}Cluster") and _cluster_for(node).__name__ == name:
             return _cluster_for(node)
+    if value is None and (cluster := _find_monitored_cluster(module, name)):
+        return cluster
     if value is not None:
         raise Diagnostic.NOT_A_PROTOCOL.error(_span_of_model_list(module), name=name)
     known = [p.__name__ for p in protocols_in(module)]

@@ -23,9 +23,11 @@ from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
 from ...spec.lang.nodes.extensions import extensions_of
+from ...spec.lang.nodes.handler_advice import advise_on_missing_name
+from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
-from ...spec.lang.source import class_span
+from ...spec.lang.source import class_span, text_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from .analysis.cross_step_aliases import CrossStepAlias
@@ -86,6 +88,8 @@ def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
     for error in (errors, *errors.each):
         if error.code == Diagnostic.FIELD_TYPE.code and is_in_cluster_model(error.span):
             error.span, error.again = class_span(roles_of(cluster)[-1]), ()
+        elif error.code == Diagnostic.UNKNOWN_NAME.code and error.span is not None:
+            error.advised(advise_on_missing_name(text_of(error.span), roles_of(cluster)[0]))
 
 
 def translate_single_helper(
@@ -187,6 +191,7 @@ def _translate_with_inference(
 def _translate_protocol(d: ProtocolContext) -> n.Spec:
     protocol, at = d.protocol, class_span(d.protocol)
     if is_cluster(protocol):
+        refuse_misplaced_declarations(protocol)
         check_requests(protocol)
     check_methods(d)
     if not d.errors:

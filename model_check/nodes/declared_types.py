@@ -8,7 +8,7 @@ from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
-from ...spec.lang.node import node_types, operation_types
+from ...spec.lang.node import Node, node_types, operation_types
 from ...spec.lang.nodes.life_cycle import find_mistyped_part, stored_copy
 from ...spec.lang.nodes.objects import find_path
 from ...spec.lang.nodes.roles import cluster_types, takes
@@ -30,6 +30,8 @@ def find_type_error(value: Any, kind: Any) -> SpecError | None:
         error = Diagnostic.FOREIGN_OBJECT.error(name=part.__name__, kind="a class")
         return error.advised(f"make an instance: `{part.__name__}(...)`")
     shown = f"the {type(part).__name__} {reprlib.repr(part)}"
+    if is_dataclass(part):  # its text names its class
+        shown = reprlib.repr(part)
     return Diagnostic.EXPECTED.error(expected=show_type(expected), found=shown)
 
 
@@ -70,6 +72,12 @@ class DeclaredTypes:
             cls = type(value)
             if is_dataclass(cls) and {*cls.__mro__}.isdisjoint(alternatives(self._kinds[effect])):
                 error = error.advised(f"add {cls.__name__} to that type, or give another value")
+                if effect == "send" and Node not in self._cls.__bases__:
+                    error.advice = (
+                        f"a variant declares a message by `def on_message(self, sender: "
+                        f"{type(self._sender).__name__}, message: Message | {cls.__name__})`; "
+                        "handle it there, and pass others to `super().on_message(sender, message)`"
+                    )
             raise error
         given = self._classes, "on_message", self._sender, value
         if effect == "send" and not any(takes(x, *given) for x in self._classes):

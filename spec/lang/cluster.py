@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, TypeVarTuple
 
+from .contract.binding import bind_contract
 from .diagnostics import Diagnostic
 from .node import Node
-from .nodes.description import description_of, is_cluster, is_in_cluster_model
+from .nodes.description import description_of, is_cluster, is_in_cluster_model, roles_of
 from .nodes.extensions import extensions_of
 from .nodes.inheritance import ClusterMeta
 from .nodes.roles import (
@@ -102,6 +103,18 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
             )
         if Cluster not in cls.__bases__ and is_cluster(cls):
             restrict(cls, conditions=list(_departures_from_model(cls)))
+            _apply_contract(cls)
+
+
+def _apply_contract(cluster: type[Any]) -> None:
+    if (binding := bind_contract(roles_of(cluster))) is None:
+        return
+    contract = binding.contract
+    restrict(cluster, conditions=[f"the contract drops {x}" for x in contract.dropped])
+    if contract.agreement is None or not contract.promises("agreement"):
+        from .contract.monitoring import add_agreement  # noqa: PLC0415  # it imports this module
+
+        add_agreement(cluster, binding)
 
 
 def _departures_from_model(cluster: type[Any]) -> Iterator[str]:

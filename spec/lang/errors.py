@@ -98,6 +98,8 @@ class SpecError(BallotproofError):
     """False for Python that may be correct, but is outside the specification language."""
     counts_from_end = False
     """True for a computed negative index or bound of a slice, if Python itself accepts it."""
+    blamed: Span | None = None
+    """The user's line that has led to the error, if ``span`` is in the code of a base."""
 
     def __init__(self, code: str, message: str, advice: str, span: Span | None) -> None:
         super().__init__(message)
@@ -120,6 +122,9 @@ class SpecError(BallotproofError):
         head = f"error[{self.code}]: {self.message}"
         if self.span is None:
             return f"{head}\n    = {self.advice}"
+        if self.blamed is not None:
+            inner = f"    which fails in the base, at {self.span}\n{self.span.excerpt()}"
+            return f"{self.blamed}: {head}\n{self.blamed.excerpt()}\n{inner}\n    = {self.advice}"
         text = f"{self.span}: {head}\n{self.span.excerpt()}\n    = {self.advice}"
         return (
             f"{text}\n    the same {self._format_other_places(self.span)}" if self.again else text

@@ -50,6 +50,8 @@ def index_outside(
     """Build error BP504: the index of ``sequence[position]``, at ``whole``, is out of range."""
     least = "" if text_of(position).isdigit() else "0 <= "
     guard = f"{least}{text_of(position)} < len({text_of(sequence)})"
+    if (written := text_of(position)).startswith("-") and written[1:].isdigit():
+        guard = f"len({text_of(sequence)}) >= {written[1:]}"
     error = Diagnostic.INDEX_OUT_OF_RANGE.error(whole, index=index, length=length, guard=guard)
     error.counts_from_end = -length <= index < 0
     return error
@@ -98,13 +100,16 @@ def explained(error: Exception | SystemExit) -> SpecError:
     Details that the exception lacks, such as the offending index, are found by evaluating parts of
     the failing expression again, which is safe because expressions have no side effects.
     """
+    from .nodes.handler_advice import fit_to_handler  # noqa: PLC0415  # only for an error
+
     found = innermost_frame(error)
     if found is not None and isinstance(error, Exception):
         result = _diagnose_exception(error, *found)
         if result is not None:
-            return result
+            return fit_to_handler(result, error)
     message = f"{type(error).__name__}: {error}"
-    return Diagnostic.PYTHON_ERROR.error(found[1] if found else None, error=message)
+    result = Diagnostic.PYTHON_ERROR.error(found[1] if found else None, error=message)
+    return fit_to_handler(result, error)
 
 
 def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecError | None:

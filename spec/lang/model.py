@@ -184,7 +184,7 @@ class Model:
             for name, const in declared.items():
                 with errors.catching():
                     if name not in self.constants:
-                        raise Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name)
+                        raise self._unbound_constant_error(name)
                     universe.constants[name] = _bind_constant(
                         self.constants[name], const, universe, self.at("constants", name)
                     )
@@ -193,6 +193,12 @@ class Model:
                 errors.add(Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name))
         errors.raise_if_any()
         return universe
+
+    def _unbound_constant_error(self, name: str) -> SpecError:
+        from .nodes.handler_advice import advise_on_constant  # noqa: PLC0415  # only for an error
+
+        error = Diagnostic.UNBOUND_CONSTANT.error(self.at("constants"), name=name)
+        return advise_on_constant(error, name, self.protocol)
 
     def _check_namesakes(
         self, sorts: list[type[Sort]], found: Mapping[type, tuple[Any, ...]], errors: ErrorCollector

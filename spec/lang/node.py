@@ -339,7 +339,7 @@ def _refuse_uncalled_handlers(cls: type[Any]) -> None:
     called = {x for f in reachable_functions(cls) for x in names_in(f.__code__)}
     for name in dir(cls):
         if name.startswith("on_") and name not in (*HANDLERS, *called):
-            if callable(getattr(cls, name)) and not _may_be_called_back(cls, name, called):
+            if callable(getattr(cls, name)) and not may_be_called_back(cls, name, called):
                 advice = f"rename it to {_guess_handler(cls, name)}, or call it from a handler"
                 raise _error(cls, f"has {name}(), which nothing calls", advice, name)
 
@@ -361,7 +361,7 @@ def _guess_handler(cls: type[Any], name: str) -> str:
     return (close or get_close_matches(name, fitting or [*inherited], 1, 0))[0]
 
 
-def _may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:
+def may_be_called_back(cls: type[Any], name: str, called: set[str]) -> bool:
     """Whether a library's class calls a method, or ``getattr`` may find it by a computed name."""
     if "getattr" in called and not get_close_matches(name, HANDLERS, 1, 0.8):
         return True

@@ -35,6 +35,7 @@ from ..lang import (
     record,
 )
 from ..lang.cluster import Cluster
+from ..lang.contract import ReplicatedLog
 from ..lang.node import Node
 from ..lang.nodes.output_class import OutputClass
 
@@ -156,6 +157,8 @@ class MultiPaxos(Node[Id, Message, Applied]):
     # The learner.
     chosen: dict[int, Chosen] = {}
     applied: int = 0  # the slots up to here are chosen, and applied
+
+    contract = ReplicatedLog(Submit, Applied, agreement="agreement", applied_count="applied")
 
     @property
     def ballot(self) -> Ballot:

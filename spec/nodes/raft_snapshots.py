@@ -24,6 +24,8 @@ the log.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..lang import Durable, Holds, Model, invariant, reachable, record
 from ..lang.cluster import Cluster
 from ..lang.padding import padded
@@ -59,6 +61,8 @@ class RaftSnapshots(Raft):
     snapshot: Durable[Snapshot] = Snapshot(0, Entry(0, None), None)
 
     value: Command | None = None  # the state machine, after the entries up to `commit_index`
+
+    contract = replace(Raft.contract, snapshot=Restored)
 
     # -------------------------------------------------------------------------- the state machine
     def commit(self, index: int) -> None:

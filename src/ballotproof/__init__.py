@@ -77,6 +77,8 @@ if TYPE_CHECKING:
         weighted,
     )
     from .spec.lang.cluster import Cluster as Cluster
+    from .spec.lang.contract import ReplicatedLog as ReplicatedLog
+    from .spec.lang.contract import SingleDecision as SingleDecision
     from .spec.lang.linearization import LinearizationPoints as LinearizationPoints
     from .spec.lang.node import Node as Node
 
@@ -161,6 +163,8 @@ if not TYPE_CHECKING:  # to a type checker, any name would then be there
         "Node": "spec.lang.node",  # nor this: a star would replace a sort of that name
         "Cluster": "spec.lang.cluster",
         "LinearizationPoints": "spec.lang.linearization",
+        "ReplicatedLog": "spec.lang.contract",
+        "SingleDecision": "spec.lang.contract",
         "Recorder": "model_check.observed.logs.recorder",
         "Result": "model_check.answers.result",
         "check": "api",

@@ -1,8 +1,9 @@
 """Measure what a command costs in node code, in the simulator of the recovery test.
 
 Every message between two nodes takes one millisecond, so times are also numbers of message delays.
-A command is *committed* when some node outputs its data, or the node that was asked replies. The
-*leader* is the node at which a request is committed soonest; without a leader, it is the first.
+A command is *committed* when some node gives the output that the contract names (without one, any
+output) with its data, or when the node that was asked replies.
+The *leader* is the node at which a request is committed soonest; without a leader, the first.
 """
 
 from __future__ import annotations
@@ -104,7 +105,7 @@ class _MeteredCluster(NodeCluster):
         self.schedule(int(effect.to != n), effect.to, n, message)
 
     def output(self, node: Any, value: Any) -> None:
-        if self.is_waiting and any(x in self.marks for x in list_atoms(value)):
+        if self.is_waiting and self.commits_new_command(value):
             self.is_waiting, self.committed_at = False, self.now
 
     def reply(self, node: Any, result: Any) -> None:
@@ -194,6 +195,8 @@ class _Experiments:
         samples = {x: make_value(x, FIRST, Random(0)) for x in kinds}
         primers = [None, *(x for x in samples.values() if not cluster.list_data(x))]
         commands = [kind for kind, x in samples.items() if cluster.list_data(x)]
+        if cluster.binding is not None and cluster.binding.contract.request in commands:
+            commands = [cluster.binding.contract.request]
         for client in (_Client(kind, primer) for primer in primers for kind in commands):
             times = {
                 n: self._time_at(self._prepare(client, n), n, client, FIRST)

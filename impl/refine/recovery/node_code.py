@@ -11,6 +11,7 @@ from types import NoneType, UnionType
 from typing import Any, Literal, NamedTuple, Self, Union, get_args, get_origin
 
 from ....model_check.observed.logs.typed_json import field_types
+from ....spec.lang.contract.binding import bind_contract
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import is_class
 from ....spec.lang.node import hosted_by
@@ -44,6 +45,7 @@ class NodeCluster(TimedCluster):
     def __init__(self, roles: tuple[NodeClass, ...], clients: Clients, rng: Random) -> None:
         self.roles, self.code, self.clients = roles, roles[0], clients
         self.timeout = clients.timeout_ms
+        self.binding = bind_contract(self.code.classes)
         self.started: dict[int, int] = {}
         self.asked: set[int] = set()
         self.served: set[int] = set()
@@ -128,8 +130,20 @@ class NodeCluster(TimedCluster):
             self.served.add(self.code.places[node])
 
     def deliver(self, n: int, value: Any) -> None:
-        if self.clients.goal == "output" or any(x in self.marks for x in list_atoms(value)):
+        if self.clients.goal != "output":
+            is_answer = self.commits_new_command(value)
+        else:  # for a single decision, a refusal is no answer
+            binding = self.binding
+            is_answer = (
+                binding is None or binding.entry_index is not None or binding.is_commit(value)
+            )
+        if is_answer:
             self.served.add(n)
+
+    def commits_new_command(self, output: Any) -> bool:
+        """The contract says which outputs are commits. Without one, any output may be."""
+        is_commit = self.binding is None or self.binding.is_commit(output)
+        return is_commit and any(x in self.marks for x in list_atoms(output))
 
     # ----------------------------------------------------------------------------------- clients
     def make_request(self, n: int, number: int) -> Any:

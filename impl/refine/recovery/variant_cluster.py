@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Sequence
+from functools import partial
 from itertools import combinations, product
 from operator import itemgetter
 from random import Random
@@ -22,6 +23,7 @@ from ....spec.lang.node import durable_fields, node_types
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.nodes.roles import split_nodes
 from ....spec.lang.recovery_goal import RecoveryGoal
+from ....spec.lang.source import written_hints_of
 from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort
 from ...core import Receive, TimerExpired
@@ -237,6 +239,25 @@ class VariantCluster(NodeCluster):
         waiting = {n for n in self.healthy - self.served if self.roles[n].cls in kinds}
         return not waiting or waiting.isdisjoint(self.list_members())
 
+    def _answer_each_kind(self) -> None:
+        """Each kind of call needs a reply: from some node, or from all if the contract says so."""
+        self.serve()
+        caller, given = description_of(self.model.protocol).types.caller, self.client_request
+        if caller is None:
+            return
+        of_all = self.binding.contract.every_node_replies if self.binding else ()
+        operation, _ = written_hints_of(caller.linearizable_as.apply).values()
+        nodes = [n for n in sorted(self.healthy) if self.roles[n].cls is caller]
+        for kind in (x for x in alternatives(operation) if isinstance(x, type) and x is not Any):
+            asked = {n for n in nodes if any(isinstance(x, kind) for x in self._allowed(n))}
+            self.client_request, self.asked, self.served = kind, set(), set()
+            if asked and kind in of_all:
+                has_all = partial(asked.issubset, self.served)
+                self.reach(f"all reply to a retried {kind.__name__}", has_all, self.retry)
+            elif asked:
+                self.reach(f"reply to a retried {kind.__name__}", lambda: self.served, self.retry)
+        self.client_request = given
+
     def recover_after_faults(self, recovery: Aftermath) -> str | None:
         """End the faults, and return the goal that a quorum then misses, if any."""
         self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
@@ -251,6 +272,8 @@ class VariantCluster(NodeCluster):
             elif self.goal.goal == "apply":
                 self.reach("output a new command", lambda: self.served, self.retry)
                 self.reach("all output a new command", self._is_applied_everywhere, self.retry)
+            elif self.goal.goal == "reply":
+                self._answer_each_kind()
             else:
                 self.serve()
         except Stalled as stall:

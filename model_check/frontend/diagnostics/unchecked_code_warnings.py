@@ -16,7 +16,13 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
 from ....spec.lang.node import node_types
-from ....spec.lang.nodes.description import description_of, is_cluster, is_node_class, roles_of
+from ....spec.lang.nodes.description import (
+    description_of,
+    is_cluster,
+    is_layer,
+    is_node_class,
+    roles_of,
+)
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
 from ....spec.lang.nodes.variants import implying_node
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
@@ -97,6 +103,10 @@ def _warn_of_nodes_without_cluster(
             name = x.__name__
             listed = ", ".join(name if y in x.__mro__ else y.__name__ for y in roles)
             advice = f"add `class {name}Cluster({protocol.__name__}, Cluster[{listed}]): ...`"
+            if protocol.__module__ == module.__name__ and not any(
+                map(is_layer, protocol.__bases__)
+            ):
+                advice = f"add `Cluster[{listed}]` as the last base of {protocol.__name__}"
             yield UnusedCodeWarning(f"no cluster checks {name}", class_span(x), advice, urgent=True)
 
 

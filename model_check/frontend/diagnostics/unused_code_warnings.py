@@ -40,6 +40,7 @@ from ....spec.lang.source import (
 from ...explore.system import UnusedCodeWarning
 from ..analysis.shared_mutation import suggest_copy
 from ..read import find_cross_step_aliases, refinement_targets
+from .idle_node_code import warn_of_idle_node_code
 from .impossible_comparisons import warn_of_impossible_comparisons
 from .node_code_warnings import warn_of_node_code
 from .unchecked_code_warnings import (
@@ -109,6 +110,7 @@ def warn_of_unused_parts(protocol: type[Protocol]) -> tuple[UnusedCodeWarning, .
             *warn_of_unchecked_methods(protocol),
             *warn_of_impossible_comparisons(protocol),
             *warn_of_node_code(protocol),
+            *warn_of_idle_node_code(protocol),
         )
     return _found[protocol]
 

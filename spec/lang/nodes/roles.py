@@ -29,7 +29,9 @@ __all__ = [
     "cluster_types",
     "describe_roles",
     "has_clock",
+    "has_plain_number",
     "is_enumerated",
+    "names_used_by",
     "node_fields",
     "role_classes",
     "roles_with_unrecorded_outputs",
@@ -57,7 +59,8 @@ def describe_roles(classes: Classes, *, counts_draws: bool = True) -> ClusterDes
     if timing is not None:
         for cls in drawing:
             refuse_random_delays(cls)
-    limits = {x: n for x in classes if (n := _read_limit([x], "max_faulty_nodes")) is not None}
+    declaring = [x for x in classes if has_plain_number(x, "max_faulty_nodes")]
+    limits = {x: n for x in declaring if (n := _read_limit([x], "max_faulty_nodes")) is not None}
     for cls in [*limits][1:]:
         advice = "declare it in one role only"
         raise _error(cls, "has max_faulty_nodes, as another role has", advice, "max_faulty_nodes")
@@ -253,6 +256,12 @@ def timing_of(classes: Classes) -> Timing | None:
     return Timing(drift, pause)
 
 
+def has_plain_number(cls: type[Any], name: str) -> bool:
+    """Return whether a class has such an attribute. A constant or a method is the user's own."""
+    value = next((vars(x)[name] for x in cls.__mro__ if name in vars(x)), None)
+    return value is not None and not hasattr(value, "__get__")
+
+
 def _read_limit(classes: Sequence[type[Any]], name: str) -> int | None:
     found: int | None = None
     for cls in classes:
@@ -274,9 +283,14 @@ def has_clock(cls: type[Any]) -> bool:
 
 def prepares_nodes(cluster: type[Any]) -> bool:
     """Return whether a cluster's own ``init`` uses its nodes or their effects. No host runs it."""
-    own = [vars(x) for x in cluster.__mro__ if not is_layer(x)]
-    names = ["init"]
+    used = names_used_by(cluster, ["init"])
+    return not {"nodes", "sent", "timers", "started", *EFFECTS}.isdisjoint(used)
+
+
+def names_used_by(cluster: type[Any], methods: Iterable[str]) -> list[str]:
+    """Return the names in some of a cluster's own methods, and in those that they call."""
+    own, names = [vars(x) for x in cluster.__mro__ if not is_layer(x)], [*methods]
     for name in names:  # the list grows during iteration
-        methods = filter(is_user_function, (x.get(name) for x in own))
-        names += {x for method in methods for x in names_in(method.__code__)}.difference(names)
-    return not {"nodes", "sent", "timers", "started", *EFFECTS}.isdisjoint(names)
+        written = filter(is_user_function, (x.get(name) for x in own))
+        names += {x for method in written for x in names_in(method.__code__)}.difference(names)
+    return names

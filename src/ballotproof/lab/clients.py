@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ..impl.core import Receive
 from ..model_check.answers.node_steps import render_named
+from ..spec.lang.contract.binding import find_declaration
 from ..spec.lang.nodes.call_orders import has_linearization
 from ..spec.lang.values import Set, Sort
 from ..spec.nodes.paxos import Propose, Value
@@ -182,6 +183,10 @@ class Replication(Elections):
         self._log: list[tuple[int, Command | None]] = []
         """Who has first applied each entry, and its command."""
         self._applied = [0] * len(solution.ids)
+        self._latest: dict[int, int] = {}
+        """The last index that each server has applied since its start."""
+        declared = find_declaration((solution.cls,))
+        self._applies_once = declared is not None and declared.contract.promises("order")
         super().__init__(solution, seed)
 
     def ask(self, n: int) -> None:
@@ -204,7 +209,13 @@ class Replication(Elections):
         super().observe(n, given, outputs, replies)
         if type(given) is Submit:
             self.requested.add(given.command)
+        if given is Boot.RESTART:
+            self._latest.pop(n, None)
         for x in (x for x in outputs if type(x) is Applied):
+            if self._applies_once and n in self._latest and x.index != self._latest[n] + 1:
+                reason = f"its next index is {self._latest[n] + 1}"
+                raise self.refuse("applied_in_order", n, x, reason)
+            self._latest[n] = x.index
             if x.index not in range(1, self._applied[n] + 2):
                 reason = f"its next index is {self._applied[n] + 1}"
                 raise self.refuse("applied_in_order", n, x, reason)

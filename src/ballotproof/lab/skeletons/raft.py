@@ -3,7 +3,7 @@
 The grader sees only your outputs and replies. Change the messages and the fields as you like.
 """
 
-from ballotproof import Cluster, Durable, Node, constraint, record
+from ballotproof import Cluster, Durable, Node, ReplicatedLog, constraint, record
 from ballotproof.lab.raft import (
     Applied,
     Command,
@@ -44,6 +44,8 @@ class Server(Node[Id, Message, Leads | Applied]):
 
     term: Durable[int] = 0
     log: tuple[Entry, ...] = ()
+
+    contract = ReplicatedLog(Submit, Applied, agreement="state_machine_safety")
 
     def on_start(self) -> None:
         self.set_timer("election", ELECTION_MS)

@@ -1,0 +1,201 @@
+"""Warn of what a user has written for a node, and that can never run or have an effect.
+
+In a variant, the base's code runs in its place, so the check would pass without testing anything.
+"""
+
+from __future__ import annotations
+
+import ast
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from difflib import SequenceMatcher, get_close_matches
+from inspect import getattr_static, isfunction
+from pathlib import Path
+from typing import Any
+
+from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.errors import Span, SpecError
+from ....spec.lang.node import EFFECTS, may_be_called_back
+from ....spec.lang.nodes.description import LOG_METHODS, is_layer, is_node_class, roles_of
+from ....spec.lang.nodes.handler_advice import is_users
+from ....spec.lang.source import class_ast, name_span, span_in, tree_of
+from ...explore.system import UnusedCodeWarning
+from .unchecked_code_warnings import is_used_in_sibling_file
+
+__all__ = ["warn_of_idle_node_code"]
+
+Warnings = Iterator[UnusedCodeWarning]
+
+NEEDED_HANDLERS = ("on_start", "on_message", "on_timeout")
+"""A base does nothing without these. A variant may well take its requests in another way."""
+LEAST_LIKENESS = 0.6
+"""A name of the base is suggested from this ratio of difflib on, as by ``get_close_matches``."""
+SAME_PARAMETERS = 0.25
+"""What the same names of parameters add to that ratio."""
+
+
+def warn_of_idle_node_code(cluster: type[Any]) -> Warnings:
+    """Yield nothing for a protocol that is not node code."""
+    if not (roles := roles_of(cluster)):
+        return
+    functions = [f for cls in (cluster, *roles) for f in reachable_functions(cls)]
+    # A misspelt override may call `super()` by its own wrong name, which is no use of it.
+    named = {x for f in functions for x in names_in(f.__code__) if x != f.__name__}
+    for role in roles:
+        for cls in filter(is_users, role.__mro__):
+            with suppress(SpecError):  # it has no source text
+                yield from _warn_of_members(cluster, role, cls, named)
+    for cls in (x for x in cluster.__mro__ if is_users(x) and not is_layer(x)):
+        yield from _warn_of_node_methods(cluster, cls)
+
+
+def _warning(message: str, at: Span, advice: str) -> UnusedCodeWarning:
+    return UnusedCodeWarning(message, at, advice, urgent=True)
+
+
+def _is_used_nearby(name: str, file: str) -> bool:
+    """Whether the file or a neighbour, such as a test or a proof, reads such an attribute."""
+    reads = (x for x in ast.walk(tree_of(file)) if isinstance(x, ast.Attribute))
+    is_read = any(x.attr == name and ast.unparse(x.value) != "super()" for x in reads)
+    return is_read or is_used_in_sibling_file(rf"\.{name}\b", Path(file))
+
+
+def _warn_of_members(
+    cluster: type[Any], role: type[Any], cls: type[Any], named: set[str]
+) -> Warnings:
+    file, tree = class_ast(cls)
+    others = [x for x in role.__mro__ if x is not cls]
+    inherited = {name: x for c in reversed(others) for name, x in vars(c).items()}
+    is_variant = sum(map(is_node_class, role.__mro__)) > 2  # itself, a base and `Node`
+    for member in tree.body:
+        match member:
+            case ast.FunctionDef(name) if not name.startswith("__"):
+                yield from _warn_of_statements(role, file, member)
+                if name in NEEDED_HANDLERS and is_variant:
+                    yield from _warn_of_replaced_handler(cls, inherited, file, member)
+                if name in inherited or member.decorator_list:
+                    continue
+                at, is_of_cluster = name_span(file, member), hasattr(cluster, name)
+                if name in named and not (is_of_cluster and is_variant):
+                    continue
+                meant = _guess_method(member, inherited) if is_variant else None
+                is_override = f"super().{name}(" in ast.unparse(member)
+                is_callback = not is_override and may_be_called_back(role, name, named)
+                if is_callback or _is_used_nearby(name, file):
+                    continue
+                if is_of_cluster:
+                    advice = _advise_moving(cluster)
+                elif meant:
+                    advice = f"write `def {meant}(...)` to override that method"
+                elif is_node_class(cls) or is_variant:
+                    advice = "call it from a handler, or remove it"
+                else:
+                    continue  # a library's class has methods for other callers
+                yield _warning(f"{name}() is never called, so it was not checked", at, advice)
+            case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
+                if name not in inherited and (advice := _advise_on_setting(cluster, role, name)):
+                    if not _is_used_nearby(name, file):
+                        at = span_in(file, member)
+                        yield _warning(f"{name} has no effect in {cls.__name__}", at, advice)
+            case _:
+                pass
+
+
+def _warn_of_replaced_handler(
+    cls: type[Any], inherited: dict[str, Any], file: str, handler: ast.FunctionDef
+) -> Warnings:
+    """Warn of a handler that calls nothing of what the base's does, and no method of its own."""
+    theirs, mine = inherited[handler.name], vars(cls)[handler.name]
+    if not (isfunction(theirs) and isfunction(mine)) or is_users(theirs):
+        return
+    calls = {x for x in names_in(theirs.__code__) if isfunction(inherited.get(x))}
+    helpers = {k for k, x in vars(cls).items() if isfunction(x) and k not in inherited}
+    if calls and {"super", handler.name, *calls, *helpers}.isdisjoint(names_in(mine.__code__)):
+        call = f"super().{handler.name}({', '.join(x.arg for x in handler.args.args[1:])})"
+        message = f"{handler.name}() replaces that of the base, which calls {min(calls)}()"
+        yield _warning(message, name_span(file, handler), f"call `{call}` in it")
+
+
+def _advise_moving(cluster: type[Any]) -> str:
+    bases = ", ".join(x.__name__ for x in cluster.__bases__)
+    return f"move it to the cluster, `class {cluster.__name__}({bases}):`"
+
+
+def _advise_on_setting(cluster: type[Any], role: type[Any], name: str) -> str:
+    """Say where an attribute of a node class belongs, if its name has a meaning elsewhere."""
+    shipped = [x for x in (*role.__mro__, *cluster.__mro__) if not is_users(x) and not is_layer(x)]
+    if name == "PROGRESS":
+        return "write it outside the class"
+    if name in ("restart", "timeout", "loses_outputs") and not getattr(role, name, True):
+        return _advise_moving(cluster)
+    if any(name in vars(x) for x in shipped if roles_of(x)):
+        return f"give `--const {name}=...`" if name.startswith("max_") else _advise_moving(cluster)
+    bases: list[Any] = [x for x in shipped if is_node_class(x)]
+    if name.isupper() and any(name in vars(sys.modules[x.__module__]) for x in bases):
+        return "the base reads the constant of its own file; override the methods that use it"
+    fields = {k for x in bases for k in x.__dataclass_fields__}
+    close = get_close_matches(name, fields, 1, 0.8)
+    return f"write `{close[0]}` to change that field of the base" if close else ""
+
+
+def _guess_method(mine: ast.FunctionDef, inherited: dict[str, Any]) -> str | None:
+    parameters = tuple(x.arg for x in mine.args.args)
+
+    def likeness(name: str) -> float:
+        code = inherited[name].__code__
+        is_same = parameters[1:] != () and code.co_varnames[: code.co_argcount] == parameters
+        return SequenceMatcher(None, mine.name.lower(), name).ratio() + SAME_PARAMETERS * is_same
+
+    names = [k for k, x in inherited.items() if isfunction(x) and not k.startswith("__")]
+    best = max(names, key=likeness)
+    return best if likeness(best) >= LEAST_LIKENESS else None
+
+
+def _warn_of_statements(role: type[Any], file: str, method: ast.FunctionDef) -> Warnings:
+    nodes = [x for statement in method.body for x in ast.walk(statement)]
+    read = {x.id for x in nodes if isinstance(x, ast.Name) and type(x.ctx) is ast.Load}
+
+    def is_method(e: ast.expr) -> bool:
+        is_own = isinstance(e, ast.Attribute) and ast.unparse(e.value) in ("self", "super()")
+        return is_own and isfunction(getattr_static(role, getattr(e, "attr", ""), None))
+
+    for node in nodes:
+        conditions: list[ast.expr] = []
+        match node:
+            case ast.Assign([ast.Name(name) as target]) if name not in read:
+                if name in role.__dataclass_fields__:
+                    message = f"{name} is a local here, and is never read"
+                    yield _warning(message, span_in(file, target), f"write `self.{name}`")
+            case ast.FunctionDef(name) if name not in read and not node.decorator_list:
+                message = f"{name}() is inside {method.name}(), and is never called"
+                yield _warning(message, name_span(file, node), "indent it like the other methods")
+            case ast.Expr(ast.Compare(_, [ast.Eq()])):
+                advice = "write `=` to assign, or `return` before it"
+                yield _warning("this comparison has no effect", span_in(file, node), advice)
+            case ast.Expr(test) | ast.If(test) | ast.UnaryOp(ast.Not(), test):
+                conditions = [test]
+            case ast.BoolOp(ast.And(), values):
+                conditions = values
+            case _:
+                pass
+        for x in filter(is_method, conditions):
+            advice = f"add its arguments: `{ast.unparse(x)}(...)`"
+            yield _warning("this names a method without calling it", span_in(file, x), advice)
+
+
+def _warn_of_node_methods(cluster: type[Any], cls: type[Any]) -> Warnings:
+    """Warn of a method of a cluster that was meant to override one of its nodes."""
+    file, tree = class_ast(cls)
+    for member in (x for x in tree.body if isinstance(x, ast.FunctionDef)):
+        name = member.name
+        owners = [x for x in roles_of(cluster) if isfunction(getattr_static(x, name, None))]
+        is_inherited = any(name in vars(x) for x in cluster.__mro__ if x is not cls)
+        if not owners or is_inherited or member.decorator_list or name in (*LOG_METHODS, *EFFECTS):
+            continue
+        own = (class_ast(x)[1] for x in cluster.__mro__ if is_users(x) and not is_layer(x))
+        if not any(f"self.{name}" in ast.unparse(x) for x in own):
+            node = owners[0].__name__
+            home = node if is_users(owners[0]) else f"a node class, `class Mine({node}):`"
+            message = f"{name}() is never called, since {cls.__name__} is a cluster, and no node"
+            yield _warning(message, name_span(file, member), f"move it to {home}")

@@ -1,0 +1,167 @@
+"""Find the contract of a cluster, and where its requests and outputs have the index and command."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import cache
+from types import NoneType
+from typing import Any, NamedTuple
+
+from ..diagnostics import Diagnostic
+from ..errors import SpecError
+from ..nodes.life_cycle import field_hints
+from ..nodes.roles import cluster_types
+from ..source import class_span, member_span, show_type
+from ..stored_types import alternatives
+from . import Contract, ReplicatedLog
+
+__all__ = ["Binding", "bind_contract", "find_declaration"]
+
+Path = tuple[str, ...]
+"""The attributes that lead from a record to a part of it."""
+
+INDEX_NAMES = ("index", "slot")
+"""Among several ints of an output, one with such a name is its index."""
+
+
+class Declaration(NamedTuple):
+    """The contract of the node class ``role``. Its outputs were first declared by the attribute
+    ``name`` of ``owner``, of which the role may be a variant."""
+
+    contract: Contract
+    role: Any
+    owner: Any
+    name: str
+
+    def error(self, problem: str, advice: str) -> SpecError:
+        at = member_span(self.owner, self.name) or class_span(self.owner)
+        problem = f"has a contract {problem}"
+        return Diagnostic.NODE_CLASS.error(
+            at, cls=self.owner.__name__, problem=problem, advice=advice
+        )
+
+
+class Binding(NamedTuple):
+    """A contract, resolved against the types of a cluster."""
+
+    declaration: Declaration
+    output: Any  # the declared class, or the record with which a variant has replaced it
+    command_type: Any
+    command_in_request: Path
+    command: Path
+    entry_index: Path | None  # None for a single decision
+    snapshot_index: Path | None
+
+    @property
+    def contract(self) -> Contract:
+        return self.declaration.contract
+
+    def is_commit(self, value: object) -> bool:
+        """Return whether an output says that a command has taken effect at its node."""
+        return isinstance(value, (self.output, getattr(self.contract, "snapshot", None) or ()))
+
+
+def find_declaration(roles: tuple[Any, ...]) -> Declaration | None:
+    """Return the contract of the first role that has one."""
+    for role in roles:
+        found = [
+            Declaration(x, role, cls, name)
+            for cls in role.__mro__
+            for name, x in vars(cls).items()
+            if isinstance(x, Contract)
+        ]
+        if found:
+            return _merge(found)
+    return None
+
+
+def _merge(found: list[Declaration]) -> Declaration:
+    """The nearest declaration counts. If it comes from one feature, another feature may still add
+    snapshots, or drop a clause."""
+    first = found[0]
+    contract: Any = first.contract
+    for other in (x.contract for x in found if not issubclass(first.owner, x.owner)):
+        contract = replace(contract, dropped=tuple(dict.fromkeys(contract.dropped + other.dropped)))
+        if isinstance(contract, ReplicatedLog) and isinstance(other, ReplicatedLog):
+            contract = replace(contract, snapshot=contract.snapshot or other.snapshot)
+
+    def outputs_of(x: Contract) -> tuple[object, ...]:
+        return x.output, getattr(x, "snapshot", None), getattr(x, "applied_count", None)
+
+    alike = [x for x in found if outputs_of(x.contract) == outputs_of(contract)] or [first]
+    return alike[-1]._replace(contract=contract)
+
+
+@cache
+def bind_contract(roles: tuple[Any, ...]) -> Binding | None:
+    """Return None without a contract, or if a variant has replaced the outputs of which an
+    inherited one speaks. **Errors** BP150 if a contract does not fit the class that declares it."""
+    if (declared := find_declaration(roles)) is None:
+        return None
+    try:
+        return _bind(declared, roles)
+    except SpecError:
+        if declared.owner is declared.role:
+            raise
+        return None
+
+
+def _bind(declared: Declaration, roles: tuple[Any, ...]) -> Binding:
+    contract = declared.contract
+    output = _find_output(declared, contract.output, roles)
+    index = snapshot_index = None
+    if isinstance(contract, ReplicatedLog):
+        index = _find_index(declared, output, contract.index)
+        if contract.snapshot is not None:
+            snapshot = _find_output(declared, contract.snapshot, roles)
+            same = index[0] if index[0] in field_hints(snapshot) else None
+            snapshot_index = _find_index(declared, snapshot, same)
+        if contract.applied_count not in (None, *declared.role.__dataclass_fields__):
+            problem = f"with applied_count={contract.applied_count!r}, which is no field"
+            raise declared.error(problem, "name a field of the node, or leave that out")
+    pairs = [
+        (kind, source, path)
+        for source, kind in _list_parts(contract.request)
+        for path, other in _list_parts(output)
+        if kind in alternatives(other) and kind is not NoneType and path != index
+        if contract.command in (None, ".".join(path))
+    ]
+    outermost = [x for x in pairs if len(x[1]) == len(pairs[0][1])]
+    if len(outermost) > 1:
+        outermost = [x for x in outermost if x[1][-1:] == x[2][-1:]]
+    if len(outermost) != 1:
+        problem = f"that does not tell where {show_type(output)} has the data of a request"
+        advice = f"give it a field with the type of one of {show_type(contract.request)}"
+        raise declared.error(problem, f'{advice}, and name it, as in `command="value"`')
+    return Binding(declared, output, *outermost[0], index, snapshot_index)
+
+
+def _find_output(declared: Declaration, kind: Any, roles: tuple[Any, ...]) -> Any:
+    outputs = alternatives(cluster_types(roles).output)
+    if kind in outputs:
+        return kind
+    needed = field_hints(kind).keys()
+    alike = [x for x in outputs if needed and needed <= field_hints(x).keys()]
+    if len(alike) != 1:
+        name = show_type(kind)
+        advice = f"declare it, as in `Node[Id, Message, {name}]`"
+        raise declared.error(f"for {name}, which is none of its outputs", advice)
+    return alike[0]
+
+
+def _find_index(declared: Declaration, record: Any, given: str | None) -> Path:
+    names = [k for k, x in field_hints(record).items() if x is int and given in (None, k)]
+    names = [x for x in names if x in INDEX_NAMES] or names
+    if len(names) != 1:
+        problem = f"that does not tell which int of {show_type(record)} is its index"
+        raise declared.error(problem, 'name that field, as in `index="position"`')
+    return (names[0],)
+
+
+def _list_parts(kind: Any) -> Iterator[tuple[Path, Any]]:
+    """Yield a type, and then those of its fields and of theirs, breadth first."""
+    parts: list[tuple[Path, Any]] = [((), kind)]
+    for path, outer in parts:  # the list grows during iteration
+        yield path, outer
+        parts += [((*path, k), x) for k, x in field_hints(outer).items() if x is not outer]

@@ -1,0 +1,162 @@
+"""The contract of consensus, in terms of requests and outputs alone.
+
+=========  =====================================================================================
+agreement  Nodes never apply different commands at one index.
+order      Between restarts, a node applies each index once, without gaps, and a snapshot only
+           takes it forward.
+validity   An applied command was submitted, unless the entry is the protocol's own.
+progress   Once faults end, each kind of request is answered. The test of recovery checks that.
+=========  =====================================================================================
+
+A single decision is a log with one index, and has no order. A cluster keeps its outputs as a set,
+and forgets its requests. So order and validity each have a *monitor*: a subclass of the node that
+records them in fields of its own, and changes nothing else. :mod:`.monitoring` instantiates this
+module with the types of a protocol.
+
+**Source** F. Schneider, "Implementing Fault-Tolerant Services Using the State Machine Approach"
+(1990), for agreement and order; L. Lamport, "Paxos Made Simple" (2001), section 2.1, for validity.
+"""
+
+# The types of the parameters, and the cluster of the properties, are known only in an instance.
+# mypy: disable-error-code="attr-defined, misc"
+# pyright: reportAttributeAccessIssue=false
+
+from __future__ import annotations
+
+from typing import Any, TypeAlias
+
+from ..node import Node
+from ..property import invariant
+from ..protocol import Durable, Protocol
+from ..values import Sort
+
+# The parameters of the module.
+Server: TypeAlias = Node[Any, Any]  # the node class, and its types
+Id: TypeAlias = Sort
+Sender: TypeAlias = Sort
+Message: TypeAlias = Any
+Request: TypeAlias = Any
+Output: TypeAlias = Any
+Command: TypeAlias = Any
+Submit: Any = None  # the classes that the declaration names
+Applied: Any = None
+Restored: Any = None
+AddedMessage: Any = None
+command_in: Any = None  # functions that read a request, an output or a node
+command_of: Any = None
+index_of: Any = None  # it counts from 1
+index_of_snapshot: Any = None
+applied_count_of: Any = None
+
+
+# -------------------------------------------------------------------------------------- agreement
+class Agreement(Protocol):
+    @invariant
+    def agreement(self) -> bool:
+        """Nodes never apply different commands at one index."""
+        return all(
+            command_of(a) == command_of(b)
+            for _, a in self.outputs
+            for _, b in self.outputs
+            if isinstance(a, Applied) and isinstance(b, Applied) and index_of(a) == index_of(b)
+        )
+
+
+# ------------------------------------------------------------------------------------------ order
+class Order(Protocol):
+    @invariant
+    def applies_in_order(self) -> bool:
+        """Between restarts, a node applies each index once, without gaps, and a snapshot only takes
+        it forward."""
+        return all(self.nodes[n].is_in_order for n in Id)
+
+
+class OrderMonitor(Server):
+    """A restart resets both fields, as it does a state machine in memory."""
+
+    entries_output: int = 0
+    is_in_order: bool = True
+
+    def output(self, value: Output) -> None:
+        if isinstance(value, Applied):
+            self.entries_output += 1
+            if index_of(value) != self.entries_output:
+                self.is_in_order = False
+        super().output(value)
+
+
+class SnapshotMonitor(OrderMonitor):
+    def output(self, value: Output) -> None:
+        if isinstance(value, Restored):
+            if index_of_snapshot(value) < self.entries_output:
+                self.is_in_order = False
+            self.entries_output = index_of_snapshot(value)
+        super().output(value)
+
+
+class ResumingMonitor(OrderMonitor):
+    """A state machine that may be on disk can resume after any index that it had reached."""
+
+    most_entries_output: Durable[int] = 0
+
+    def output(self, value: Output) -> None:
+        if isinstance(value, Applied):
+            if self.entries_output == 0 and 0 < index_of(value) <= self.most_entries_output + 1:
+                self.entries_output = index_of(value) - 1
+        super().output(value)
+        self.most_entries_output = max(self.most_entries_output, self.entries_output)
+
+
+class TransferMonitor(ResumingMonitor):
+    """A variant may install snapshots without declaring an output for them. If a message that it
+    has added moves the base's count of applied entries forward, that counts as one."""
+
+    def on_message(self, sender: Sender, message: Message) -> None:
+        super().on_message(sender, message)
+        if isinstance(message, AddedMessage):
+            self.entries_output = max(self.entries_output, applied_count_of(self))
+            self.most_entries_output = max(self.most_entries_output, self.entries_output)
+
+
+# --------------------------------------------------------------------------------------- validity
+class Validity(Protocol):
+    @invariant
+    def applies_only_submitted(self) -> bool:
+        """An applied command was submitted. A no-op or a configuration has the command None."""
+        return all(self._is_submitted(a) for _, a in self.outputs if isinstance(a, Applied))
+
+    def _is_submitted(self, applied: Applied) -> bool:
+        command = command_of(applied)
+        return not isinstance(command, Command) or any(
+            command in self.nodes[n].commands_submitted for n in Id
+        )
+
+
+class ValidityMonitor(Server):
+    commands_submitted: Durable[frozenset[Command]] = frozenset()
+
+    def on_request(self, request: Request) -> None:
+        if isinstance(request, Submit):
+            self.commands_submitted |= {command_in(request)}
+        super().on_request(request)
+
+
+# ----------------------------------------------------------------------------- the proof of order
+class OrderLemma(Order):
+    @invariant
+    def counts_its_outputs(self) -> bool:
+        """A node's own count of applied entries is the monitor's."""
+        return all(applied_count_of(self.nodes[n]) == self.nodes[n].entries_output for n in Id)
+
+
+class StartLemma(Protocol):
+    @invariant
+    def applies_after_start(self) -> bool:
+        """So a snapshot that a node loads at its first start does not take it back."""
+        return all(self._has_started(n) or self.nodes[n].entries_output == 0 for n in Id)
+
+
+class DurableMonitor(OrderMonitor):
+    """A node with a durable count resumes exactly where it was, which `ResumingMonitor` allows."""
+
+    entries_output: Durable[int] = 0

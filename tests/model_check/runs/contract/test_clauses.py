@@ -1,0 +1,117 @@
+"""Each clause of the contract: the monitors, the proof and the text agree on who keeps it."""
+
+from dataclasses import replace
+
+import pytest
+
+from ballotproof import Proof, check
+from ballotproof.impl.refine.recovery.costs import measure_costs
+from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
+from ballotproof.model_check.discovery.discover import own_or_inherited_models
+from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.model_check.rounds.campaign import search_by_rounds
+from ballotproof.model_check.runs.contract.clause_plan import monitor_model, plan_clauses
+from ballotproof.model_check.runs.contract.order_proof import prove_order
+from ballotproof.spec.lang.contract.binding import find_declaration
+from ballotproof.spec.lang.nodes.variants import cluster_for
+from ballotproof.spec.lang.recovery_goal import RecoveryGoal
+from ballotproof.spec.lang.restriction import restrictions_of
+from ballotproof.spec.nodes import multi_paxos, paxos, raft, raft_members_snapshots
+
+from . import variants as v
+
+ORDER = ("order",)
+
+
+def model_of(node, number=0):
+    return own_or_inherited_models(cluster_for(node), "")[number].model
+
+
+def is_order_proved(model):
+    proof = Proof(name="any", protocol=model.protocol, of=model.protocol, instances=[model])
+    return prove_order(proof, ProverSettings(), cache=False)
+
+
+def sample_order(model):
+    return search_by_rounds(monitor_model(model, ORDER), is_translated=True, effort=0.1).failure
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1, "Skips")
+@pytest.mark.parametrize("node", [v.Skips, v.Repeats, v.Backwards, v.AnyOrder, v.GoesBack])
+def test_a_wrong_order_is_refuted_and_not_proved(node):
+    assert sample_order(model_of(node)).violation.name == "applies_in_order"
+    assert not is_order_proved(model_of(node))
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("base", [raft, multi_paxos, raft_members_snapshots])
+def test_the_bases_have_order_and_validity_for_every_size(base):
+    assert plan_clauses(base.MODELS[0]) == (("validity",), ORDER, {})
+    assert is_order_proved(base.MODELS[0])
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(("node", "is_proved"), [(v.Resumes, True), (v.OwnSnapshots, False)])
+def test_a_state_machine_may_resume_or_be_transferred(node, is_proved):
+    assert sample_order(model_of(node)) is None
+    assert is_order_proved(model_of(node)) is is_proved
+
+
+@pytest.mark.costly
+def test_the_monitor_changes_no_step_of_a_correct_protocol():
+    model = raft.MODELS[0]
+    assert (
+        check(replace(monitor_model(model, ORDER), expect=model.expect)).verdict.evidence.states
+        == 651
+    )
+
+
+@pytest.mark.critical
+def test_code_that_can_make_a_command_gets_a_monitor():
+    assert plan_clauses(paxos.MODELS[0]) == (("validity",), (), {})
+    assert plan_clauses(model_of(v.Invents)).monitored == ("order", "validity")
+    assert plan_clauses(model_of(v.HasFavourite)).monitored == ("validity",)
+
+
+@pytest.mark.costly
+def test_the_monitor_of_validity_agrees_with_the_text():
+    broken = replace(model_of(v.HasFavourite), constants={"max_ballots": 1, "favourite": 1})
+    correct = replace(paxos.MODELS[0], constants={"max_ballots": 1})
+    a, b = (monitor_model(replace(x, symmetry=False), ("validity",)) for x in (broken, correct))
+    assert "applies_only_submitted violated" in check(a).headline
+    assert check(b)
+
+
+def test_a_dropped_clause_is_not_checked_and_is_named():
+    model = model_of(v.SkipsOnPurpose)
+    assert plan_clauses(model) == (("validity",), (), {})
+    assert restrictions_of(model.protocol)[1] == ("the contract drops order",)
+
+
+def test_a_redirection_is_no_commit():
+    mine, base = (measure_costs(x, effort=0) for x in (model_of(v.Redirects, 1), raft.MODELS[1]))
+    assert (mine.stable, mine.most_down) == (base.stable, 1)
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("node", "missed"),
+    [(v.IgnoresReads, "reply to a retried Read"), (v.PromisesFollowerReads, "all reply to")],
+)
+def test_each_kind_of_call_needs_an_answer(node, missed):
+    def search(model):
+        return find_stall(instance_for_recovery(model), RecoveryGoal("reply"), None, 6, 0, id)
+
+    assert search(raft.MODELS[3]) is None
+    assert missed in search(model_of(node, 1)).lines[1]
+
+
+@pytest.mark.critical
+def test_order_is_not_claimed_if_an_output_can_bypass_the_monitor():
+    assert [*plan_clauses(model_of(v.Bypasses)).left_out] == ["order"]
+
+
+def test_the_contracts_of_two_features_are_merged():
+    merged = find_declaration((v.StallsWithSnapshots,)).contract
+    assert merged == v.RaftSnapshots.contract.without("progress")
