@@ -535,8 +535,10 @@ class ModelCommandRunner:
         """Print an error, unless another model of the file has raised it."""
         text, _ = error_message_and_exit_code(error)
         each = error.each if isinstance(error, SpecError) else ()
-        new = [t for t in (map(str, each) if len(each) > 1 else [text]) if t not in self._said]
-        self._said.update(new)
+        texts = map(str, each) if len(each) > 1 else [text]
+        # The first paragraph has the place and the advice. The run after it differs by model.
+        new = [t for t in texts if t.partition("\n\n")[0] not in self._said]
+        self._said.update(t.partition("\n\n")[0] for t in new)
         if new:
             click.echo("\n\n".join(new), err=True)
 

@@ -22,7 +22,7 @@ from ..explore.system import UntestedChange
 from ..support.stage_status import showing_stages
 from .models import ModelRun
 from .options import Options
-from .plans.check import CHECK, MODELS_ONLY, SAMPLING, STAGES, WRITTEN
+from .plans.check import CHECK, CONTRACT, MODELS_ONLY, SAMPLING, STAGES, WRITTEN
 from .plans.judge import Judgement, describe_stage, judge
 from .plans.runner import Runner
 from .plans.stage import CutShort, Established, NotApplicable, Passed, Record
@@ -167,6 +167,7 @@ class ModelPlans:
     ) -> None:
         """The first model carries what concerns the whole protocol, also if it expects to fail."""
         named = [next(x for x in records if x.name == name) for name in STAGES]
+        named = [x for x in named if x.name != CONTRACT or subject.contract]
         stages, warnings = tuple(map(describe_stage, named)), judgement.warnings
         for failure in failures:
             failure.amend(stages=stages)

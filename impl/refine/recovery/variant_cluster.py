@@ -189,7 +189,11 @@ class VariantCluster(NodeCluster):
 
     def _new_request(self, n: int) -> Any:
         """Return a request of the base's kind with data that no earlier one had, if possible."""
-        kind = self.client_request or self.roles[n].types.request
+        kind = self.roles[n].types.request
+        if self.binding is not None and self.goal.goal != "reply":
+            declared = self.binding.contract.request
+            kind = declared if declared in alternatives(kind) else kind
+        kind = self.client_request or kind
         options = [x for x in self._allowed(n) if _has_kind(x, alternatives(kind))]
         new = [x for x in options if any(map(self._is_new, list_atoms(x)))]
         if self.goal.goal == "apply" and options and not new:

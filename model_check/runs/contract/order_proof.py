@@ -22,7 +22,7 @@ from ....spec.lang.protocol import methods_of
 from ...induction.bounded.finite_instance import adapt_model_to_proof
 from ...induction.obligations.proof_obligations import ObligationKind, generate_obligations
 from ...induction.solving.cache import ProofCache
-from ...induction.solving.prover import Prover, ProverSettings
+from ...induction.solving.prover import ProofStatus, Prover, ProverSettings
 from ...induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ...ir import nodes as n
 from ...ir import walk
@@ -78,6 +78,8 @@ def _is_inductive(proof: Proof, settings: ProverSettings, *, cache: bool) -> boo
             results.append(prover.prove_obligation(obligation))
             if not results[-1].status.holds:
                 return False
+    if not any(x.status is ProofStatus.PROVED for x in results):
+        return True  # the cache has only what was validated
     witnesses = find_non_vacuity_witnesses(conditions)
     if witnesses.broken:
         return False

@@ -10,10 +10,10 @@ from ...answers.text_report import ModelResult
 from ...support.time_limit import Deadline
 from .stage import Refuted, Stage, in_file
 
-STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS = (
-    "sampling", "recovery", "written models", "larger searches", "progress",
+STAGES = SAMPLING, RECOVERY, WRITTEN, LARGER, PROGRESS, CONTRACT = (
+    "sampling", "recovery", "written models", "larger searches", "progress", "contract",
 )  # fmt: skip
-"""The stages that reports name."""
+"""The stages that reports name; the last only for a protocol with a contract."""
 
 LEAST_SHARED_S = 10.0
 """A shorter time limit goes to the written models first."""
@@ -38,6 +38,7 @@ CHECK = (
     *MODELS_ONLY,
     Stage(SAMPLING, in_file("sampling")),
     Stage("shortening", in_file("sampling", "shorten"), always=True, is_optional=True),
+    Stage(CONTRACT, in_file("contract")),
     Stage(RECOVERY, in_file("recovery")),
     Stage(LARGER, in_file("larger_searches")),
     Stage(PROGRESS, in_file("progress")),

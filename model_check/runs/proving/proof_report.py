@@ -45,6 +45,8 @@ def format_proof_report(
     title = f"{one.identity} of {name_protocol(one.proof.of)}"
     yield f"{title}: {verdict}; {format_duration(p.seconds)}"
     yield from (f"  {x}" for x in _describe_left_out(p))
+    if p.scope is not None and p.proved_clauses:
+        yield f"  also proved, of the contract: {', '.join(p.proved_clauses)}"
     if answer.code is ExitCode.VACUOUS and p.code is ExitCode.HOLDS:
         yield paint("open", "  proved with warnings, which --strict does not accept")
     is_refuted = p.witnesses.broken or p.witnesses.false

@@ -13,6 +13,7 @@ from dataclasses import field, replace
 from functools import cached_property
 
 from ....spec.lang.classes import dataclass
+from ....spec.lang.contract.binding import contract_of
 from ....spec.lang.errors import Unsupported, UsageError
 from ....spec.lang.proof import Proof
 from ....spec.lang.reflection_cache import caching_reflection
@@ -91,6 +92,8 @@ class ProofResult:
     """A run of a core's code that breaks the theorem."""
     rule_run: CoreRun | None = None
     """Without one, a run that breaks a rule of the protocol. The theorem may still hold."""
+    proved_clauses: tuple[str, ...] = ()
+    """Those of order and validity, in a contract of consensus, that are proved beside the goals."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -134,7 +137,13 @@ class ProofResult:
             ExitCode.HOLDS,
             ExitCode.VACUOUS,
         )
-        return compute_proof_scope(self.conditions, cache=self.uses_cache) if closed else None
+        if not closed:
+            return None
+        scope = compute_proof_scope(self.conditions, cache=self.uses_cache)
+        contract = contract_of(self.conditions.proof.of)
+        promised = [x for x in ("order", "validity") if contract and contract.promises(x)]
+        unproved = {x: "contract" for x in promised if x not in self.proved_clauses}
+        return replace(scope, left_out=unproved | scope.left_out)
 
     @property
     def code(self) -> ExitCode:

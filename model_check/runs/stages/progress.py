@@ -13,7 +13,8 @@ from functools import cache, partial
 from operator import itemgetter
 from typing import Any
 
-from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
+from ....spec.lang.contract import ReplicatedLog
+from ....spec.lang.errors import BallotproofError, SpecError, Unsupported
 from ....spec.lang.fault_assumptions import FaultAssumption, Kind, faults_end
 from ....spec.lang.model import Model, constants_of, sorts_of
 from ....spec.lang.node import node_types
@@ -60,7 +61,7 @@ def run(subject: Subject, turn: Turn) -> Outcome:
         return NotApplicable(reason)
     own = [x.model for x in list_tested(subject)]
     if not any(_pair_with_known(own)):
-        has_no_goal = subject.is_node_code and not isinstance(_read_setting(subject), str)
+        has_no_goal = subject.is_node_code and choose_recovery(subject) is None
         return NotApplicable(
             NO_GOAL if has_no_goal else "the protocol has no base with models of progress"
         )
@@ -71,7 +72,8 @@ def run(subject: Subject, turn: Turn) -> Outcome:
 
 def _read_setting(subject: Subject) -> object:
     declared = (vars(x)["PROGRESS"] for x in subject.modules if "PROGRESS" in vars(x))
-    return next(declared, True)
+    # Any other value of that name is the user's own.
+    return next((x for x in declared if x is False or (type(x) is str and x in GOALS)), True)
 
 
 def list_tested(subject: Subject) -> list[FoundModel]:
@@ -90,6 +92,8 @@ def why_not_tested(subject: Subject) -> str:
         return "the call selects properties"
     if _read_setting(subject) is False:
         return "the file has `PROGRESS = False`"
+    if subject.contract and not subject.contract.promises("progress"):
+        return "the contract drops progress"
     if list_tested(subject):
         return ""
     if any(liveness_property_names(x.model) for x in subject.models):
@@ -101,13 +105,16 @@ def choose_recovery(subject: Subject) -> tuple[RecoveryGoal, type[Any] | None] |
     """Return the goal of the test on a clock, and the base that declares it, if one does."""
     variant, setting = list_tested(subject)[0].model.protocol, _read_setting(subject)
     if isinstance(setting, str):
-        if setting not in GOALS:
-            goals = ", ".join(f'"{x}"' for x in GOALS)
-            raise UsageError(f"PROGRESS = {setting!r} is no goal; write {goals} or False")
         return RecoveryGoal(setting), None  # type: ignore[arg-type]  # it is one of the literals
-    base = next(filter(_is_base, variant.__mro__), None)
+    base, contract = next(filter(_is_base, variant.__mro__), None), subject.contract
+    if contract and contract.every_node_replies:
+        return RecoveryGoal("reply"), None
     if base is None or (module := companions_of(base).progress) is None:
-        return None
+        if contract is None:
+            return None
+        if description_of(variant).has_history:
+            return RecoveryGoal("reply"), None
+        return RecoveryGoal("apply" if isinstance(contract, ReplicatedLog) else "output"), None
     goal = getattr(load_companion(base, module), "RECOVERY", {}).get(base)
     return None if goal is None else (goal, base)
 

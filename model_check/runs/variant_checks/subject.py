@@ -10,6 +10,8 @@ from functools import cached_property
 from types import ModuleType
 from typing import TYPE_CHECKING
 
+from ....spec.lang.contract import Contract
+from ....spec.lang.contract.binding import contract_of
 from ....spec.lang.errors import UsageError
 from ....spec.lang.model import Deadlocks, Holds, Model, Violated
 from ....spec.lang.nodes.description import is_cluster
@@ -63,6 +65,10 @@ class Subject(WrittenModels):
         self.options, self._stands_for_file = options, stands_for_file
         self.is_node_code = is_cluster(written[0].model.protocol)
         self.keeps_nodes = is_alone and self.is_node_code and self.is_left_to_first
+
+    @cached_property
+    def contract(self) -> Contract | None:
+        return contract_of(self._given[0].model.protocol)
 
     @cached_property
     def growth(self) -> NodeGrowth:

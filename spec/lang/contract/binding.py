@@ -10,13 +10,14 @@ from typing import Any, NamedTuple
 
 from ..diagnostics import Diagnostic
 from ..errors import SpecError
+from ..nodes.description import roles_of
 from ..nodes.life_cycle import field_hints
 from ..nodes.roles import cluster_types
 from ..source import class_span, member_span, show_type
 from ..stored_types import alternatives
 from . import Contract, ReplicatedLog
 
-__all__ = ["Binding", "bind_contract", "find_declaration"]
+__all__ = ["Binding", "bind_contract", "contract_of", "find_declaration"]
 
 Path = tuple[str, ...]
 """The attributes that lead from a record to a part of it."""
@@ -74,6 +75,12 @@ def find_declaration(roles: tuple[Any, ...]) -> Declaration | None:
         if found:
             return _merge(found)
     return None
+
+
+def contract_of(protocol: type[Any]) -> Contract | None:
+    """Return the contract of a cluster's nodes, and None for any other protocol."""
+    declared = find_declaration(roles_of(protocol))
+    return declared.contract if declared else None
 
 
 def _merge(found: list[Declaration]) -> Declaration:

@@ -28,7 +28,7 @@ from typing import Any, TypeAlias
 from ..node import Node
 from ..property import invariant
 from ..protocol import Durable, Protocol
-from ..values import Sort
+from ..values import Sort, record
 
 # The parameters of the module.
 Server: TypeAlias = Node[Any, Any]  # the node class, and its types
@@ -63,25 +63,35 @@ class Agreement(Protocol):
 
 
 # ------------------------------------------------------------------------------------------ order
+@record
+class IndexInsteadOf:
+    index: int
+    expected: int
+
+
 class Order(Protocol):
     @invariant
     def applies_in_order(self) -> bool:
         """Between restarts, a node applies each index once, without gaps, and a snapshot only takes
         it forward."""
-        return all(self.nodes[n].is_in_order for n in Id)
+        return all(self.nodes[n].misapplied is None for n in Id)
 
 
 class OrderMonitor(Server):
     """A restart resets both fields, as it does a state machine in memory."""
 
     entries_output: int = 0
-    is_in_order: bool = True
+    misapplied: IndexInsteadOf | None = None  # the first
+
+    def note_misapplied(self, index: int, expected: int) -> None:
+        if self.misapplied is None:
+            self.misapplied = IndexInsteadOf(index, expected)
 
     def output(self, value: Output) -> None:
         if isinstance(value, Applied):
             self.entries_output += 1
             if index_of(value) != self.entries_output:
-                self.is_in_order = False
+                self.note_misapplied(index_of(value), self.entries_output)
         super().output(value)
 
 
@@ -89,7 +99,7 @@ class SnapshotMonitor(OrderMonitor):
     def output(self, value: Output) -> None:
         if isinstance(value, Restored):
             if index_of_snapshot(value) < self.entries_output:
-                self.is_in_order = False
+                self.note_misapplied(index_of_snapshot(value), self.entries_output + 1)
             self.entries_output = index_of_snapshot(value)
         super().output(value)
 
@@ -154,6 +164,13 @@ class StartLemma(Protocol):
     def applies_after_start(self) -> bool:
         """So a snapshot that a node loads at its first start does not take it back."""
         return all(self._has_started(n) or self.nodes[n].entries_output == 0 for n in Id)
+
+
+class BriefMonitor(OrderMonitor):
+    """A proof needs no example, and reads a loop more easily if each round assigns one value."""
+
+    def note_misapplied(self, index: int, expected: int) -> None:
+        self.misapplied = IndexInsteadOf(0, 0)
 
 
 class DurableMonitor(OrderMonitor):

@@ -45,7 +45,7 @@ INVARIANTS = {"order": "applies_in_order", "validity": "applies_only_submitted"}
 """The invariant of each clause that needs a monitor."""
 SUFFIX = {("order",): "Order", ("validity",): "Validity", ("order", "validity"): "Contract"}
 """What the name of a monitored cluster adds to that of the user's, by its clauses."""
-MONITOR_FIELDS = ("entries_output", "is_in_order", "most_entries_output", "commands_submitted")
+MONITOR_FIELDS = ("entries_output", "misapplied", "most_entries_output", "commands_submitted")
 
 _numbers = count(1)
 
@@ -113,7 +113,9 @@ def with_order_lemmas(cluster: type[Any], field: str) -> type[Any]:
     """Return a cluster whose invariants imply order, and are inductive if a field of the node
     counts its applied entries."""
     binding, made = _binding_of(roles_of(cluster)), _instantiate_clauses(roles_of(cluster), field)
-    monitors = [made.SnapshotMonitor if binding.snapshot_index else made.OrderMonitor]
+    monitors = [made.BriefMonitor]
+    if binding.snapshot_index:
+        monitors.append(made.SnapshotMonitor)
     if field in durable_fields(binding.declaration.role):
         monitors.insert(0, made.DurableMonitor)
     lemmas = [made.OrderLemma]

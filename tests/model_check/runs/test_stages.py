@@ -109,7 +109,7 @@ def test_published_bugs(data, name, code, said):
 )
 def test_the_record_has_every_stage_with_its_reason(safe, options, reason):
     record = stages_in_json(safe, *options.split())
-    assert tuple(record) == STAGES
+    assert (*record, "contract") == STAGES  # this protocol declares none
     assert record["larger searches"] == record["progress"] == ("not run", reason)
     if "--max-states" not in options:
         line = f"not run: sampling, recovery, larger searches, progress, since {reason}"
@@ -207,10 +207,10 @@ def test_a_search_that_never_ends_does_not_hide_a_stall(safe, monkeypatch):
     assert "time limit" not in out
 
 
-def test_an_unknown_goal_is_refused(safe):
+def test_a_variable_that_names_no_goal_is_the_users_own(safe):
     safe.write_text(f'{SAFE_TEXT}\nPROGRESS = "soon"\n', "utf-8")
     code, out = check(safe)
-    assert (code, "PROGRESS = 'soon' is no goal" in out) == (64, True)
+    assert (code, "states no goal" in " ".join(out.split())) == (0, True)
 
 
 def test_sampling_reports_its_share():

@@ -1,0 +1,60 @@
+"""The stage of ``prove`` that adds order and validity to a finished proof, or refutes them."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from ....spec.lang.contract.binding import contract_of
+from ....spec.lang.contract.monitoring import INVARIANTS, monitored
+from ....spec.lang.errors import SpecError
+from ....spec.lang.proof import Proof
+from ....spec.lang.protocol import methods_of
+from ...answers.verdict import ExitCode
+from ...induction.obligations.proof_obligations import model_without_sort_sizes
+from ...induction.vacuity_witnesses import InvariantViolation
+from ..contract.clause_plan import plan_clauses
+from ..contract.order_proof import prove_order
+from ..plans.prove import GRACE_S
+from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
+from ..proving.proofs import Proving
+from ..proving.refutation import refute_written_proof
+
+
+def run(subject: Proving, turn: Turn) -> Outcome:
+    answer, options = subject.answer, subject.run.options
+    if answer is None or answer.code is not ExitCode.HOLDS:
+        return NotApplicable("the protocol is not proved")
+    proof = answer.result.conditions.proof
+    if contract_of(proof.of) is None:
+        return NotApplicable("the protocol declares no contract")
+    if options.selected_properties:
+        return NotApplicable("--property is given")
+    plan = plan_clauses(model_without_sort_sizes(proof, proof.of))
+    proved = plan.evident
+    with subject.run.progress.during("proving the contract"), turn.deadline.enforce(GRACE_S):
+        if "order" in plan.monitored and prove_order(
+            proof, subject.run.settings, cache=options.cache
+        ):
+            proved = ("order", *proved)
+        result = replace(answer.result, proved_clauses=proved)
+        subject.answer = replace(answer, result=result)
+        broken = _refute(proof, tuple(x for x in plan.monitored if x not in proved), turn)
+    if broken is None:
+        return Passed()
+    result = replace(result, results={}, witnesses=replace(result.witnesses, broken=broken))
+    subject.answer = replace(answer, result=result, code=ExitCode.SAFETY, inference=None)
+    return Refuted(ExitCode.SAFETY, subject.answer)
+
+
+def _refute(proof: Proof, clauses: tuple[str, ...], turn: Turn) -> InvariantViolation | None:
+    """Look for a run that breaks a clause, unless the proof assumes more than the code."""
+    cluster: Any = proof.of
+    if clauses and methods_of(cluster, "assumption") == methods_of(proof.protocol, "assumption"):
+        with suppress(SpecError):  # the monitors do not fit, and the verdict names their clauses
+            watched = monitored(cluster, clauses)
+            goals = [INVARIANTS[x] for x in clauses]
+            stated = replace(proof, protocol=watched, of=watched)
+            return refute_written_proof(stated, goals, 1, turn.deadline)
+    return None

@@ -1,0 +1,75 @@
+"""`check` and `prove` hold a protocol to its contract. The protocol is that of the manual."""
+
+import re
+import shlex
+
+import pytest
+
+from ....docs.command import run_here
+from ....docs.pages import DOCS, blocks
+
+SEQUENCER = next(x.text for x in blocks(DOCS / "how_to" / "contract.md") if x.language == "python")
+TWICE = "self.output(message)\n", "self.output(message)\n            self.output(message)\n"
+FORGETS = "numbered: Durable[int]", "numbered: int"
+INVENTS = (
+    "self.broadcast(Done(self.numbered, request.command))",
+    "self.broadcast(Done(self.numbered, Command.first()))",
+)
+ORDERED = "class Command(Sort)", "class Command(TotalOrder)"
+PLAIN_PYTHON = "self.applied += 1", "self.applied += int('{}'.format(1))"
+PROMISES_PROGRESS = '.without("progress")', ""
+DROPS_ORDER = '"progress"', '"progress", "order"'
+COUNTS_FROM_ONE = (
+    ("applied: Durable[int] = 0", "applied: Durable[int] = 1"),
+    (".applied + 1", ".applied"),
+)
+
+
+def run_on(folder, command, *edits):
+    text = SEQUENCER
+    for old, new in edits:
+        assert old in text
+        text = text.replace(old, new)
+    (folder / "sequencer.py").write_text(text, "utf-8")
+    return run_here([command, "sequencer.py", "--jobs", "1"], folder)
+
+
+CHECKS = {
+    "correct": ([], 0, "contract: no sampled run breaks order; validity holds"),
+    "plain Python": ([PLAIN_PYTHON], 0, "no sampled run breaks order and validity"),
+    "order in plain Python": ([PLAIN_PYTHON, TWICE], 12, "applies_in_order violated"),
+    "agreement": ([FORGETS], 12, "agreement violated"),
+    "validity": ([ORDERED, INVENTS], 12, "applies_only_submitted violated"),
+    "progress": ([PROMISES_PROGRESS], 13, "recovers violated"),
+    "dropped": ([TWICE, DROPS_ORDER], 0, "the contract drops order"),
+}
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(("edits", "code", "text"), CHECKS.values(), ids=CHECKS)
+def test_one_declaration_gives_check_every_clause(edits, code, text, tmp_path):
+    found, said = run_on(tmp_path, "check", *edits)
+    assert (found, text in " ".join(said.split())) == (code, True), said
+
+
+@pytest.mark.critical
+def test_a_wrong_order_fails_and_its_run_is_replayed(tmp_path):
+    code, said = run_on(tmp_path, "check", TWICE)
+    assert (code, "applies_in_order violated" in said) == (12, True), said
+    assert "IndexInsteadOf(1, 2)" in said, said
+    code, said = run_here(shlex.split(re.search("to replay: ballotproof (.*)", said)[1]), tmp_path)
+    assert (code, "applies_in_order violated" in said) == (12, True), said
+
+
+PROOFS = {
+    "correct": ([], 0, "also proved, of the contract: order, validity"),
+    "order": ([TWICE], 12, "violates applies_in_order"),
+    "no count": (COUNTS_FROM_ONE, 0, "not proved: order (contract)"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("edits", "code", "text"), PROOFS.values(), ids=PROOFS)
+def test_prove_proves_refutes_or_names_each_clause(edits, code, text, tmp_path):
+    found, said = run_on(tmp_path, "prove", *edits)
+    assert (found, text in said) == (code, True), said
