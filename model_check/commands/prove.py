@@ -35,6 +35,7 @@ from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
+from ..runs.proving.starter_file import advise_starter_file, may_start_argument
 from ..support.supervision import is_supervised, keep_result, tell_supervisor
 from .common import (
     default_to_project,
@@ -101,7 +102,8 @@ def run_prove(options: Options) -> int:
             )
         notes = []
         if options.write is not None and answer.inference and not answer.result.witnesses.broken:
-            notes.append(f"  {write_inferred_proof(answer.inference, Path(options.write))}")
+            start = starts.starting_proof_for(one)
+            notes.append(f"  {write_inferred_proof(answer.inference, Path(options.write), start)}")
         if options.json:
             answers.append(
                 answer_to_json(answer, certifier.answers[one.identity] if certifier else None)
@@ -175,6 +177,9 @@ def _print_obstacle(options: Options, answer: ProofAnswer) -> None:
         if answer.inference and answer.inference.log:
             state = f"{answer.inference.reason}; other searches go on until --time or Ctrl-C"
             lines += [*format_meaning(answer.inference.log), *suggest_next_step(answer)]
+        if answer.inference and may_start_argument(answer.inference.source.start):
+            stop = f"Ctrl-C ends the search, and writes {options.write} for your own lemmas"
+            lines.append(f"  {stop if options.write else advise_starter_file(answer.found.module)}")
         print(f"{answer.found.identity}: open so far; {state}", *lines, sep="\n", file=sys.stderr)
 
 

@@ -38,6 +38,7 @@ from ...spec.lang.errors import (
     Span,
     UsageError,
 )
+from ...spec.lang.lemmas import lemmas_of
 from ...spec.lang.model import Model, constants_of, sorts_of
 from ...spec.lang.nodes.description import is_cluster, is_node_class
 from ...spec.lang.proof import Proof
@@ -72,9 +73,11 @@ __all__ = [
     "find_proofs",
     "find_protocol",
     "find_unchecked_bases",
+    "find_written_arguments",
     "import_file",
     "import_target_module",
     "is_shipped",
+    "proof_of_lemmas",
     "protocols_in",
     "read_models_or_proofs_list",
     "shipped_models",
@@ -263,6 +266,7 @@ def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]
         is_named = slug or any(name in _protocol_and_proof_class_names(p) for p in proofs)
         if not (keep_imported or is_named) and _has_only_imported_proofs(module, proofs):
             proofs = []
+        proofs += find_written_arguments(module, shown, proofs, name)
         chosen = [
             p
             for p in proofs
@@ -304,6 +308,36 @@ def find_proofs(target: str, *, keep_imported: bool = False) -> list[FoundProof]
         f"there is no proof of {target!r}{_did_you_mean(target, known)}\n"
         f"there are proofs of {', '.join(modules) or 'nothing'}"
     )
+
+
+def find_written_arguments(
+    module: ModuleType, shown: str, listed: Sequence[FoundProof] = (), name: str = ""
+) -> list[FoundProof]:
+    """Return a proof for each class of a module that has a ``@lemma`` and no ``listed`` proof. One
+    that another class only extends with more lemmas is left out, unless it has this ``name``."""
+    covered = {x for found in listed for x in found.proof.protocol.__mro__}
+    classes = [x for x in protocols_in(module) if lemmas_of(x) and x not in covered]
+    if not classes:
+        return []
+    from .written_arguments import find_argued_protocol  # noqa: PLC0415  # only for lemmas
+
+    argued = {x: find_argued_protocol(x) for x in classes}
+    extended = {y for x in classes for y in x.__mro__[1:] if argued.get(y) is argued[x]}
+    chosen = [x for x in classes if x not in extended or x.__name__ == name]
+    found = [FoundProof(shown, proof_of_lemmas(x)) for x in chosen]
+    return [x.qualified_by_class() for x in found] if len(found) > 1 else found
+
+
+def proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model] = ()) -> Proof:
+    """Return the proof that a class with a ``@lemma`` stands for. Its instances are the ``models``,
+    by default those of its protocol."""
+    from .written_arguments import build_proof_of_lemmas, find_argued_protocol  # noqa: PLC0415  # only for lemmas
+
+    of = find_argued_protocol(lemmas)
+    homes = filter(None, dict.fromkeys(sys.modules.get(x.__module__) for x in (lemmas, of)))
+    listed = {id(x.model): x for home in homes for x in _read_and_validate_models(home, "")}
+    found = own_or_inherited_models(of, "", [*listed.values()])
+    return build_proof_of_lemmas(lemmas, models or [x.model for x in found])
 
 
 def _has_only_imported_proofs(module: ModuleType, proofs: Sequence[FoundProof]) -> bool:

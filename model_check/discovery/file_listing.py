@@ -16,6 +16,7 @@ from .discover import (
     find_models,
     find_proofs,
     find_unchecked_bases,
+    find_written_arguments,
     import_file,
     protocols_in,
     read_models_or_proofs_list,
@@ -36,6 +37,7 @@ def list_models_and_proofs(file: Path) -> list[FoundModel | FoundProof]:
     module = import_file(file)
     has_proofs = read_models_or_proofs_list(module, "PROOFS")
     proofs = find_proofs(str(file), keep_imported=True) if has_proofs else []
+    proofs = proofs or find_written_arguments(module, str(file))
     return [*(find_models(str(file)) if hasattr(module, "MODELS") or not proofs else ()), *proofs]
 
 

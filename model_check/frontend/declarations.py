@@ -12,6 +12,7 @@ from typing import Any, get_origin
 from ...spec.lang import property as claims
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
+from ...spec.lang.lemmas import lemma
 from ...spec.lang.model import constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork
 from ...spec.lang.network import Network as NetworkField
@@ -41,7 +42,7 @@ __all__ = ["check_methods", "is_language_decorator", "read_constants", "read_fie
 DECORATORS = (
     action, claims.invariant, claims.step_invariant, claims.reachable, claims.eventually,
     claims.leads_to, claims.always_eventually, claims.eventually_always, claims.assumption,
-    claims.constraint, claims.terminal,
+    claims.constraint, claims.terminal, lemma,
 )  # fmt: skip
 
 
@@ -251,7 +252,9 @@ def is_language_decorator(decorator: ast.expr, module: ModuleType) -> bool:
             found = getattr(getattr(module, name, None), attr, None)
         case _:
             found = None
-    called = found is claims.refines or (
-        found is recursive and ast.unparse(named).split(".")[-1] == "recursive"
+    called = (
+        found is claims.refines
+        or found is lemma
+        or (found is recursive and ast.unparse(named).split(".")[-1] == "recursive")
     )
     return called if named is not decorator else found in DECORATORS

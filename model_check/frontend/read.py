@@ -11,6 +11,7 @@ import inspect
 import sys
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from copy import copy
 from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
@@ -93,15 +94,19 @@ def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
 
 
 def translate_single_helper(
-    protocol: type[Protocol], model: Model, method: Callable[..., Any]
+    protocol: type[Protocol],
+    model: Model,
+    method: Callable[..., Any],
+    translate: Callable[[ProtocolContext, Callable[..., Any]], n.Function] = translate_helper,
 ) -> tuple[n.Function, ...]:
     """Translate one helper of a protocol that :func:`read` accepts. Return it, followed by the
     helpers that it calls. **Errors** SpecError."""
-    annotations = _translate_with_inference(protocol, model)[1].annotations
+    annotations = copy(_translate_in_run(protocol, model)[1].annotations)
+    annotations.new_strings = set()  # the run's own translation must not see those of the helper
     d = ProtocolContext(protocol, model, annotations)
     read_constants(d)
     read_fields(d)
-    function = translate_helper(d, method)
+    function = translate(d, method)
     if annotations.new_strings:
         advice = "compare with a string that an action or property has too"
         d.errors.add(Diagnostic.STRING.error(function.span).advised(advice))

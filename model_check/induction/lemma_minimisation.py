@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import field, replace
 
 from ...spec.lang.classes import dataclass
+from .argument.prover import ArgumentProver
 from .bounded.cores import NotInductive, OnDemand
 from .bounded.finite_instance import FiniteInstance, ObligationStatus
 from .obligations.proof_obligations import (
@@ -178,7 +179,8 @@ class LemmaMinimiser:
     ) -> Mapping[str, ObligationResult]:
         """Prove all obligations of a part of the proof for every size, and remember the proofs."""
         cores = LemmaSubsetUnsatCores(self.cores, conditions)
-        prover = Prover(conditions, self.settings, self.memory, cores)
+        kind = ArgumentProver if conditions.is_argument else Prover
+        prover = kind(conditions, self.settings, self.memory, cores)
         results = prover.prove(conditions.obligations)
         add_to_proof_cache(self.memory, results.values())
         return results

@@ -160,16 +160,22 @@ def _check_tla_module_as_entry(
 
 
 def _prove_as_report_entry(found: FoundProof, at: SourceLocation, options: Options) -> ReportEntry:
+    from .proving.lemma_table import tabulate_lemmas  # noqa: PLC0415  # for proofs only
     from .proving.proof_report import format_proof_report, summarise_proof  # noqa: PLC0415  # brings the solver
     from .proving.proofs import ProofRun, with_lemmas_first  # noqa: PLC0415  # likewise
 
     options = replace(options, jobs=options.jobs or 1)
     run = ProofRun(options, _start_progress(found.identity, options))
     answer = run.prove(with_lemmas_first(found))
+    said = summarise_proof(answer.result, PLAIN)
+    if row := next((x for x in tabulate_lemmas(answer.result) if x.failures), None):
+        said = f"{row.name} is {row.answer.value} ({row.failures[0].handler}); {said}"
+        lemma = answer.result.conditions.invariants_by_name.get(row.name)
+        at = _span_to_project_location(lemma.span if lemma else None, at)
     return ReportEntry(
         name=found.identity,
         code=answer.code,
-        headline=summarise_proof(answer.result, PLAIN),
+        headline=said,
         text="\n".join(format_proof_report(answer, PLAIN, details=options.details)),
         warnings=tuple(x.message for x in answer.warnings),
         at=at,

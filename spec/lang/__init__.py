@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from .choices import all_values, functions, sequences, subsets, the
     from .fairness import strongly_fair, weakly_fair
     from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
+    from .lemmas import lemma
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
     from .proof import Proof
@@ -78,6 +79,7 @@ __all__ = [
     "implies",
     "invariant",
     "leads_to",
+    "lemma",
     "majority",
     "reachable",
     "record",
@@ -107,6 +109,7 @@ if not TYPE_CHECKING:  # otherwise type checkers would accept any name
         "values",
         "protocol",
         "property",
+        "lemmas",
         "quorum",
         "network",
         "fairness",

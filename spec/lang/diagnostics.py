@@ -1040,6 +1040,7 @@ class Diagnostic(Enum):
     )
     RANKING = ("BP815", "the ranking {problem}", "{fix}")
     PROOF_REFINEMENT = ("BP816", "the proof {problem}", "{fix}")
+    LEMMA = ("BP817", "the lemma {problem}", "{fix}")
 
     def __init__(self, *row: Any) -> None:
         self.code: str = row[0]

@@ -11,6 +11,7 @@ from .classes import dataclass
 from .diagnostics import Diagnostic
 from .errors import Span
 from .fairness import Fairness
+from .lemmas import lemmas_of
 from .model import Model, evaluate_assumptions, is_class
 from .network import NetworkModel
 from .protocol import Protocol, methods_of
@@ -58,7 +59,7 @@ class Proof:
     ``triggers="reads"`` suits code that computes with indices: the solver instantiates a lemma only
     where its sequences and maps are read. It then relies on the hints, and ignores ``order``.
     ``"positions"``, which inferred proofs of replicated logs have, also keeps terms apart from
-    indices.
+    indices. ``"automatic"`` selects the prover that a class with a ``@lemma`` always gets.
 
     ``candidates`` names invariants of ``protocol`` that are neither assumed nor proved.
     ``prove --bounded`` says which of them would exclude the first state of a counterexample to
@@ -109,7 +110,7 @@ class Proof:
     refinements: Sequence[str] = field(default=(), kw_only=True)
     abstract_steps: Mapping[Method, Sequence[Method]] = field(default_factory=dict)
     witnesses: Mapping[Method, Method] = field(default_factory=dict)
-    triggers: Literal["tags", "reads", "positions"] = "tags"
+    triggers: Literal["tags", "reads", "positions", "automatic"] = "tags"
     scenario: Sequence[str] = ()
     contract_tests: Sequence[Callable[[Any], None]] = field(default=(), kw_only=True)
     inherits: Proof | None = field(default=None, repr=False)
@@ -169,8 +170,9 @@ class Proof:
         yield "inherits", lambda x: x is None or isinstance(x, Proof), "a proof", example
         wanted = '"axioms" or "int"'
         yield "order", lambda x: x in ("axioms", "int"), wanted, 'order="axioms"'
-        wanted = '"tags", "reads" or "positions"'
-        yield "triggers", lambda x: x in ("tags", "reads", "positions"), wanted, 'triggers="tags"'
+        wanted = '"tags", "reads", "positions" or "automatic"'
+        known = ("tags", "reads", "positions", "automatic")
+        yield "triggers", lambda x: x in known, wanted, 'triggers="tags"'
         example = 'lemmas={"action/claim": ("invariant", ...)}'
         yield "lemmas", _is_lemma_mapping, "a dict of tuples of names", example
         example = "fairness=[weakly_fair(...)]"
@@ -185,6 +187,11 @@ class Proof:
             "a list of functions",
             "contract_tests=[log]",
         )
+
+    @property
+    def is_argument(self) -> bool:
+        """Whether this is a written argument, whose lemmas are answered handler by handler."""
+        return self.triggers == "automatic" or bool(lemmas_of(self.protocol))
 
     def evaluate_assumptions(
         self, model: Model, universe: Universe | None = None

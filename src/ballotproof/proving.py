@@ -11,7 +11,7 @@ from .model_check.answers.counterexample import Behaviour
 from .model_check.answers.result import pair_with_origin
 from .model_check.answers.text_report import format_warning
 from .model_check.answers.verdict import ExitCode
-from .model_check.discovery.discover import FoundProof, own_or_inherited_models
+from .model_check.discovery.discover import FoundProof, own_or_inherited_models, proof_of_lemmas
 from .model_check.discovery.model_overrides import refuse_fault_arguments
 from .model_check.induction.inference.proof_source import ProofSource
 from .model_check.induction.inference.starting_proof import StartingProof, build_starting_proof
@@ -20,6 +20,7 @@ from .model_check.runs.proving.infer import InferenceResult
 from .model_check.runs.proving.proof_report import format_headline, format_proof_report
 from .model_check.runs.proving.proof_settings import replace_faults, select_goals
 from .model_check.runs.proving.proofs import ProofAnswer, ProofRun, with_lemmas_first
+from .spec.lang.lemmas import lemmas_of
 from .spec.lang.model import Model
 from .spec.lang.network import NetworkModel
 from .spec.lang.nodes.variants import implying_node
@@ -96,6 +97,10 @@ def prove_protocol(
     """Infer and prove the lemmas of a protocol, as :func:`ballotproof.prove` describes."""
     run = ProofRun(Options(time_s=timeout, properties=properties, strict=strict, jobs=1))
     refuse_fault_arguments(what if isinstance(what, type) else what.protocol, network, restarts)
+    if isinstance(what, Model) and lemmas_of(what.protocol):
+        what = proof_of_lemmas(what.protocol, [what])
+    elif isinstance(what, type) and lemmas_of(what):
+        what = proof_of_lemmas(what)
     if isinstance(what, Proof):
         proof = select_goals(replace_faults(what, network, restarts), properties)
         answer = run.prove(with_lemmas_first(_pair_with_file(proof, proof.protocol)))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 
 import pytest
 
@@ -179,22 +178,3 @@ def test_the_first_proof_is_certified_as_its_guide_shows(tmp_path):
     results = [run_here(x.split()[1:], tmp_path) for x in commands.splitlines()]
     assert [code for code, _ in results] == [0, 0, 0], results
     assert_has_lines("".join(said for _, said in results), shown)
-
-
-@pytest.mark.costly
-@pytest.mark.parametrize(
-    ("place", "lemmas"),
-    [(0, ()), (1, ("commits_have_quorums", "replies_are_answers", "answers_are_ordered"))],
-)
-def test_the_proof_by_hand_is_open_as_its_guide_shows(place, lemmas, tmp_path):
-    folder = DOCS / "how_to" / "argument"
-    shutil.copy(folder / "dependencies.py", tmp_path)
-    proof = re.sub(
-        r"(?s)    @invariant\n    def (\w+).*?\n\n",
-        lambda x: x[0] * (x[1] in lemmas),
-        (folder / "dependencies_proof.py").read_text("utf-8"),
-    )
-    (tmp_path / "dependencies_proof.py").write_text(proof, "utf-8")
-    code, said = run_here(["prove", "dependencies_proof.py"], tmp_path)
-    shown = [x.text for x in blocks(DOCS / "how_to" / "argument.md") if x.language == "text"]
-    assert (code, shown[place] in said) == (14, True), said

@@ -73,6 +73,8 @@ class SymbolicActionResult:
     fields: Fields
     tests: tuple[Term, ...]
     constants: tuple[Term, ...] = ()
+    branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
+    """For each ``if``: the condition that it is reached, its test, and the source of that."""
 
 
 @dropping_empty_sequences()
@@ -103,6 +105,7 @@ def execute_symbolically(
                 done.env.fields,
                 tuple(tests),
                 done.constants,
+                done.branches,
             )
         )
     return found
@@ -132,6 +135,7 @@ class _ExecutionState:
     labels: tuple[str, ...]
     tests: tuple[Term, ...]
     constants: tuple[Term, ...]
+    branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -235,7 +239,7 @@ class _SymbolicExecutor:
 
     def execute_branch(self, s: n.Branch, run: _ExecutionState, path: Term) -> _ExecutionState:
         test = self.ev.evaluate_formula(s.test, run.env)
-        run = replace(run, tests=(*run.tests, test))
+        run = replace(run, tests=(*run.tests, test), branches=(*run.branches, (path, test, s.test)))
         before = run.env
         ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):

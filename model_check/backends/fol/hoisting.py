@@ -13,7 +13,7 @@ from itertools import count
 from . import terms as t
 from .terms import Function, Term
 
-__all__ = ["hoist_closed_quantifiers"]
+__all__ = ["has_quantifier", "hoist_closed_quantifiers"]
 
 _numbers = count()
 
@@ -31,14 +31,14 @@ def _name_of(f: Term) -> Term:
 
 
 @cache
-def _has_quantifier(f: Term) -> bool:
-    return bool(f.binders) or any(map(_has_quantifier, f.args))
+def has_quantifier(f: Term) -> bool:
+    return bool(f.binders) or any(map(has_quantifier, f.args))
 
 
 @cache
 def _hoist(f: Term, polarity: bool | None, is_nested: bool) -> tuple[Term, tuple[Term, ...]]:
     """Return a formula with names, and their definitions."""
-    if not _has_quantifier(f):
+    if not has_quantifier(f):
         return f, ()
     definitions: list[Term] = []
     if f.binders and not f.free and (is_nested or polarity is None):

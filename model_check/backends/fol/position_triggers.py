@@ -5,7 +5,9 @@ read. But the Skolem constant for a term must not instantiate every index. So an
 with the *position* at which it occurs: a function, and the number of the argument. A variable that
 nothing reads is instantiated with the tags of its own positions, and with its bounds. With
 ``integers="all"``, the last resort, every variable is, other sorts have positions too, and reads
-are used even where they may loop.
+are used even where they may loop. With ``"witnesses"``, every Skolem term of another sort is
+tagged, and the goal's own integers instantiate every integer variable. With ``"local"``, a lemma
+about every node is instantiated only with the nodes that the step and the goal name.
 
 Nothing is added but patterns, and atoms that are true of everything.
 
@@ -43,6 +45,11 @@ class PositionTriggers(ReadTriggers):
         for x in t.subterms(f):
             if x.op == "app" and not x.free and (lookup := self._as_lookup(x)) is not x:
                 yield self._visit(lookup, None, False)
+        if self._signature.style.by_depth:  # its goals come with Skolem constants
+            for read in (self._as_lookup(x) for x in t.subterms(f) if x.op == "app"):
+                for i, x in enumerate(read.args):
+                    if x.sort == t.INT and not x.free and read.function not in self._extrema:
+                        yield self._visit(t.apply_function(_position(read, i), (x,)), None, False)
         for sort in sorted(_bound_sorts(f).intersection(self._signature.subsets)):
             some = t.variable("q", sort)  # that all servers are a quorum needs an instance
             yield t.exists((some,), t.TRUE, mention_tag(some))
@@ -71,6 +78,8 @@ class PositionTriggers(ReadTriggers):
         own = [x for x in applied if _is_own(x, f) and x.function not in self._extrema]
         if self._signature.style.integers == "all" and _needs_tagged_witness(f, polarity):
             hints += map(mention_tag, f.binders)
+        if self._signature.style.integers == "witnesses" and (is_skolem or polarity is None):
+            hints += (mention_tag(x) for x in f.binders if x.sort != t.INT)
         if is_skolem:
             hints += extrema
             hints += [y for x in own if (y := self._as_lookup(x)) is not x]
@@ -94,6 +103,8 @@ class PositionTriggers(ReadTriggers):
 
     def _is_generative(self, f: Term) -> bool:
         """Whether reads would loop: from a node to a quorum, to a member, to another quorum."""
+        if self._signature.style.by_depth:
+            return False
         return not _open_bound_sorts(f.args[0]).isdisjoint(self._signature.subsets)
 
     def _choose_patterns(self, f: Term, own: Sequence[Term]) -> tuple[list[Pattern], Term]:
@@ -105,6 +116,9 @@ class PositionTriggers(ReadTriggers):
         for x in f.binders:
             found = [y for y in reads if x in y.args and x.sort not in subsets]
             tags = [t.apply_function(g, (x,)) for g, y in self._positions_in(f) if y is x]
+            if x.sort != t.INT and self._signature.style.integers == "local" and not f.free:
+                choices.append([mention_tag(x)])
+                continue
             if x.sort != t.INT:
                 choices.append([*found, mention_tag(x), *([] if found else tags)])
                 continue
@@ -112,6 +126,8 @@ class PositionTriggers(ReadTriggers):
             if not found or has_all:
                 found += tags or [mention_tag(x)]
                 first += _bounds_of(x, f)
+            if self._signature.style.integers == "witnesses":
+                found.append(mention_tag(x))
             if first:
                 found.append(_seed(f, x))
                 seeds += [_seed(f, y) for y in first]
@@ -134,13 +150,17 @@ class PositionTriggers(ReadTriggers):
         """Return the arguments in a formula that have positions, each with its tag."""
         has_all = self._signature.style.integers == "all"
         found = (
-            (Function(f"mentioned.at.{i}.{read.name}", (x.sort,), t.BOOL), x)
+            (_position(read, i), x)
             for read in map(self._as_lookup, _applications_in(f.args[0]))
             if read.function not in self._extrema
             for i, x in enumerate(read.args)
             if x.sort == t.INT or (has_all and x in f.binders)
         )
         return [*dict.fromkeys(found)]
+
+
+def _position(read: Term, i: int) -> Function:
+    return Function(f"mentioned.at.{i}.{read.name}", (read.args[i].sort,), t.BOOL)
 
 
 def _bounds_of(x: Term, f: Term) -> Iterator[Term]:

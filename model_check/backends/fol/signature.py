@@ -91,6 +91,10 @@ from .values import (
 
 __all__ = ["EncodingOptions", "NoFirstOrderEncodingError", "Signature", "strip_name_prefixes"]
 
+MOST_RELATIONS = 8
+"""``sent`` has a relation for each pair of roles, class of message and pattern of None. A lemma
+about k messages is repeated for every k of them, so with more relations, objects are cheaper."""
+
 
 @dataclass(frozen=True, slots=True)
 class EncodingOptions:
@@ -112,6 +116,8 @@ class EncodingOptions:
     ``by_goals`` also makes a query for each case of the goal, and lets every quorum be a seed.
     ``by_reads`` replaces tags by the triggers of :mod:`.read_triggers`. ``by_positions`` then
     takes those of :mod:`.position_triggers`, and makes a case for each class of a drawn record.
+    ``by_depth`` is for a solver that limits chains of instances: triggers may then loop, and a set
+    that would need many relations gets one sort of objects.
     """
 
     order: str = "axioms"
@@ -127,6 +133,7 @@ class EncodingOptions:
     by_goals: bool = False
     by_reads: bool = False
     by_positions: bool = False
+    by_depth: bool = False
 
     @property
     def instantiates_indices_only(self) -> bool:
@@ -155,6 +162,7 @@ class Signature:
     approximated: dict[Function, str] = field(default_factory=dict)
     ranked: dict[str, ElementSort] = field(default_factory=dict)  # the orders that are indexed
     sorts: dict[str, Sort] = field(default_factory=lambda: {t.BOOL: BOOL, t.INT: INT})  # by name
+    relations: set[Function] = field(default_factory=set)  # those that encode finite sets
     _functions: dict[str, Function] = field(default_factory=dict)
     _counter: Iterator[int] = field(default_factory=itertools.count)
     _ordered: set[str] = field(default_factory=set)
@@ -208,6 +216,8 @@ class Signature:
         if found is None:
             found = self._functions[name] = Function(escape_name(name), names, own)
             self._add_trigger_tag_axiom(found, domain, range_, relation=not total)
+            if not total:
+                self.relations.add(found)
         return found
 
     def _add_trigger_tag_axiom(
@@ -575,7 +585,7 @@ class Signature:
         roots = []
         for record in records:
             own = f"{name}.{record}" if named else name
-            flat = self.can_flatten(record)
+            flat = not self.needs_objects(record)
             make = self._set_as_relations if flat else self._set_as_opaque_objects
             roots.append((record, make(own, record, keys)))
 
@@ -596,6 +606,12 @@ class Signature:
                 yield from root.families()
 
         return SetMembershipAndElements(membership_formula, all_families, dict(roots))
+
+    def needs_objects(self, element: Sort) -> bool:
+        """Return whether a set of such values has a sort of objects, and not relations."""
+        if not self.can_flatten(element):
+            return True
+        return self.style.by_depth and len(self.flattenings_of_sort(element)) > MOST_RELATIONS
 
     def _has_one_flattening(self, sort: Sort) -> bool:
         return self.can_flatten(sort) and len(self.flattenings_of_sort(sort)) == 1

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import importlib
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from enum import Enum
@@ -27,6 +27,8 @@ __all__ = [
     "SolverAnswer",
     "SolverResult",
     "cvc5_version",
+    "global_z3_options",
+    "solve_to_depth",
     "solve_with_cvc5",
     "solve_with_z3",
     "storing_answers",
@@ -84,6 +86,28 @@ def solve_with_z3(
         _answered.clear()
     _answered[key] = most, reply
     return reply
+
+
+def solve_to_depth(
+    signature: Signature, problem: Problem, *, depth: int, resources: int, seed: int, models: bool
+) -> SolverResult:
+    """Run a query on Z3 with chains of at most ``depth`` instances, which ends matching loops."""
+    tuning = {} if models else BY_RELEVANCE | BY_SIMPLEX
+    with global_z3_options({"smt.qi.eager_threshold": depth, "smt.qi.lazy_threshold": depth}):
+        return _run_z3(signature.to_smtlib(problem), problem, resources, seed, models, tuning)
+
+
+@contextmanager
+def global_z3_options(options: Mapping[str, object]) -> Generator[None]:
+    """Within the block, set options that Z3 takes only globally."""
+    before = {name: z3.get_param(name) for name in options}
+    try:
+        for name, value in options.items():
+            z3.set_param(name, value)
+        yield
+    finally:
+        for name, value in before.items():
+            z3.set_param(name, value)
 
 
 class AnswerStore(Protocol):

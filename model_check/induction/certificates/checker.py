@@ -60,6 +60,13 @@ An implication for I replaces initiation and consecution of I: since the state i
 wherever its premises do. The uses marked (*) must not form a cycle. Then, by induction on the
 number of steps and within a step on that order, all invariants hold in every reachable state.
 
+An implication may be by INDUCTION within the state. ``induction`` then has two new predicates on
+keys, ``at`` and ``below``; a ``claim`` of the form "for all x with at(key of x), ..."; and an
+``order`` of the form "for all j, k: at(k) and j < k imply below(j)". Its three cases are: the claim
+follows from the order, other invariants (*) and the claim for ``below``; I follows from the claim
+if ``at`` is always true; and < is irreflexive and transitive. If I were false, a minimal key of a
+counterexample would contradict the first case. That there are finitely many keys is trusted.
+
 A LINK justifies an ``after`` formula. The checker derives the property in the next state, by
 priming the symbols that the case changes. Given the axioms, the guard and the transition, that must
 follow from the ``after`` formula; conversely, if an implied invariant is assumed after a step.
@@ -497,7 +504,10 @@ class System:
         )
         own = {x: f for x, f in data["invariants"].items() if x not in self.inherited}
         for name, invariant in own.items():
-            yield ("implication", "", name), [denied(before, invariant["holds"])]
+            implication = [denied(before, invariant["holds"])]
+            if name in data.get("induction", ()):
+                implication = self.induction_cases(name, axioms, before)
+            yield ("implication", "", name), implication
             yield ("initiation", "", name), [denied(p, after[name]) for p, after in initial]
             yield ("definedness", "", name), [denied(before, invariant["defined"])]
         for action, description in data["actions"].items():
@@ -512,6 +522,56 @@ class System:
             for name, goal in data.get(kind, {}).items():
                 is_basis = self.inherited and any(name in x for x in self.refinement.values())
                 yield (kind, "", name), [denied(axioms if is_basis else before, goal)]
+
+    def induction_cases(self, name: str, axioms: Premises, before: Premises) -> list[Premises]:
+        """The step of an induction, that it covers the invariant, and that its order is strict."""
+        terms, rule = self.terms, self.data["induction"][name]
+        at, below, make = rule["at"], rule["below"], terms.make
+        claim, order = self.closed_formula(rule["claim"]), self.closed_formula(rule["order"])
+        *sorts, result = terms.functions[at]
+        require(at != below and result == BOOL, "an induction needs two predicates")
+        swapped: dict[int, int] = {}
+
+        def is_plain(f: int) -> bool:  # it has neither predicate
+            return terms.rename(f, {at: below, below: at}, swapped) == f
+
+        def is_pointwise(f: int) -> bool:  # it says only that `at` is false of certain keys
+            operator, label, parts = terms.rows[abs(f)]
+            own = [x for x in parts if not is_plain(x)]
+            if operator == "and":
+                return (
+                    all(map(is_pointwise, parts))
+                    if f > 0
+                    else len(own) == 1 and is_pointwise(-own[0])
+                )
+            if operator == "forall":
+                return f > 0 and is_pointwise(terms.body(f, terms.variables(label)))
+            return f < 0 and (operator, label) == ("apply", at) and not own
+
+        def less(low: list[int], high: list[int]) -> int:
+            body = terms.body(order, [*low, *high])
+            operator, _, parts = terms.rows[abs(body)]
+            ends = [make("apply", at, *high), -make("apply", below, *low)]
+            fits = body < 0 and operator == "and" and [x for x in parts if not is_plain(x)] == ends
+            require(fits, f"the induction of {name} states no order")
+            return make("and", None, *filter(is_plain, parts))
+
+        require(all(map(is_plain, before.values())), f"the predicates of {name} are not new")
+        require(is_pointwise(claim), f"the induction of {name} is not about each key by itself")
+        a, b, c = (
+            [make("variable", x) for x in enumerate(sorts, k * len(sorts))] for k in range(3)
+        )
+        has_gap = make("and", None, less(a, b), less(b, c), -less(a, c))
+        lower = {
+            "induction hypothesis": terms.rename(claim, {at: below}, {}),
+            "induction order": order,
+        }
+        every = {"claim": claim, "every key": make("forall", make("apply", at, *a))}
+        return [
+            {**before, **lower, "negated goal": -claim},
+            {**every, "negated goal": -before[f"invariant {name}"]},
+            {**axioms, "negated goal": -make("and", None, -less(a, a), -has_gap)},
+        ]
 
     def check_state(self) -> None:
         """Verify that primed symbols are new ones, which no invariant mentions."""
@@ -663,6 +723,10 @@ def check_proof(system: System, certificate: list[dict[str, Any]]) -> list[str]:
         *links,
         *(f"trusted axiom: {name}" for name in sorted(axioms - derived)),
         *(f"pigeonhole axiom, arithmetic verified: {name}" for name in sorted(axioms & derived)),
+        *(
+            f"induction for {x}, its order verified; trusted: a state has finitely many keys"
+            for x in system.data.get("induction", ())
+        ),
         *(f"trusted rule: {x} follows from its premises and fairness" for x in system.liveness),
     ]
 

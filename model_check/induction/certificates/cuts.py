@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from .checker import TermTable
-from .ground_prover import Step, refute
+from .ground_prover import Instance, Step, refute
 
 __all__ = ["GOAL", "join_refutations"]
 
@@ -17,16 +17,17 @@ def join_refutations(
     negated_goal: int,
     parts: Mapping[int, Sequence[Step]],
     others: Mapping[str, int] = {},
+    witnesses: Iterable[Instance] = (),
 ) -> list[Step] | None:
     """Return a refutation of the negated goal. ``parts`` has formulas that imply the goal, each
     with a refutation in which it is the goal. The ``others`` among the premises may supply its
-    unchanged conjuncts."""
+    unchanged conjuncts, and the parts may speak of the ``witnesses`` of its quantifiers."""
     steps: list[Step] = []
     proved = {}
     for part, own in parts.items():
         _append(steps, own, {GOAL: None}, [part])
         proved[str(part)] = len(steps) - 1
-    last = refute(terms, {**others, GOAL: negated_goal, **{str(x): x for x in parts}})
+    last = refute(terms, {**others, GOAL: negated_goal, **{str(x): x for x in parts}}, witnesses)
     if last is None:
         return None
     _append(steps, last, proved, [])

@@ -116,6 +116,8 @@ class FormulaTranslator:
     def __init__(self, vocabulary: SymbolTable, lowering: QueryEncoder) -> None:
         self.vocabulary, self.lowering = vocabulary, lowering
         self.meanings: dict[Function, tuple[tuple[Term, ...], Term]] = {}
+        self.witnesses: dict[Function, int] = {}
+        """The checker's term for each Skolem constant of a subgoal."""
         self._parameters: dict[Function, Function] = {}
         self._done: dict[Term, int] = {}
         self._renaming: dict[str, str] = {}
@@ -174,6 +176,8 @@ class FormulaTranslator:
         """Translate the application of a function of this style."""
         if _is_always_true_hint_predicate(f):
             return TRUE
+        if f in self.witnesses:
+            return self.witnesses[f]
         definitions = self.lowering.definitions
         meaning = self.meanings.get(f) or (definitions.meanings.get(f) if definitions else None)
         if meaning is not None:

@@ -12,7 +12,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from ...support.worker_pool import run_in_parallel
-from .checker import Premises, System, needed_links
+from .checker import Premises, needed_links
 from .ground_prover import refute
 from .quantifier_instances import QuantifierInstantiator
 from .transition_system import CertificateTransitionSystem
@@ -62,11 +62,7 @@ def add_links(
     report: Callable[[int, int, str], None] | None,
 ) -> list[str]:
     """Add the links of each property to one of its entries. Return those that were not found."""
-    system = System(statement.data)
-    # The checker's own rule builds the premises, in the table in which refutations are searched.
-    system.terms = statement.vocabulary.terms
-    numbers = statement.numbering.numbers.items()
-    system.known = {sign * number: sign * term for term, number in numbers for sign in (1, -1)}
+    system = statement.as_system()
     shared = QuantifierInstantiator(statement.translate)
 
     attempts = ATTEMPTS_BY_READS if statement.style.by_reads else ATTEMPTS

@@ -21,7 +21,8 @@ from ..solving.portfolio import list_variations, solve_in_parts
 from ..solving.prover import ObligationResult, ProofStatus, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import FIRST_TRY_RESOURCES, fallback_encodings, first_attempt_encoding
-from .checker import TRUE, Obligation, Premises, System, obligation_title
+from .arguments import refute_by_subgoals, refute_coverage, refute_disorder
+from .checker import TRUE, Obligation, Premises, obligation_title
 from .cuts import GOAL, join_refutations
 from .formula_translation import FormulaTranslator
 from .ground_prover import Instance, Step, refute
@@ -78,7 +79,7 @@ def produce_certificate(
     wanted: list[tuple[Obligation, str]] = []
     tasks: list[Callable[[], list[Refutation] | None]] = []
     covered = 0
-    for obligation, cases in System(statement.data).obligations():
+    for obligation, cases in statement.as_system().obligations():
         if obligation[0] == "arithmetic":
             wanted.append((obligation, "arithmetic"))
             tasks.append(partial(producer.refute_arithmetic, obligation[2], *cases))
@@ -121,7 +122,6 @@ class _RefutationProducer:
     ) -> None:
         self.statement, self.style, self.resources = statement, style, resources
         self.terms = statement.vocabulary.terms
-        self._term_of = {number: term for term, number in statement.numbering.numbers.items()}
         self._instantiators: dict[tuple[EncodingOptions, bool], QuantifierInstantiator] = {}
 
     def refute_obligation(
@@ -144,10 +144,9 @@ class _RefutationProducer:
             made.append(self.statement.numbering.encode_refutation(steps))
         return made
 
-    def refute_arithmetic(self, axiom: str, allowed: Premises) -> list[Refutation] | None:
+    def refute_arithmetic(self, axiom: str, premises: Premises) -> list[Refutation] | None:
         """The refutation that proves the arithmetic of a derived axiom, or None."""
         statement = self.statement
-        premises = {x: self.term_for_certificate_row(f) for x, f in allowed.items()}
         steps = refute(self.terms, premises)
         if steps is None:  # that weights are not negative needs instances of the assumptions
             query = Query(axiom, {}, statement.lowering.assumptions, statement.arithmetic[axiom])
@@ -165,13 +164,18 @@ class _RefutationProducer:
         lemmas: Sequence[str],
         result: ObligationResult | None,
     ) -> list[Step] | None:
+        if case and (rule := self.statement.lowering.induction_of(cell)) is not None:
+            if "claim" not in allowed:
+                return refute_disorder(self.terms, allowed)
+            at = self.statement.vocabulary.declare_function(rule.at)
+            return refute_coverage(self.terms, allowed, at)
         own = [cell.property_name] if cell.part is ObligationKind.CONSECUTION else []
         names = [GOAL]
         names += [
             f"after {x[:-1]}" if x.endswith("'") else f"invariant {x}" for x in (*own, *lemmas)
         ]
-        names += ["guard", *(x for x in allowed if x.startswith("axiom "))]
-        premises = {x: self.term_for_certificate_row(allowed[x]) for x in names if x in allowed}
+        names += ["guard", *(x for x in allowed if x.startswith(("axiom ", "induction ")))]
+        premises = {x: allowed[x] for x in names if x in allowed}
         if -premises[GOAL] in (TRUE, *premises.values()):
             return refute(self.terms, premises)
 
@@ -180,7 +184,11 @@ class _RefutationProducer:
                 (q for q in translate.obligation_queries(cell, lemmas) if q.case == case), None
             )
 
-        if self.style.by_positions:
+        if self.style.by_depth:
+            if (whole := query(self.statement.translate)) is not None:
+                each = partial(self.quantifier_instantiator_for, by_tags=False)
+                return refute_by_subgoals(each, cell, whole, premises, self.resources)
+        elif self.style.by_positions:
             if (whole := query(self.statement.translate)) is not None:
                 return self.refute_each_conjunct(whole, premises, cell.property_name)
         elif cell.part is ObligationKind.DEFINED and self.style.by_reads:
@@ -287,7 +295,7 @@ class _RefutationProducer:
     ) -> QuantifierInstantiator:
         style = replace(style, closed="")
         if (style, by_tags) not in self._instantiators:
-            if style.by_reads:
+            if style.by_reads or style.by_depth:
                 translator = self.statement.translate.with_other_hints(style)
             else:
                 lowering = QueryEncoder(self.statement.conditions, style)
@@ -296,6 +304,3 @@ class _RefutationProducer:
                 translator, by_tags=by_tags
             )
         return self._instantiators[style, by_tags]
-
-    def term_for_certificate_row(self, number: int) -> int:
-        return self._term_of[number] if number > 0 else -self._term_of[-number]

@@ -9,7 +9,6 @@ variables of each instance, and they are translated for the checker.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
 from functools import cache, reduce
 from typing import Any
 
@@ -21,7 +20,7 @@ from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.seeded_triggers import seed_facts, seeded_patterns
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import format_term, format_with_sharing, quote_symbol
-from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming
+from ...backends.fol.solver import BY_RELEVANCE, disable_malloc_trimming, global_z3_options
 from ...backends.fol.terms import BOOL, Function, Term
 from ...backends.fol.triggers import mark_goal_lookups_as_triggers, split_quantifier_prefix
 from ...backends.z3_limits import fit_resource_limit
@@ -83,9 +82,17 @@ class QuantifierInstantiator:
         self._origins: dict[tuple[Term, bool], Term] = {}  # of quantifiers that were merged
 
     def find_refuting_instantiations(
-        self, question: Query, style: EncodingOptions, *, resources: int, seed: int, models: bool
+        self,
+        question: Query,
+        style: EncodingOptions,
+        *,
+        resources: int,
+        seed: int,
+        models: bool,
+        depth: int | None = None,
     ) -> list[Instance] | None:
-        """Return the instances in Z3's refutation of a query; None if it finds no refutation."""
+        """Return the instances in Z3's refutation of a query; None if it finds no refutation.
+        ``depth`` limits their chains."""
         formulas = self._query_to_solver_formulas(question, style)
         rules: dict[str, _InstantiationRule] = {}
         work = [x for f in formulas for x in _quantifier_occurrences(f, True)]
@@ -107,7 +114,12 @@ class QuantifierInstantiator:
         lines += [f"(assert {format_with_sharing(f)})" for f in flat]
         lines += [rule.text for rule in rules.values()]
         proof = _ask_z3_for_proof(
-            "\n".join(lines), resources, seed, models=models, by_activity=models or style.shallow
+            "\n".join(lines),
+            resources,
+            seed,
+            models=models,
+            by_activity=models or style.shallow,
+            depth=depth,
         )
         if proof is None:
             return None
@@ -240,6 +252,20 @@ class QuantifierInstantiator:
             self._skolem_witnesses_of_quantifier(q, values)
             return values.get(x) or self.placeholder_term_of_sort(x.sort)
         return self.translate.translate_application(f, arguments)
+
+    def name_witnesses(self, q: Term, constants: Sequence[Term]) -> list[Instance]:
+        """Translate these Skolem constants of a closed quantifier as its witnesses from now on."""
+        values: Values = {}
+        found = self._skolem_witnesses_of_quantifier(q, values)
+        for x, constant in zip(q.binders, constants, strict=True):
+            assert constant.function is not None
+            self.translate.witnesses[constant.function] = values[x]
+        return found
+
+    def instantiate(self, q: Term, chosen: Sequence[Term]) -> list[Instance]:
+        """Return the instance of a closed quantifier for these terms."""
+        values = dict(zip(q.binders, map(self.translate, chosen), strict=True))
+        return self._to_checker_instantiations(q, values)
 
     def placeholder_term_of_sort(self, sort: str) -> int:
         """A term for a value that does not matter."""
@@ -416,29 +442,15 @@ def _format_forall(
     return f"(forall ({binders}) (! {format_with_sharing(body)} :qid {name}{marks}))"
 
 
-@contextmanager
-def _temporary_global_z3_options(options: Mapping[str, object]) -> Iterator[None]:
-    """Set options that Z3 takes only globally."""
-    before = {name: z3.get_param(name) for name in options}
-    try:
-        for name, value in options.items():
-            z3.set_param(name, value)
-        yield
-    finally:
-        for name, value in before.items():
-            z3.set_param(name, value)
-
-
 def _ask_z3_for_proof(
-    text: str, resources: int, seed: int, *, models: bool, by_activity: bool
+    text: str, resources: int, seed: int, *, models: bool, by_activity: bool, depth: int | None
 ) -> Any:
     """Z3's proof that the formulas are contradictory, or None."""
     disable_malloc_trimming()
     arithmetic, eager = TUNINGS[seed % len(TUNINGS)]
     # With DER, Z3 would eliminate a variable that equals a term, and not report that instance.
-    with _temporary_global_z3_options(
-        {"rewriter.enable_der": False, "smt.qi.eager_threshold": eager}
-    ):
+    options = {"rewriter.enable_der": False, "smt.qi.eager_threshold": depth or eager}
+    with global_z3_options(options | ({"smt.qi.lazy_threshold": depth} if depth else {})):
         solver = z3.SimpleSolver(ctx=z3.Context(proof=True))
         solver.set(mbqi=models, random_seed=seed, rlimit=fit_resource_limit(resources))
         solver.set(**{"arith.solver": arithmetic}, **({} if by_activity else BY_RELEVANCE))

@@ -7,7 +7,7 @@ weakest precondition with a *link*: a proof that relates it to the property and 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
@@ -27,7 +27,7 @@ from ..obligations.proof_obligations import (
     refinement_premise_names,
 )
 from ..solving.queries import Query, QueryEncoder
-from .checker import TRUE, Obligation, place_of
+from .checker import TRUE, Obligation, System, place_of
 from .formula_translation import FormulaTranslator, SymbolTable
 from .link_triggers import match_witnesses, tag_all_witnesses, tag_witnesses
 from .numbering import CertificateTermNumbering
@@ -129,6 +129,8 @@ class CertificateTransitionSystem:
         }
         if conditions.premises:
             stated |= self._encode_ranking_and_refinement_premises()
+        if inductions := dict(self._encode_inductions()):
+            stated["induction"] = inductions
         self.arithmetic: dict[str, t.Term] = {}
         """The formula from which each derived axiom follows by the pigeonhole principle."""
         axioms = self._encode_axioms()
@@ -155,6 +157,23 @@ class CertificateTransitionSystem:
             **stated,
             "terms": self.numbering.rows,
         }
+
+    def as_system(self) -> System:
+        """Return the checker's view. Its rules build their premises in the table in which
+        refutations are searched."""
+        system, numbers = System(self.data), self.numbering.numbers.items()
+        system.terms = self.vocabulary.terms
+        system.known = {sign * number: sign * term for term, number in numbers for sign in (1, -1)}
+        return system
+
+    def _encode_inductions(self) -> Iterator[tuple[str, dict[str, Any]]]:
+        number, symbol = self._translate_and_number_formula, self.vocabulary.declare_function
+        for name in self.conditions.invariants_by_name:
+            if (
+                step := self.lowering.induction_of(self.cells["implication", "", name])
+            ) is not None:
+                formulas = {"claim": number(step.claim), "order": number(step.order)}
+                yield name, {"at": symbol(step.at), "below": symbol(step.below), **formulas}
 
     def link_query(
         self,

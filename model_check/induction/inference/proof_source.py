@@ -34,7 +34,7 @@ from .lemma_source import LemmaSource, format_helper_method
 from .starting_proof import StartingProof
 from .term_source import WIDTH
 
-__all__ = ["ProofSource", "import_lines"]
+__all__ = ["LANGUAGE", "ProofSource", "import_lines"]
 
 LANGUAGE = "ballotproof.spec.lang"
 LANGUAGE_NAMES = {"action": action, "invariant": invariant}

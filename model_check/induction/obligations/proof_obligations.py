@@ -29,6 +29,7 @@ from functools import cached_property, partial
 from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Unsupported, UsageError
+from ....spec.lang.lemmas import Justification, lemmas_of
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
@@ -44,6 +45,8 @@ from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
 from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
+from .induction_rule import read_lemma_with_key
+from .lemma_order import check_citations, order_by_citations
 from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
@@ -158,6 +161,8 @@ class VerificationConditions:
     premises: Mapping[str, RankingRulePremise | RefinementPremise] = field(default_factory=dict)
     inherited: tuple[str, ...] = ()
     original: n.Spec | None = None
+    inductions: Mapping[str, n.Property] = field(default_factory=dict)
+    """The lemmas that are proved by :mod:`.induction_rule`, in the form that it needs."""
 
     def add_rule_premises_to_goals(
         self, added: Sequence[RankingRulePremise | RefinementPremise]
@@ -308,7 +313,7 @@ class VerificationConditions:
     @cached_property
     def invariant_order_indices(self) -> dict[str, int]:
         """The position of each invariant in the proof: lemmas in source order, then those that
-        ``Proof(last=...)`` names, then the goals.
+        ``Proof(last=...)`` names, then the goals. A cited lemma moves before its citation.
 
         The consecution of an invariant may assume earlier invariants in the post-state, because
         their own consecution does not assume this one there.
@@ -317,7 +322,17 @@ class VerificationConditions:
         names = [x for x in self.invariants_by_name if x not in (*self.goals, *last)]
         names += dict.fromkeys(last)
         names += [x for x in self.invariants_by_name if x in self.goals]
-        return {x: i for i, x in enumerate(names)}
+        return {x: i for i, x in enumerate(order_by_citations(names, self.justifications))}
+
+    @cached_property
+    def justifications(self) -> dict[str, Justification]:
+        """What the decorator of each ``@lemma`` says."""
+        return lemmas_of(self.proof.protocol)
+
+    @cached_property
+    def is_argument(self) -> bool:
+        """As :attr:`.Proof.is_argument`."""
+        return self.proof.is_argument
 
     def lemmas_cited_in_docstring(self, claim: str) -> tuple[str, ...]:
         """Return the invariants that a property's docstring cites in backquotes."""
@@ -383,6 +398,9 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
     steps = extended.properties_of_kind(n.PropertyKind.STEP_INVARIANT)
     goals = _goal_names(proof, original)
     _check_lemma_hints(proof, extended, (*invariants, *candidates), steps)
+    lemmas, model = lemmas_of(proof.protocol), model_without_sort_sizes(proof, proof.protocol)
+    check_citations(lemmas, {p.name: p for p in (*invariants, *candidates)})
+    by_induction = (p for p in invariants if p.name in lemmas and lemmas[p.name].induction)
     return VerificationConditions(
         proof=proof,
         spec=extended,
@@ -394,6 +412,7 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         goals=goals,
         candidates=tuple(p for p in candidates if p.kind is n.PropertyKind.INVARIANT),
         original=original,
+        inductions={p.name: read_lemma_with_key(model, extended, p) for p in by_induction},
     )
 
 

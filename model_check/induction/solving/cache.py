@@ -38,6 +38,7 @@ __all__ = [
     "ProofCache",
     "hash_encoder_inputs",
     "hash_obligation_inputs",
+    "hash_property",
     "instance_cache_key",
 ]
 
@@ -157,6 +158,8 @@ def hash_obligation_inputs(
     names = sorted(lemmas)
     parts = [x for x in (cell.action, cell.goal) if x is not None]
     parts += [conditions.invariants_by_name[x.removesuffix("'")] for x in names]
+    if cell.action is None and cell.property_name in conditions.inductions:
+        parts.append(conditions.inductions[cell.property_name])
     has_lemmas = conditions.may_assume_invariants(cell)  # if not, the queries omit them
     question = repr((how, cell.part.value, cell.name, has_lemmas, names))
     return hash_key_parts([question, hash_encoder_inputs(conditions, parts)])
@@ -177,6 +180,11 @@ def hash_encoder_inputs(
         known[id(spec)] = spec, hash_key_parts(shared)
     made = (_serialise_node_memoised(conditions, x) for x in parts)
     return hash_key_parts([known[id(spec)][1], *made])
+
+
+def hash_property(conditions: VerificationConditions, p: n.Property) -> str:
+    """Hash what one property says, with its helpers and the key of its induction."""
+    return _serialise_node_memoised(conditions, conditions.inductions.get(p.name, p))
 
 
 def _serialise_node_memoised(conditions: VerificationConditions, x: n.Action | n.Property) -> str:
@@ -233,6 +241,8 @@ def encoder_source_files() -> list[Path]:
     here = Path(__file__).resolve().parents[2]
     folders = ("backends/fol", "induction/obligations", "induction/solving", "ir", "passes")
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
+    trusted = ("goals", "prover", "query_cache", "search")
+    files += [here / f"induction/argument/{x}.py" for x in trusted]
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 
 

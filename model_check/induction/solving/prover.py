@@ -41,9 +41,11 @@ from ..obligations.proof_obligations import (
     VerificationConditions,
 )
 from .cache import CachedProof, CachedProofs, hash_obligation_inputs
+from .handler_answers import HandlerAnswer
 from .portfolio import solve_in_parts
 from .queries import Query, QueryEncoder, is_trivially_preserved
 from .strategies import (
+    BY_DEPTH,
     BY_POSITIONS,
     BY_READS,
     FIRST_TRY_RESOURCES,
@@ -137,6 +139,8 @@ class ObligationResult:
     """The cache entry of an invariant that was found to be the same formula after the action."""
     failures: tuple[tuple[str, str], ...] = ()
     """The digest of each strategy that has newly failed, with the solver's reason."""
+    handlers: tuple[HandlerAnswer, ...] = ()
+    """For a written argument, the answer for each handler of the action, unless all hold."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -190,7 +194,8 @@ class Prover:
         style = replace(style, closed="", seeded=False, by_goals=False)
         if style not in self._lowerings:
             main = BY_POSITIONS if style.by_positions else BY_READS
-            if style.by_reads and style != main:
+            main = BY_DEPTH if style.by_depth else main
+            if (style.by_reads or style.by_depth) and style != main:
                 self._lowerings[style] = self.encoder_for_options(main).with_other_hints(style)
             else:
                 self._lowerings[style] = QueryEncoder(self.conditions, style)
@@ -978,13 +983,20 @@ class Prover:
         if self.settings.smtlib is None:
             return
         lowering = self.encoder_for_options(strategy.style)
+        problems, _ = self.build_smt_problems(lowering, cell, strategy)
+        self.write_smtlib_files(cell, strategy.lemmas, map(lowering.signature.to_smtlib, problems))
+
+    def write_smtlib_files(
+        self, cell: ProofObligation, lemmas: Sequence[str], queries: Iterable[str]
+    ) -> None:
+        if self.settings.smtlib is None:
+            return
         self.settings.smtlib.mkdir(parents=True, exist_ok=True)
-        for number, problem in enumerate(self.build_smt_problems(lowering, cell, strategy)[0]):
-            text = lowering.signature.to_smtlib(problem)
+        for number, text in enumerate(queries):
             name = self.obligation_file_name(cell) + (f"-{number}" if number else "")
             head = [
                 f"; {cell.name}, of {self.conditions.proof.protocol.__name__}",
-                f"; lemmas: {', '.join(strategy.lemmas) or 'none'}; expected: unsat",
+                f"; lemmas: {', '.join(lemmas) or 'none'}; expected: unsat",
                 "(set-info :smt-lib-version 2.6)",
                 "(set-info :status unsat)",
                 "(set-logic ALL)",

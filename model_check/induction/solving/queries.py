@@ -26,6 +26,7 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import SeqSort
 from ...passes.abstract_records import RecordAbstraction
+from ..obligations.induction_rule import InductionStep, encode_induction_step
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = ["Query", "QueryEncoder", "has_counts", "is_trivially_preserved"]
@@ -95,6 +96,22 @@ def has_counts(x: n.Action | n.Property) -> bool:
     )
 
 
+class _RecordingEvaluator(SymbolicEvaluator):
+    """An evaluator that notes in ``sources`` where each formula comes from."""
+
+    def __init__(
+        self, spec: n.Spec, signature: Signature, sources: dict[Term, list[n.Expr]]
+    ) -> None:
+        super().__init__(spec, signature)
+        self._sources = sources
+
+    def evaluate_formula(self, e: n.Expr, env: SymbolicEnvironment) -> Term:
+        formula = super().evaluate_formula(e, env)
+        if formula.args:
+            self._sources.setdefault(formula, []).append(e)
+        return formula
+
+
 class QueryEncoder:
     """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
 
@@ -108,7 +125,13 @@ class QueryEncoder:
         fields = tuple(map(self.seal, conditions.spec.fields))
         claims = (*map(self.seal, conditions.assumptions), *conditions.invariants)
         spec = replace(conditions.spec, fields=fields, properties=claims)
-        self.evaluator = SymbolicEvaluator(spec, self.signature)
+        self.sources: dict[Term, list[n.Expr]] = {}
+        """The expressions that each formula encodes, for the report of a written argument."""
+        self.evaluator = (
+            _RecordingEvaluator(spec, self.signature, self.sources)
+            if style.by_depth
+            else SymbolicEvaluator(spec, self.signature)
+        )
         self.thresholds = self.evaluator.counts.thresholds
         self.before: Fields = self.evaluator.unconstrained_symbolic_state()
         self.definitions: NamedFormulas | None = None
@@ -171,6 +194,15 @@ class QueryEncoder:
             )
         return self._hypotheses[name]
 
+    def induction_of(self, cell: ProofObligation) -> InductionStep | None:
+        """Encode the rule by which an implication is proved, if it is one by induction."""
+        lemma = self.conditions.inductions.get(cell.property_name)
+        if lemma is None or cell.part is not ObligationKind.IMPLIED:
+            return None
+        return self._memoised(
+            ("induction", lemma.name), encode_induction_step, self.evaluator, lemma, self.before
+        )
+
     def action_cases(self, action: n.Action) -> list[SymbolicActionResult]:
         """Encode an action, with one case for each way of drawing its parameters.
 
@@ -202,6 +234,9 @@ class QueryEncoder:
             return [replace(q, hypotheses=hypotheses) for q in bare]
         if cell.part is ObligationKind.IMPLIED:
             assert cell.goal is not None
+            if (step := self.induction_of(cell)) is not None:
+                facts = (*self.assumptions, step.hypothesis, step.order)
+                return [Query(cell.name, hypotheses, facts, step.claim)]
             goal = self.encode_pre_state_invariant(cell.goal.name)
             return [Query(cell.name, hypotheses, self.assumptions, goal)]
         assert cell.action is not None

@@ -17,6 +17,7 @@ from ...ir import walk
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 
 __all__ = [
+    "BY_DEPTH",
     "BY_POSITIONS",
     "BY_READS",
     "FIRST_TRY_RESOURCES",
@@ -41,6 +42,9 @@ BY_READS = EncodingOptions(tags=False, by_reads=True)
 
 BY_POSITIONS = replace(BY_READS, by_positions=True)
 """That of ``Proof(triggers="positions")``."""
+
+BY_DEPTH = replace(BY_POSITIONS, by_depth=True)
+"""That of a written argument."""
 
 FIRST_TRY_RESOURCES = 200_000
 """The limit for a first attempt, in Z3's resource units: one or two tenths of a second."""
@@ -72,6 +76,8 @@ class ProofStrategy:
 
 def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the encoding style that works best overall."""
+    if conditions.is_argument:
+        return BY_DEPTH
     if conditions.proof.triggers != "tags":
         return BY_READS if conditions.proof.triggers == "reads" else BY_POSITIONS
     return EncodingOptions(order=conditions.proof.order, integers="looked up", named=True)
@@ -79,7 +85,7 @@ def default_encoding(conditions: VerificationConditions) -> EncodingOptions:
 
 def first_attempt_encoding(conditions: VerificationConditions) -> EncodingOptions:
     """Return the main style with records sealed where possible, which is faster but proves less."""
-    if conditions.proof.triggers != "tags":
+    if default_encoding(conditions).by_reads:
         return default_encoding(conditions)
     return replace(
         default_encoding(conditions), sealed=bool(conditions.opaque_record_rewriter.records)

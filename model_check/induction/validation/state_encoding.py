@@ -173,9 +173,7 @@ class StateEncoding:
         if isinstance(sort, s.UnionSort):
             sort = self._record_sort_of(sort, element)
         root = (root.classes or {}).get(sort, root)
-        try:
-            self._signature.flattenings_of_sort(sort)
-        except NoFirstOrderEncodingError:
+        if self._signature.needs_objects(sort):
             (family,) = self._memoise(root, None, lambda: list(root.families()))
             (binder,) = family.binders
             objects = self._objects.setdefault(binder.sort, [0])

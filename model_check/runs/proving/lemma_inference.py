@@ -21,12 +21,14 @@ from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof, NoProofsError, find_models
 from ...discovery.tla_model import is_tla_target
 from ...induction.bounded.bounded_json import encode_itf_trace
+from ...induction.inference.proof_source import ProofSource
 from ...induction.inference.starting_proof import StartingProof, build_starting_proof
 from ...support.shell import quote_word
 from ..options import Options
 from ..settings import apply_instance_options
 from .infer import InferenceResult
 from .proof_settings import faults_from_options, refuse_faults_for_proof, select_goals
+from .starter_file import format_starter_file, is_starter_file, may_start_argument
 
 __all__ = [
     "InferenceJson",
@@ -123,10 +125,20 @@ def validate_inference_options(
         raise UsageError("--force is for --write; leave it out")
 
 
-def write_inferred_proof(made: InferenceResult, path: Path) -> str:
-    """Write the proof as a Python file, and say how to check it. **Errors** UsageError."""
+def write_inferred_proof(
+    made: InferenceResult, path: Path, start: StartingProof | None = None
+) -> str:
+    """Write the proof as a Python file, and say how to check it. If it is open and began at
+    ``start``, write a class for the author's own lemmas. **Errors** UsageError."""
+    source, is_open = made.source, made.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
     try:
-        text = made.source.format_proof_file(path.parent, is_proved=made.code is ExitCode.HOLDS)
+        if is_open and start is not None and may_start_argument(start):
+            if not (source.start.inherited or source.method_lines()):  # the theorem of logs failed
+                source = ProofSource(start, dropped=[*made.refuted])
+            text, does = format_starter_file(source), "answers each lemma that you add"
+        else:
+            text = source.format_proof_file(path.parent, is_proved=made.code is ExitCode.HOLDS)
+            does = "checks it without searching"
         path.write_text(text, encoding="utf-8")
     except OSError as error:
         raise UsageError(f"{path} cannot be written: {error.strerror}") from error
@@ -135,7 +147,7 @@ def write_inferred_proof(made: InferenceResult, path: Path) -> str:
     is_loose = "." not in of.__module__ and of not in IMPORTED_FROM
     if is_loose and home.parent != path.resolve().parent:
         return f"wrote {file}; move it beside {home.name}, which it imports, to check it"
-    return f"wrote {file}; `ballotproof prove {file}` checks it without searching"
+    return f"wrote {file}; `ballotproof prove {file}` {does}"
 
 
 def _extends(found: FoundProof, file: Path) -> bool:
@@ -151,7 +163,8 @@ def _check_safe_to_overwrite(file: Path, found: Sequence[FoundProof], *, force: 
         raise UsageError(f"--write takes one proof; name one of {names}")
     if file.suffix != ".py":
         raise UsageError(f"--write needs the name of a Python file, such as {file.stem}.py")
-    is_renewable = is_inferred_proof(file) and not any(_extends(x, file) for x in found)
+    is_ours = is_inferred_proof(file) or is_starter_file(file)
+    is_renewable = is_ours and not any(_extends(x, file) for x in found)
     if is_renewable and not force:
         raise UsageError(f"{file} exists; add --force to replace it, or give --write another name")
     if file.exists() and not is_renewable:

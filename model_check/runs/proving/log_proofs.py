@@ -112,13 +112,13 @@ def explain_other_argument(start: StartingProof) -> tuple[str, bool]:
         )
     else:
         why = (
-            "needs a leader with one log, or acceptors whose promise is a pair of a round and a "
-            "node, and neither was found"
+            "needs a leader with one log, or acceptors with a single promise that is a pair of a "
+            "round and a node, and neither was found"
         )
     said = (
         f"The protocol is read, but it needs another argument: the theorem of replicated logs "
         f"{why}. General inference looks for one, and finishes mostly for small protocols. "
-        'The manual\'s page "Prove it by another argument" shows how to write the lemmas by hand.'
+        'The manual\'s page "Write the argument" shows how to state it as lemmas.'
     )
     return said, len(alternatives(description_of(start.proof.of).types.message)) > FEW_MESSAGES
 

@@ -35,6 +35,7 @@ from .core_failures import find_handler, format_candidate_model, format_core_run
 from .core_search import CoreRun
 from .infer import UnresolvedCti
 from .inference_result import LogReport
+from .lemma_table import advise_on_lemmas, format_lemma_table, tabulate_lemmas
 from .proofs import ProofAnswer
 
 __all__ = ["format_open_obligations", "format_violation", "suggest_next_step"]
@@ -68,6 +69,9 @@ def format_open_obligations(
     # An inferred lemma has no file, and only repeats a formula of the protocol.
     reasons = [x for x in refused if not x.startswith("<")] or list(refused)
     groups = [(refused[x], x) for x in reasons]
+    if _has_lemma_table(answer):
+        yield from format_lemma_table(tabulate_lemmas(p), paint, details=details)
+        return
     asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
     explained = cti or answer.candidate
     asked.sort(key=lambda r: explained is None or r.name != explained.obligation)
@@ -94,6 +98,12 @@ def format_open_obligations(
                 yield from _fit([f"It may break this: {' '.join(claim.split())}"], 3, "  ")
         if answer.candidate is not None:
             yield from format_candidate_model(answer.candidate, details=details)
+
+
+def _has_lemma_table(answer: ProofAnswer) -> bool:
+    """Whether a written argument has failed, with nothing refused or cut short."""
+    unproved = answer.result.unproved
+    return bool(unproved) and all(x.handlers for x in unproved)
 
 
 def _format_run(answer: ProofAnswer, run: CoreRun, *, details: bool) -> Iterator[str]:
@@ -298,6 +308,8 @@ def suggest_next_step(answer: ProofAnswer) -> Iterator[str]:
         said = f"No violation of the theorem was found in {' or '.join(answer.searched)}."
         yield from _fit([f"{said} The change may be safe."], None, "  ")
         yield f"  next: {CORE_ADVICE}"
+    elif _has_lemma_table(answer) and not _is_goal_broken(answer):
+        yield from _fit([f"next: {advise_on_lemmas(tabulate_lemmas(p))}"], None, "  ")
     elif renewal := _advise_on_stale_proof(answer):
         yield from (f"  {x}" for x in renewal.splitlines())
     elif answer.code is ExitCode.SAFETY:

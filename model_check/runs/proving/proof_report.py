@@ -12,6 +12,7 @@ from ...answers.progress import format_duration
 from ...answers.text_report import format_warning
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof
+from ...induction.solving.prover import ProofStatus
 from .inference_report import format_inference
 from .proof_details import (
     format_obligation_details,
@@ -22,6 +23,7 @@ from .proof_details import (
 from .proof_failures import format_open_obligations, format_violation, suggest_next_step
 from .proofs import ProofAnswer
 from .prove import ProofResult
+from .starter_file import advise_starter_file, may_start_argument
 
 __all__ = ["format_headline", "format_proof_report", "summarise_proof", "violated_invariant_names"]
 
@@ -72,6 +74,11 @@ def format_proof_report(
         yield from format_requested_checks(p)
         if details:
             yield from ("", *format_obligation_details(p.results.values()))
+    is_open = answer.code in (ExitCode.INCONCLUSIVE, ExitCode.INTERRUPTED)
+    is_read = all(x.status is not ProofStatus.UNSUPPORTED for x in p.unproved)
+    if inference and is_open and is_read and not written:
+        if may_start_argument(inference.source.start):
+            yield f"  {advise_starter_file(one.module)}"
     yield from suggest_next_step(answer)
 
 
@@ -163,7 +170,7 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
     elif w.untriggered and not w.false and not w.broken:
         names = ", ".join(w.untriggered)
         yield paint("open", f"  no instance was seen to wait for the conclusion of {names}")
-    elif w.is_vacuity_ruled_out and details:
+    elif w.is_vacuity_ruled_out and w.fired and details:
         yield (
             f"  assumptions hold and every action happens in "
             f"{', '.join(f'`{x}`' for x in dict.fromkeys(w.fired.values()))}"

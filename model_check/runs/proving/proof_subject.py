@@ -40,6 +40,9 @@ from .refutation import Refuter
 QUERY_RESOURCES = 1_600_000
 """The default limit for one query, in Z3's resource units; other lemmas may be easier to prove."""
 
+PATIENCE_S = 25.0
+"""Inference proves most small protocols within this time, and then needs no excuse."""
+
 WRONG_POINTS = (
     "the proof's linearization points do not fit this code, although no run was found that is not "
     "linearizable; define them in a proof with the base LinearizationPoints"
@@ -87,6 +90,9 @@ class Status:
     ) -> None:
         self._report, self.show, self.keep = report, show, keep
         self.stage = self.text = "reading the protocol"
+        self._start_s = time.monotonic()
+        self.notice: InferenceResult | None = None
+        """Shown once the attempt has taken ``PATIENCE_S``."""
 
     def begin_stage(self, name: str) -> None:
         self.stage = name
@@ -94,6 +100,9 @@ class Status:
     def report(self, text: str) -> None:
         self.text = f"{self.stage}: {text}"
         self._report(self.text)
+        if self.notice and self.show and time.monotonic() > self._start_s + PATIENCE_S:
+            notice, self.notice = self.notice, None
+            self.show(notice)
 
     def show_once(self, made: InferenceResult) -> None:
         if self.show:

@@ -150,6 +150,8 @@ class ProofRun:
         search = cti = None
         if inference is not None:
             result, cti = inference.result, inference.obstacle
+        elif found.proof.is_argument:
+            result = self._prove_as_written(found.proof, settings)
         elif has_core_search(found.proof):
             search = CoreSearch(found.proof, self.deadline, settings.jobs)
             result = self._prove_core(search, settings)
@@ -294,6 +296,8 @@ class ProofRun:
         return result
 
     def find_cti(self, result: ProofResult) -> UnresolvedCti | None:
+        if result.conditions.is_argument:  # its prover has looked in each failing query
+            return None
         if result.unproved and (seconds := self.deadline.cap(CTI_SEARCH_S)):
             with suppress(TimeoutError), interrupt_after(seconds):
                 if found := find_smallest_cti(result.conditions, result.unproved):

@@ -22,6 +22,8 @@ from ...answers.verdict import ExitCode
 from ...backends.fol.fragment import LogicFragment, classify_logic_fragment
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.terms import Term
+from ...induction.argument.false_lemmas import find_breaking_run
+from ...induction.argument.prover import ArgumentProver, find_edited_lemmas
 from ...induction.bounded.cores import OnDemand
 from ...induction.lemma_minimisation import MinimalProof, remove_redundant_lemmas
 from ...induction.obligations.inherited_invariants import mark_inherited_invariants
@@ -94,6 +96,8 @@ class ProofResult:
     """Without one, a run that breaks a rule of the protocol. The theorem may still hold."""
     proved_clauses: tuple[str, ...] = ()
     """Those of order and validity, in a contract of consensus, that are proved beside the goals."""
+    edited: tuple[str, ...] = ()
+    """The lemmas of a written argument that are new or have changed since the last run."""
 
     @cached_property
     def unproved(self) -> tuple[ObligationResult, ...]:
@@ -253,7 +257,9 @@ def prove(
             earlier=earlier,
         )
         inherited = _results_for_inherited_invariants(conditions, parent)
-    found = find_non_vacuity_witnesses(conditions)
+    # Most drafts of an argument fail, so its instances wait for the solver's answers.
+    is_argument = conditions.is_argument
+    found = NonVacuityEvidence() if is_argument else find_non_vacuity_witnesses(conditions)
     store = ProofCache(proof, enabled=cache)
     cores = OnDemand(conditions, cache=cache)
     memory = store.read()
@@ -263,7 +269,11 @@ def prove(
     if closed:
         store.add_proofs(closed)
         memory |= {name: [x, *memory.get(name, ())] for name, x in closed.items()}
-    prover = Prover(conditions, settings, memory, cores, failures=store.read_failures())
+    prover = (
+        ArgumentProver(conditions, settings, memory, uses_cache=cache)
+        if is_argument
+        else Prover(conditions, settings, memory, cores, failures=store.read_failures())
+    )
     results: dict[str, ObligationResult] = {}
     if not (found.broken or found.false):
         wanted = {c.name for c in cells}
@@ -293,16 +303,23 @@ def prove(
             store.add_proofs(unwritten)
             if not (results and all(r.status.holds for r in results.values())):
                 store.write_failures(prover.failures)
+    if is_argument:
+        found = _search_instances(conditions, results, is_partial=bool(selection))
     minimal = None
     if least and results and all(r.status.holds for r in results.values()):
         minimal = remove_redundant_lemmas(
             conditions, results, settings, prover.memory, cores, report
         )
     validated = NOT_VALIDATED
-    if results and not selection and all(r.status.holds for r in results.values()):
+    is_closed = all(r.status.holds for r in results.values()) and not (found.broken or found.false)
+    if results and not selection and is_closed:
         validated = cross_check_encodings_with_python(prover, results.values(), found, compared)
-    fragment = _classify_logic_fragment(
-        prover, _obligations_needing_solver(conditions, cells, results), results.values()
+    fragment = (
+        None
+        if is_argument and not is_closed
+        else _classify_logic_fragment(
+            prover, _obligations_needing_solver(conditions, cells, results), results.values()
+        )
     )
     return ProofResult(
         conditions,
@@ -316,7 +333,19 @@ def prove(
         cpu_s=cpu_time_s() - before_s,
         validated=validated,
         uses_cache=cache,
+        edited=find_edited_lemmas(conditions, cache=cache) if is_argument else (),
     )
+
+
+def _search_instances(
+    conditions: VerificationConditions, results: Mapping[str, ObligationResult], *, is_partial: bool
+) -> NonVacuityEvidence:
+    """Test a finished argument for vacuity. Of a draft, test the failing lemmas and the goals."""
+    failing = {x.name.partition("/")[2] for x in results.values() if not x.status.holds}
+    if not failing and not is_partial:
+        return find_non_vacuity_witnesses(conditions)
+    broken = find_breaking_run(conditions, {*failing, *conditions.goals}) if failing else None
+    return NonVacuityEvidence(tuple(x.name for x in conditions.proof.instances), broken=broken)
 
 
 def _results_for_inherited_invariants(

@@ -15,6 +15,7 @@ from ..plans.judge import describe_stage
 from .certify import CertificateJson
 from .core_search import CoreRun
 from .lemma_inference import InferenceJson, inference_to_json
+from .lemma_table import LemmaRow, tabulate_lemmas
 from .proof_report import violated_invariant_names
 from .proofs import ProofAnswer
 from .prove import ProofResult
@@ -83,6 +84,8 @@ class ProofJson(msgspec.Struct, frozen=True, kw_only=True):
     """Without one, a run that breaks the protocol's rule ``reason``. The theorem may still hold."""
     stages: tuple[dict[str, object], ...] = ()
     """The ``name``, ``status``, ``reason`` and ``seconds`` of each stage."""
+    lemmas: tuple[LemmaRow, ...] = ()
+    """For a class with a ``@lemma``, the answer for each lemma and handler."""
 
 
 class ProveRunJson(msgspec.Struct, frozen=True, kw_only=True):
@@ -132,6 +135,7 @@ def proof_to_json(one: FoundProof, p: ProofResult) -> ProofJson:
         seconds=p.seconds,
         run=p.run,
         rule_run=p.rule_run,
+        lemmas=(*tabulate_lemmas(p),),
     )
 
 

@@ -130,6 +130,9 @@ def announce_other_argument(subject: ProofSubject, turn: Turn) -> Outcome:
     from ..proving import log_proofs as logs  # noqa: PLC0415  # slow to load
 
     argument, is_urgent = logs.explain_other_argument(start)
+    notice = replace(subject.build_incomplete_result(""), other_argument=argument)
     if is_urgent and (show := subject.status.show):
-        show(replace(subject.build_incomplete_result(""), other_argument=argument))
+        show(notice)
+    else:
+        subject.status.notice = notice
     return Passed(argument)

@@ -132,6 +132,33 @@ IN_FORMAT_1 = {"system.state": ABSENT, "manifest.format": checker.FORMAT_1}
 MANY_VARIABLES = [["variable", [i, "Bool"]] for i in range(checker.MOST_FREE + 1)]
 STEP = "does not follow"
 
+NOT_AT, ORDER, ALL_BELOW, NOT_AT_AND_ON = NEW + 5, NEW + 7, NEW + 9, NEW + 10
+
+
+def with_induction(**changes):
+    low, high, at, below, is_not_less = range(NEW, NEW + 5)
+    terms = [
+        ["variable", [0, "Int"]],
+        ["variable", [1, "Int"]],
+        ["apply", "at", high],
+        ["apply", "below", low],
+        ["<=", None, high, low],
+        ["forall", -at],
+        ["and", None, at, -is_not_less, -below],
+        ["forall", -(ORDER - 1)],
+        ["and", None, -is_not_less, -below],
+        ["forall", -(ALL_BELOW - 1)],
+        ["and", None, NOT_AT, ON],
+    ]
+    rule = {"at": "at", "below": "below", "claim": NOT_AT, "order": ORDER}
+    return {
+        "system.terms": TERMS + terms,
+        "system.functions.at": ["Int", "Bool"],
+        "system.functions.below": ["Int", "Bool"],
+        "system.induction": {"lit": rule | changes},
+    }
+
+
 # fmt: off
 FORGERIES = {
     # Terms.
@@ -191,6 +218,13 @@ FORGERIES = {
     "an action less": ("for no obligation", {"system.actions": {}}),
     "the goal as a lemma": ("circular use", {
         "certificate.consecution.refutations.0": refute(["assume", "after lit"])}),
+    # Induction.
+    "the claim as its own hypothesis": ("two predicates", with_induction(below="at")),
+    "an axiom about the keys": ("are not new", with_induction() | {"system.axioms": {"x": NOT_AT}}),
+    "a claim without a key": ("each key by itself", with_induction(claim=ON)),
+    "a claim about some key": ("each key by itself", with_induction(claim=-NOT_AT)),
+    "a conjunct without a key": ("each key by itself", with_induction(claim=NOT_AT_AND_ON)),
+    "an order that gives every key": ("states no order", with_induction(order=ALL_BELOW)),
     # Inheritance.
     "no refinement": ("by no refinement", INHERITING | {"system.refinement": {}}),
     "an unverified parent": ("not verified before it", INHERITING | {
@@ -215,8 +249,8 @@ FORGERIES = {
 
 @pytest.mark.parametrize(
     "edits",
-    [{}, INHERITING, IN_FORMAT_1, with_step("linear", [1, ZERO_AT_MOST_ONE])],
-    ids=["plain", "inheriting", "format 1", "a further step"],
+    [{}, INHERITING, IN_FORMAT_1, with_step("linear", [1, ZERO_AT_MOST_ONE]), with_induction()],
+    ids=["plain", "inheriting", "format 1", "a further step", "an induction"],
 )
 def test_the_proofs_that_are_forged_from_are_accepted(edits, tmp_path):
     check_lamp(tmp_path, edits)

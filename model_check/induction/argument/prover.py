@@ -1,0 +1,263 @@
+"""Prove the obligations of a written argument, each by the strategy of :mod:`.search`.
+
+The lemmas that follow within one state come first, because they need no obligations about steps.
+A lemma may assume every other before a step. Within one state, and so also after the step, the
+uses must form no circle; :meth:`ArgumentProver.prove` checks that once more at its end.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property, partial
+from graphlib import CycleError, TopologicalSorter
+
+from ....spec.lang.classes import dataclass
+from ....spec.lang.errors import InternalError, Unsupported
+from ...backends.fol.execute import SymbolicActionResult
+from ...backends.fol.solver import cvc5_version
+from ...ir import nodes as n
+from ...native.machine.cache import hash_key_parts
+from ..bounded.cores import NOT_INDUCTIVE
+from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
+from ..solving.cache import CachedProof, JsonCache, hash_obligation_inputs, hash_property
+from ..solving.handler_answers import Answer, HandlerAnswer
+from ..solving.prover import TIME_LIMIT, ObligationResult, Problem, ProofStatus, Prover
+from ..solving.queries import Query
+from ..solving.strategies import BY_DEPTH
+from .explanation import explain_failure, name_handler
+from .query_cache import QueryCache
+from .search import MODELS, ProofSearch
+
+__all__ = ["ArgumentProver", "find_edited_lemmas"]
+
+STRATEGY = "by subgoals"
+BY_STEPS = (ObligationKind.INITIATION, ObligationKind.CONSECUTION)
+
+
+def find_edited_lemmas(conditions: VerificationConditions, *, cache: bool) -> tuple[str, ...]:
+    """Return the invariants that are new or have changed since the last call for this class."""
+    protocol, why = conditions.proof.protocol, conditions.justifications
+    now = {
+        x.name: hash_key_parts([hash_property(conditions, x), repr(why.get(x.name, ())[:2])])
+        for x in conditions.invariants
+    }
+    kept = JsonCache("drafts", dict[str, str], enabled=cache)
+    name = hash_key_parts([conditions.spec.span.file, protocol.__qualname__])
+    last = kept.get(name) or now
+    kept.put(name, now)
+    return tuple(x for x in now if now[x] != last.get(x))
+
+
+@dataclass
+class ArgumentProver(Prover):
+    """The prover for a class with a ``@lemma``, and for ``Proof(triggers="automatic")``."""
+
+    uses_cache: bool = False
+
+    def prove(
+        self,
+        cells: Sequence[ProofObligation],
+        report: Callable[[ObligationResult], None] | None = None,
+        is_refuted: Callable[[Sequence[str]], bool] | None = None,  # it is quick
+    ) -> dict[str, ObligationResult]:
+        """Return the result of each obligation, and of each implication that matters. A derived
+        lemma that does not follow has only the latter."""
+        found: dict[str, ObligationResult] = {}
+        self._in_haste = True  # so that workers start only if there is enough to do
+
+        def add(result: ObligationResult) -> None:
+            found[result.name] = result
+            if report is not None:
+                report(result)
+
+        implications = dict(self._derive_lemmas(cells, add))
+        waiting = []
+        for cell in cells:
+            if cell.part not in BY_STEPS or cell.property_name not in self._implied:
+                waiting.append(cell)
+            elif (why := implications[cell.property_name]).status.holds:
+                add(ObligationResult(cell.name, ProofStatus.IMPLIED, lemmas=why.lemmas))
+        for result in self._prove_all(waiting):
+            add(result)
+        failing = {x.property_label for x in waiting if not found[x.name].status.holds}
+        for name, why in implications.items():
+            if name in failing and not self._is_guess(name):
+                add(why)
+        self._require_no_circle(cells, found)
+        order = [*(x.name for x in implications.values()), *(x.name for x in cells)]
+        return {name: found[name] for name in order if name in found}
+
+    # ------------------------------------------------------------------------ within one state
+    def _derive_lemmas(
+        self, cells: Sequence[ProofObligation], add: Callable[[ObligationResult], None]
+    ) -> Iterator[tuple[str, ObligationResult]]:
+        """Yield each invariant that may follow from others, with the result of that attempt."""
+        conditions, wanted = self.conditions, {x.property_name for x in cells if x.part in BY_STEPS}
+        tried = [
+            conditions.implied_invariant_obligation(conditions.invariants_by_name[x])
+            for x in conditions.invariant_order_indices
+            if x in wanted and (self._is_derived(x) or self._list_premises(x))
+        ]
+        results = {x.name: x for x in self._prove_all(tried)}
+        for cell in sorted(tried, key=lambda x: not self._is_derived(x.property_name)):
+            name, result = cell.property_name, results[cell.name]
+            if not self.is_lemma_use_non_circular(cell, result.lemmas):  # given those before it
+                result = self.trivial_or_cached_result(cell) or self.prove_obligation(cell)
+            if result.status.holds or self._is_derived(name):
+                self.record_implied_invariant(name, result.lemmas)
+                add(result)
+            yield name, result
+
+    def _is_derived(self, name: str) -> bool:
+        why = self.conditions.justifications.get(name)
+        return why is not None and why.is_derived
+
+    def _is_guess(self, name: str) -> bool:
+        """Whether nothing says that an invariant follows from others; its docstring cites them."""
+        is_hinted = f"any state/{name}" in self.conditions.proof.lemmas
+        return not (is_hinted or self._is_derived(name) or name in self.conditions.goals)
+
+    def _list_premises(self, name: str) -> list[str]:
+        """Return the invariants from which one may be derived: those before it or cited by it, and
+        the lemmas that are proved by steps."""
+        conditions = self.conditions
+        order = conditions.invariant_order_indices
+        if name in conditions.justifications and not self._is_derived(name):
+            return []
+        names = self._list_citations(conditions.invariants_by_name[name], f"any state/{name}")
+        if not self._is_guess(name):
+            names += [x for x in order if order[x] < order[name]]
+            names += [x for x in order if self._is_guess(x)]
+        return [x for x in order if x in names and not self.is_derived_from_invariant(x, name)]
+
+    def is_lemma_use_non_circular(self, cell: ProofObligation, lemmas: Iterable[str]) -> bool:
+        if cell.part is ObligationKind.IMPLIED:
+            return set(lemmas).issubset(self._list_premises(cell.property_name))
+        return super().is_lemma_use_non_circular(cell, lemmas)
+
+    def _require_no_circle(
+        self, cells: Sequence[ProofObligation], results: Mapping[str, ObligationResult]
+    ) -> None:
+        graph = TopologicalSorter(self._implied)
+        for cell in (x for x in cells if x.part in BY_STEPS and x.name in results):
+            used = results[cell.name].lemmas
+            graph.add(cell.property_name, *(x[:-1] for x in used if x.endswith("'")))
+        try:
+            graph.prepare()
+        except CycleError as error:
+            raise InternalError(f"lemmas rest on each other: {', '.join(error.args[1])}") from None
+
+    # --------------------------------------------------------------------------- one obligation
+    def _list_citations(self, claim: n.Property | None, obligation: str) -> list[str]:
+        """Return the lemmas that a decorator names, and those of an inherited hint or docstring."""
+        conditions, name = self.conditions, claim.name if claim else ""
+        written = conditions.proof.lemmas
+        hinted = written.get(obligation) or written.get(name, ())
+        if (why := conditions.justifications.get(name)) is not None:
+            return [*why.cites, *hinted]
+        return (
+            [*hinted]
+            if written.get(obligation)
+            else [*hinted, *conditions.lemmas_cited_in_docstring(name)]
+        )
+
+    @cached_property
+    def _queries(self) -> QueryCache:
+        settings = self.settings
+        needs_solver = settings.seeds or settings.smtlib is not None or settings.solver != "z3"
+        enabled = self.uses_cache and not needs_solver
+        return QueryCache(self.encoder_for_options(MODELS), enabled=enabled)
+
+    def prove_obligation(
+        self, cell: ProofObligation, among: Sequence[str] | None = None
+    ) -> ObligationResult:
+        """Answer an obligation for each handler, from ``among`` or all that it may assume."""
+        start_s = time.process_time()
+        if among is None and cell.part is ObligationKind.IMPLIED:
+            among = self._list_premises(cell.property_name)
+        try:
+            queries = self.encoder_for_options(BY_DEPTH).queries(cell, among)
+            if not queries and cell.part is ObligationKind.CONSECUTION:
+                return self.build_unchanged_result(cell)
+            result = self._answer_queries(cell, queries)
+        except Unsupported as error:
+            return ObligationResult(cell.name, ProofStatus.UNSUPPORTED, reason=str(error))
+        return replace(result, seconds=time.process_time() - start_s)
+
+    def _case_of(self, cell: ProofObligation, query: Query) -> SymbolicActionResult | None:
+        if cell.action is None or cell.part is ObligationKind.DEFINED:
+            return None
+        return self.encoder_for_options(BY_DEPTH).action_cases(cell.action)[query.case]
+
+    def _answer_queries(self, cell: ProofObligation, queries: Sequence[Query]) -> ObligationResult:
+        encoder, settings = self.encoder_for_options(BY_DEPTH), self.settings
+        is_guess = cell.part is ObligationKind.IMPLIED and self._is_guess(cell.property_name)
+        cited = self._list_citations(cell.goal, cell.name)
+        cited += [f"{x}'" for x in cited]
+        answers: dict[str, HandlerAnswer] = {}
+        used, work, problems = set[str](), 0, list[Problem]()
+        seeds = [*range(1, settings.seeds + 1)]
+        for query in queries:
+            case = self._case_of(cell, query)
+            handler = name_handler(cell, case)
+            known = answers.setdefault(handler, HandlerAnswer(handler, Answer.HOLDS))
+            if known.answer is not Answer.HOLDS:  # in another case of the same handler
+                continue
+            encode_after, primed = (
+                encoder.encode_post_state_invariant,
+                self.post_state_hypotheses(cell),
+            )
+            later = {x: partial(encode_after, x[:-1], case) for x in primed} if case else {}
+            before = {x: partial(encoder.encode_pre_state_invariant, x) for x in query.hypotheses}
+            lemmas, is_known = self._queries.look_up(query, before | later)
+            if not is_known:
+                start = partial(
+                    ProofSearch, self.encoder_for_options, query, settings,
+                    own=cell.property_name, cited=[*cited, *lemmas], hints=used, later=later,
+                    induction=encoder.induction_of(cell),
+                )  # fmt: skip
+                search = start()
+                failure = search.run(is_guess=is_guess)
+                work += search.work
+                if failure is not None:
+                    if search.is_late and failure.world is None:
+                        return ObligationResult(cell.name, ProofStatus.UNKNOWN, reason=TIME_LIMIT)
+                    answers[handler] = explain_failure(encoder, cell, case, failure)
+                    continue
+                lemmas = search.used
+                self._queries.add(query, before | later, lemmas)
+                problems += [x.problem for x in search.proved]
+                seeds = [x for x in seeds if start(seed=x).run() is None]
+            used.update(lemmas)
+        if kinds := {x.answer for x in answers.values()} - {Answer.HOLDS}:
+            reason = NOT_INDUCTIVE if Answer.NOT_INDUCTIVE in kinds else Answer.UNDECIDED.value
+            handlers = (*answers.values(),)
+            return ObligationResult(
+                cell.name, ProofStatus.UNKNOWN, work=work, reason=reason, handlers=handlers
+            )
+        stable = (len(seeds), settings.seeds) if settings.seeds else None
+        return replace(self._build_result(cell, used, work, problems), stable=stable)
+
+    def _build_result(
+        self, cell: ProofObligation, used: set[str], work: int, problems: Sequence[Problem]
+    ) -> ObligationResult:
+        """Build the result of a proved obligation. Run cvc5 and the export, where requested."""
+        encoder, lemmas, confirmed = self.encoder_for_options(BY_DEPTH), (*sorted(used),), None
+        if self.settings.solver != "z3":
+            confirmed = all(self.cvc5_finds_unsat(cell, x, encoder) for x in problems)
+        self.write_smtlib_files(cell, lemmas, map(encoder.signature.to_smtlib, problems))
+        known = CachedProof(
+            digest=hash_obligation_inputs(self.conditions, cell, lemmas, (BY_DEPTH, False)),
+            lemmas=lemmas,
+            style=BY_DEPTH,
+            split=False,
+            strategy=STRATEGY,
+            work=work,
+            seconds=0.0,
+            confirmed=(cvc5_version() or "") if confirmed else "",
+        )
+        return ObligationResult(
+            cell.name, ProofStatus.PROVED, STRATEGY, lemmas, work, confirmed=confirmed, known=known
+        )

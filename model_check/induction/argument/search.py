@@ -1,0 +1,396 @@
+"""Decide one query of a written argument. One strategy serves them all:
+
+1. Try the whole goal briefly, and otherwise split it (:mod:`.goals`).
+2. Try each subgoal from the lemmas that are cited, or that proved its neighbours.
+3. Solve it in a small world. That refutes it, or shows which lemmas it needs; try those.
+4. Split it by the paths through the handler, and repeat with a larger world and higher limits.
+
+Every attempt limits the depth of instantiation, so no choice of triggers can loop. An attempt only
+drops or weakens hypotheses, and only Z3's "unsat" for every size counts as a proof.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, cached_property
+from itertools import chain, groupby, islice
+from typing import NamedTuple
+
+from ...backends.fol import terms as t
+from ...backends.fol.hoisting import hoist_closed_quantifiers
+from ...backends.fol.signature import EncodingOptions
+from ...backends.fol.smtlib import sorts_in
+from ...backends.fol.solver import SolverAnswer, solve_to_depth
+from ...backends.fol.terms import Function, Term
+from ..obligations.induction_rule import InductionStep
+from ..solving.prover import RESOURCES, Problem, ProverSettings
+from ..solving.queries import Query, QueryEncoder
+from ..solving.strategies import BY_DEPTH
+from .goals import Instance, Subgoal, join_subgoals, split_goal
+from .small_world import Bounds, SmallWorld
+
+__all__ = [
+    "ALL_TERMS",
+    "BARE",
+    "MODELS",
+    "THOUSAND",
+    "WITNESSES",
+    "Attempt",
+    "Failure",
+    "ProofSearch",
+    "ProvedSubgoal",
+]
+
+BARE = replace(BY_DEPTH, laws=False)
+"""Without the axioms of quorums, by which any two give the solver another node."""
+ALL_TERMS = replace(BY_DEPTH, integers="all")
+WITNESSES = replace(BY_DEPTH, integers="witnesses")
+LOCAL = replace(BARE, integers="local")
+"""Lemmas about all nodes otherwise lead from a node to its ballot, to its owner, and so on."""
+MODELS = replace(BY_DEPTH, by_reads=False, by_positions=False)
+"""Without our triggers, for model-based instantiation."""
+
+THOUSAND = 1_000
+TINY, SMALL = Bounds(0, 2, 2), Bounds(0, 3, 3)
+REAL_WORLDS = {
+    TINY: (Bounds(2, 2, 2), Bounds(1, 2, 2), Bounds(3, 2, 4)),
+    SMALL: (Bounds(1, 3, 4), Bounds(3, 3, 4), Bounds(4, 2, 4)),
+}
+"""Where a counterexample with real quorums is looked for. It takes four nodes to have a liar."""
+BATCH, RECENT = 8, 4
+"""How many subgoals are tried together, and how many lend their lemmas to the next one."""
+MOST_PATH_SPLITS = 5
+"""A subgoal is split into at most two to the power of this many paths."""
+
+Hypotheses = Mapping[str, Term]
+
+
+class Attempt(NamedTuple):
+    """One call of Z3. ``effort`` is in thousands of its resource units, about milliseconds."""
+
+    hypotheses: Hypotheses
+    style: EncodingOptions
+    effort: int
+    depth: int
+    deepest: int = 0
+    """If Z3 soon runs out of instances, it is called again with a greater depth, up to this."""
+
+
+class ProvedSubgoal(NamedTuple):
+    """The ``problem`` that Z3 has refuted for a subgoal, and the lemmas in its unsat core."""
+
+    subgoal: Subgoal
+    attempt: Attempt
+    used: tuple[str, ...]
+    problem: Problem
+
+
+class Failure(NamedTuple):
+    """A subgoal that is not proved: a ``world`` refutes it, or it is undecided. ``needed`` are the
+    lemmas from which it follows in the largest world that was solved."""
+
+    subgoal: Subgoal
+    world: SmallWorld | None = None
+    needed: tuple[str, ...] | None = None
+
+
+class ProofSearch:
+    """The search for one query. ``own`` names the lemma that a step is to preserve. The lemmas
+    in ``cited`` probably help, and those in ``hints`` may.
+    ``later`` encodes, on demand, each that may be assumed after the step.
+
+    After :meth:`run`, ``proved`` has the subgoals, and ``work`` is what Z3 has spent.
+    """
+
+    def __init__(
+        self,
+        encoders: Callable[[EncodingOptions], QueryEncoder],
+        query: Query,
+        settings: ProverSettings,
+        *,
+        own: str,
+        cited: Iterable[str],
+        hints: Iterable[str] = (),
+        later: Mapping[str, Callable[[], Term]] = {},
+        induction: InductionStep | None = None,
+        seed: int = 0,
+    ) -> None:
+        if induction is not None:  # its hypothesis then plays the part of the lemma before a step
+            lower = induction.hypothesis
+            facts = tuple(x for x in query.facts if x is not lower)
+            query = replace(query, hypotheses={**query.hypotheses, own: lower}, facts=facts)
+        self._induction, self._doubts_worlds = induction, False
+        self._encoders, self.query, self._settings, self._seed = encoders, query, settings, seed
+        self._own, self._later = own, later
+        self._cited = {own, *cited}
+        self._hints = {*self._cited, *hints}
+        self._signature = encoders(BY_DEPTH).signature
+        self._failed: dict[tuple[object, ...], tuple[int, int]] = {}
+        self.proved: list[ProvedSubgoal] = []
+        self.work = 0
+
+    @property
+    def used(self) -> list[str]:
+        """The lemmas that the subgoals are proved from."""
+        names = {name for x in self.proved for name in x.used}
+        return sorted(names if self._induction is None else names - {self._own})
+
+    def run(self, *, is_guess: bool = False) -> Failure | None:
+        """Prove the query, or return what fails. If it ``is_guess``, only try it briefly.
+
+        A counterexample may be spurious. With raised limits, it stands only if all attempts fail.
+        """
+        failure = self._search(is_guess=is_guess)
+        if failure and failure.world and self._settings.resources > RESOURCES:
+            self._doubts_worlds, self.proved = True, []
+            return self._search(is_guess=is_guess) and failure
+        return failure
+
+    def _search(self, *, is_guess: bool) -> Failure | None:
+        whole = Subgoal(self.query.goal)
+        if self._try(whole, self._list_first_attempts()):
+            return None
+        hard = []
+        for subgoal in self._list_subgoals():
+            if self._try(subgoal, self._list_quick_attempts(subgoal)):
+                continue
+            if is_guess:
+                return Failure(subgoal)
+            failure = self._look_for_counterexample(TINY, subgoal)
+            if failure.world is not None:
+                return failure
+            if not self._try(subgoal, self._list_attempts(subgoal, failure.needed, 400)):
+                hard.append(failure)  # a counterexample to another subgoal would say more
+        if not self._settings.thorough:
+            return next(iter(hard), None)
+        return next(filter(None, map(self._decide_by_paths, hard)), None)
+
+    def _list_subgoals(self) -> Iterator[Subgoal]:
+        """Split the goal. Most subgoals take less time than a call of Z3, so neighbours are first
+        tried together; yield the others."""
+        every = split_goal(self.query.goal, self._signature)
+        for _, group in groupby(every, lambda x: x.opened[:1]):
+            while batch := [*islice(group, BATCH)]:
+                joined = join_subgoals(batch)
+                attempt = Attempt(self._select(self._likely, joined), BARE, 100, 8)
+                if len(batch) <= 2 or not self._try(joined, [attempt]):
+                    yield from batch
+
+    def _decide_by_paths(self, failure: Failure) -> Failure | None:
+        self._hints.update(failure.needed or ())
+        for path in self._list_hard_paths(failure.subgoal):
+            if self._try(path, self._list_quick_attempts(path)):
+                continue
+            tiny = self._look_for_counterexample(TINY, path) if path.path else failure
+            if tiny.world is not None:
+                return tiny
+            needed = tiny.needed or failure.needed
+            attempts = self._list_attempts(path, needed, 1_200), self._list_last_attempts(path)
+            if self._try(path, chain(*attempts)):
+                continue
+            small = self._look_for_counterexample(SMALL, path)
+            if small.world is not None:
+                return small
+            if not self._try(path, self._list_attempts(path, small.needed, 1_200)):
+                return Failure(path, None, small.needed or needed)
+        return None
+
+    def _list_hard_paths(self, subgoal: Subgoal) -> Iterator[Subgoal]:
+        """Split a subgoal by paths, prove the easy ones, and yield the others."""
+        cases = subgoal.split_path() if len(subgoal.path) < MOST_PATH_SPLITS else []
+        if not cases:
+            yield subgoal
+        for case in cases:
+            if not self._try(case, self._list_likely_attempts(case)):
+                yield from self._list_hard_paths(case)
+
+    def _look_for_counterexample(self, bounds: Bounds, subgoal: Subgoal) -> Failure:
+        """Solve a subgoal with the prover's own quorums. Those may be single nodes, so few messages
+        show which lemmas it needs. Only a world with real quorums counts as a counterexample."""
+        found = self._solve_small_world(bounds, subgoal)
+        if found.world is not None and self._doubts_worlds:
+            return Failure(subgoal)
+        if found.world is None or not self._encoders(MODELS).thresholds.sizes:
+            return found
+        real = (self._solve_small_world(x, subgoal) for x in REAL_WORLDS[bounds])
+        return next((x for x in real if x.world is not None), Failure(subgoal))
+
+    # ------------------------------------------------------------------------------- attempts
+    def _list_first_attempts(self) -> Iterator[Attempt]:
+        yield Attempt(self._select([self._own]), BARE, 60, 6)
+        yield Attempt(self._light, LOCAL, 100, 3)
+
+    def _list_likely_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
+        yield Attempt(self._select(self._likely), LOCAL, 250, 7)
+        yield Attempt(self._select(self._likely, subgoal), BARE, 250, 8)
+        for last in self.proved[-1:]:
+            is_whole = last.attempt.hypotheses.get(self._own) is self._light.get(self._own)
+            same = self._select(last.used, None if is_whole else subgoal)
+            yield last.attempt._replace(hypotheses=same, effort=250)
+
+    def _list_quick_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
+        yield from self._list_likely_attempts(subgoal)
+        yield Attempt(self._light, LOCAL, 500, 4, 8)
+        yield Attempt(self._light, BARE, 200, 4, 8)
+        yield Attempt(self._select(self._likely, subgoal), BY_DEPTH, 250, 8, 12)
+        yield Attempt(self._select(self._hints, subgoal), BARE, 200, 10)
+        yield Attempt(self.query.hypotheses, BY_DEPTH, 200, 4, 12)
+
+    def _list_attempts(
+        self, subgoal: Subgoal, needed: Iterable[str] | None, effort: int
+    ) -> Iterator[Attempt]:
+        names = {self._own, *(needed or self._hints)}
+        more = {*names, *self._cited} - self._later.keys()
+        yield Attempt(self._select(more, subgoal), BARE, effort, 6, 12)
+        yield Attempt(self._select(more, subgoal), replace(LOCAL, laws=True), effort, 8, 12)
+        yield Attempt(self._select(names), BY_DEPTH, effort, 8, 14)
+        yield Attempt(self._select(more, subgoal), WITNESSES, effort // 2, 6, 12)
+        yield Attempt(self._select(names, subgoal), ALL_TERMS, effort, 5, 10)
+        yield Attempt(self._select(names), BARE, effort, 7)
+        yield Attempt(self._select(more, subgoal), MODELS, effort, 10)
+
+    def _list_last_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
+        yield Attempt(self.query.hypotheses, LOCAL, 1_500, 5, 9)
+        for name in self._later:  # each is as large as the goal, so they are tried singly
+            yield Attempt(self._select([*self._likely, name], subgoal), LOCAL, 100, 6)
+        yield Attempt(self._light, BARE, 1_000, 5, 9)
+        yield Attempt(self._select(self._cited), BY_DEPTH, 1_000, 8, 12)
+        yield Attempt(self.query.hypotheses, BY_DEPTH, 1_000, 5, 12)
+
+    @property
+    def _likely(self) -> set[str]:
+        """The lemmas that are cited or were just used. All that ever were would be too many."""
+        recent = (name for x in self.proved[-RECENT:] for name in x.used)
+        return {*(self._cited - self._later.keys()), *recent}
+
+    def _select(self, names: Iterable[str], subgoal: Subgoal | None = None) -> Hypotheses:
+        """Return the named hypotheses. With a subgoal, the lemma that is to be preserved is
+        assumed only of that subgoal's message or node."""
+        wanted = set(names)
+        found = {x: f for x, f in self.query.hypotheses.items() if x in wanted}
+        if subgoal is not None and self._own in found:
+            found[self._own] = self.instantiate_own(subgoal)[0]
+        return found | {x: encode() for x, encode in self._later.items() if x in wanted}
+
+    def instantiate_own(self, subgoal: Subgoal) -> tuple[Term, list[Instance]]:
+        """Weaken the hypothesis of the lemma itself to what a subgoal usually needs."""
+        own = self.query.hypotheses[self._own]
+        if self._induction is None:
+            return subgoal.instantiate(own)
+        return subgoal.instantiate_up_to(own, self._induction.below)
+
+    @cached_property
+    def _light(self) -> Hypotheses:
+        """All lemmas, without what the others say of quorums, which few steps need."""
+        quorums, every = frozenset(self._signature.subsets), self.query.hypotheses.items()
+        return {x: f if x == self._own else _weaken(f, quorums, True) for x, f in every}
+
+    # -------------------------------------------------------------------------------- solving
+    def _resources(self, effort: int) -> int:
+        return max(1, effort * THOUSAND * self._settings.resources // RESOURCES)
+
+    @property
+    def is_late(self) -> bool:
+        deadline_s = self._settings.deadline_s
+        return deadline_s is not None and time.monotonic() >= deadline_s
+
+    def _try(self, subgoal: Subgoal, attempts: Iterable[Attempt]) -> bool:
+        goal = subgoal.simplified().formula
+        return any(self._attempt(subgoal, goal, x) for x in attempts if not self.is_late)
+
+    def _attempt(self, subgoal: Subgoal, goal: Term, attempt: Attempt) -> bool:
+        hypotheses, style, effort, depth, deepest = attempt
+        encoder = self._encoders(style)
+        query = replace(self.query, hypotheses=hypotheses, goal=goal)
+        problem = hoist_closed_quantifiers(encoder.query_to_named_assertions(query))
+        problem, models = _embed_orders(problem, self._signature.laws), style == MODELS
+        resources, work = self._resources(effort), 0
+        for limit in range(depth, max(depth, deepest) + 1, 2):
+            given, spent = self._failed.get(key := (*problem, models, limit), (0, 0))
+            if given <= spent < resources:  # it was not tried, or has run out of resources
+                reply = solve_to_depth(
+                    self._signature, problem,
+                    depth=limit, resources=resources, seed=self._seed, models=models,
+                )  # fmt: skip
+                self.work += (spent := reply.work)
+                if reply.answer is SolverAnswer.UNSATISFIABLE:
+                    exact = attempt._replace(depth=limit, deepest=0)
+                    self.proved.append(ProvedSubgoal(subgoal, exact, reply.used, problem))
+                    self._hints.update(reply.used)
+                    return True
+                self._failed[key] = resources, spent
+            if spent == work or 2 * spent > resources:
+                break
+            work = spent
+        return False
+
+    def _solve_small_world(self, bounds: Bounds, subgoal: Subgoal) -> Failure:
+        if self.is_late:
+            return Failure(subgoal)
+        encoder = self._encoders(MODELS)
+        problem = encoder.query_to_named_assertions(
+            replace(self.query, goal=subgoal.simplified().formula)
+        )
+        world, resources = (
+            SmallWorld(encoder, problem, bounds),
+            self._resources(500 * bounds.rows**2),
+        )
+        answer, work = world.solve(resources)
+        self.work += work
+        if answer is SolverAnswer.UNSATISFIABLE:
+            return Failure(subgoal, None, (*world.find_needed_lemmas(resources // 30 + 1),))
+        return Failure(subgoal, world if answer is SolverAnswer.SATISFIABLE else None)
+
+
+@cache
+def _weaken(f: Term, sorts: frozenset[str], polarity: bool | None) -> Term:
+    """Return a consequence of a formula that drops its quantifiers over these sorts."""
+    if polarity is None or sorts.isdisjoint(sorts_in(f)):
+        return f
+    if any(x.sort in sorts for x in f.binders):
+        return t.TRUE if polarity else t.FALSE
+    signs = iter([polarity] if f.binders else t.argument_polarities(f, polarity))
+    return t.map_direct_subterms(f, lambda x: _weaken(x, sorts, next(signs, None))) if f.args else f
+
+
+def _embed_orders(problem: Problem, laws: Mapping[Function, Sequence[Term]]) -> Problem:
+    """Replace each total order by an injection into the integers, which saves the instances of its
+    axioms. Every finite order has one."""
+    orders = dict.fromkeys(x for _, f in problem for x in _orders_in(f))
+    axioms = {t.alpha_normalise(x) for f in orders for x in laws[f]}
+    kept = (
+        x for x in problem if _has_more_than_orders(x[1]) or t.alpha_normalise(x[1]) not in axioms
+    )
+    made = [(name, _with_ranks(f) if _orders_in(f) else f) for name, f in kept]
+    for i, order in enumerate(orders):
+        x = t.variable("x", order.domain[0])
+        back = t.apply_function(Function(f"{x.sort}/unrank", (t.INT,), x.sort), (_rank(x),))
+        made.append((f"rank.{i}", t.forall((x,), t.TRUE, t.equal(back, x), [(_rank(x),)])))
+    return made
+
+
+@cache
+def _orders_in(f: Term) -> tuple[Function, ...]:
+    return tuple(filter(_is_order, t.function_symbols_in(f)))
+
+
+def _is_order(f: Function) -> bool:
+    return len(f.domain) == 2 and f.name == f"{f.domain[0]}.<="
+
+
+def _has_more_than_orders(f: Term) -> bool:
+    return len(_orders_in(f)) < len(t.function_symbols_in(f))
+
+
+@cache
+def _with_ranks(f: Term) -> Term:
+    if f.function is not None and _is_order(f.function):
+        low, high = (_rank(_with_ranks(x)) for x in f.args)
+        return t.compare("<=", low, high)
+    return t.map_direct_subterms(f, _with_ranks) if f.args else f
+
+
+def _rank(x: Term) -> Term:
+    return t.apply_function(Function(f"{x.sort}/rank", (x.sort,), t.INT), (x,))

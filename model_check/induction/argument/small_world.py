@@ -1,0 +1,299 @@
+"""Decide a query in a small structure, by expanding its quantifiers. Nothing here is trusted.
+
+Each sort has a few elements, and each set of messages a few symbolic rows, so the size of the
+formula does not depend on how many messages are possible. The answer is a counterexample, or else
+the lemmas that exclude one, which are then the premises to try for every size.
+
+The prover knows only axioms about a threshold such as a majority. For a counterexample, its sort
+has the sets that really meet it. Integers range over a short interval, so a counterexample may be
+spurious if a formula computes an index beyond that.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from itertools import combinations, pairwise, product
+from typing import Any, NamedTuple
+
+import z3  # type: ignore[import-untyped]  # ships no types
+
+from ...backends.fol import terms as t
+from ...backends.fol.intersections import Measure, Threshold
+from ...backends.fol.smtlib import sorts_in
+from ...backends.fol.solver import Problem, SolverAnswer
+from ...backends.fol.terms import Function, Term
+from ...backends.z3_limits import fit_resource_limit
+from ..solving.queries import QueryEncoder
+
+__all__ = ["Bounds", "SmallWorld"]
+
+LOW, HIGH = -1, 4
+"""The integers of a quantifier. Stored ones stay below ``HIGH``, so that a step may add one."""
+LONGEST = 2
+LONG_TEXT = 1_500
+"""A subformula of more characters gets a name, which keeps the text linear in the formula."""
+SHRINKING_RESOURCES = 200_000
+LEMMA = "lemma."
+
+Binding = Mapping[Term, Term]
+
+
+class Bounds(NamedTuple):
+    """The size of a sort whose elements are counted, of any other sort, and of each relation.
+    With 0 ``voters``, nothing is counted, and thresholds obey only the prover's axioms."""
+
+    voters: int
+    elements: int
+    rows: int
+
+
+class SmallWorld:
+    """One query within some bounds. Call :meth:`solve`; then :meth:`find_needed_lemmas` if it is
+    unsatisfiable, or :meth:`shrink` and :meth:`evaluate` if it is satisfiable."""
+
+    def __init__(self, encoder: QueryEncoder, problem: Problem, bounds: Bounds) -> None:
+        self._signature, self._thresholds = encoder.signature, encoder.thresholds
+        self._bounds = bounds
+        self._lines: list[str] = []
+        self._macros = 0
+        self._rows: dict[Function, list[list[Term]]] = {}
+        """For each row of a relation: whether it is present, and then its columns."""
+        self._switches: list[Term] = []
+        """The atoms that put an element into a set."""
+        self.declared: dict[Function, None] = {}
+        self._text, self.elements = cache(self._format), cache(self._declare_sort)
+        self._context = z3.Context()
+        self._parser: Any = z3.ParserContext(self._context)
+        self._solver: Any = z3.SimpleSolver(ctx=self._context)
+        self._model: Any = None
+        self._assumed: list[Any] = []
+        sorts = {sort for _, f in problem for sort in sorts_in(f) if bounds.voters}
+        self._found = {x: y for x, y in self._thresholds.found.items() if x in sorts}
+        claims = self._thresholds.intersections() if self._found else ()
+        implied = {self._thresholds.axiom(x) for x in claims if not x.has_electorates}
+        for name, f in problem:
+            if f in implied:  # by the real counts
+                continue
+            is_on = t.TRUE
+            if name.startswith(LEMMA):
+                is_on = t.apply_function(Function(name, (), t.BOOL))
+                self._assumed.append(z3.Bool(name, self._context))
+            self._assert(t.implies(is_on, f))
+        for f in self._count_for_real() if bounds.voters else ():
+            self._assert(f)
+
+    # ------------------------------------------------------------------------------- solving
+    def solve(self, resources: int) -> tuple[SolverAnswer, int]:
+        """Return the answer, and the work that it took."""
+        solver = self._solver
+        solver.set(rlimit=fit_resource_limit(resources), relevancy=0, ctrl_c=False)
+        solver.set("arith.solver", 2)
+        for x in self._parse("true"):
+            z3.Z3_solver_assert(self._context.ref(), solver.solver, x.as_ast())
+        answer = SolverAnswer(str(solver.check(self._assumed)))
+        return answer, int(solver.statistics().get_key_value("rlimit count"))
+
+    def find_needed_lemmas(self, resources: int) -> list[str]:
+        """Return an unsat core, minimised with this much work for each lemma."""
+        core = [*self._solver.unsat_core()]
+        self._solver.set(rlimit=fit_resource_limit(resources))
+        for x in [*core]:
+            fewer = [y for y in core if not y.eq(x)]
+            if len(fewer) < len(core) and self._solver.check(fewer) == z3.unsat:
+                core = [*self._solver.unsat_core()]
+        return [x.decl().name().removeprefix(LEMMA) for x in core]
+
+    def shrink(self) -> None:
+        """Remove from the counterexample the elements of sets that it does not need."""
+        self._model = self._solver.model()
+        self._solver.set(rlimit=SHRINKING_RESOURCES)
+        for absent in self._parse(*(self._text(t.negate(x)) for x in self._switches)):
+            if z3.is_false(self._model.eval(absent, True)):
+                if self._solver.check(absent, *self._assumed) != z3.sat:
+                    continue
+                self._model = self._solver.model()
+            self._solver.add(absent)
+
+    def evaluate(self, f: Term) -> Term | None:
+        """Return the value of a closed term as a literal; None if the query does not mention it."""
+        if f.op in ("true", "false", "number", "member"):
+            return f
+        if not all(x in self.declared for x in t.function_symbols_in(f)):
+            return None
+        text = self._text(f)
+        value = self._model.eval(self._parse(f"(= {text} {text})")[0].arg(0), True)
+        if f.sort == t.BOOL:
+            return t.TRUE if z3.is_true(value) else t.FALSE
+        if f.sort == t.INT:
+            return t.int_literal(value.as_long()) if z3.is_int_value(value) else None
+        return t.enum_member(value.decl().name(), f.sort)
+
+    def _parse(self, *formulas: str) -> Any:
+        lines, self._lines = [*self._lines, *(f"(assert {x})" for x in formulas)], []
+        return self._parser.from_string("\n".join(lines))
+
+    def _assert(self, f: Term) -> None:
+        self._lines.append(f"(assert {self._text(f)})")
+
+    # ------------------------------------------------------------------------------- symbols
+    def _declare_sort(self, sort: str) -> list[Term]:
+        if sort == t.BOOL:
+            return [t.FALSE, t.TRUE]
+        if sort == t.INT:
+            return [*map(t.int_literal, range(LOW, HIGH + 1))]
+        names = self._signature.enums.get(sort)
+        names = names or tuple(f"{sort}{i + 1}" for i in range(self._size_of(sort)))
+        members = " ".join(f"(|{x}|)" for x in names)
+        self._lines.append(f"(declare-datatypes ((|{sort}| 0)) (({members})))")
+        return [t.enum_member(x, sort) for x in names]
+
+    def _size_of(self, sort: str) -> int:
+        voters, elements, rows = self._bounds
+        if sort.endswith("/object"):
+            return 2 * rows
+        if sort in self._found:  # by Sperner's theorem, there are no more minimal sets
+            return math.comb(voters, voters // 2)
+        is_counted = any(x.measure.element.sort == sort for x in self._found.values())
+        return voters if is_counted else elements
+
+    def _declare(self, f: Function) -> None:
+        if f in self.declared:
+            return
+        self.declared[f] = None
+        *domains, _ = map(self.elements, (*f.domain, f.range))
+        is_set = f in self._signature.relations
+        if is_set and t.INT in f.domain:
+            self._declare_by_rows(f)
+            return
+        sorts = " ".join(f"|{x}|" for x in f.domain)
+        self._lines.append(f"(declare-fun |{f.name}| ({sorts}) |{f.range}|)")
+        every = (t.apply_function(f, x) for x in product(*domains))
+        if is_set:
+            self._switches += every
+        elif f.range == t.INT and f.domain.count(t.INT) < 2 and f.name[:1] != "%":
+            most = LONGEST if f.name.endswith("/len") else HIGH - f.name.startswith("$")
+            for x in () if f.name.startswith("const.") else every:
+                self._lines.append(f"(assert (<= (- {-LOW}) {self._text(x)} {most}))")
+        elif f.name.endswith(".<="):
+            for x in every:
+                low, high = map(domains[0].index, x.args)
+                self._assert(x if low <= high else t.negate(x))
+
+    def _declare_by_rows(self, f: Function) -> None:
+        columns = [*enumerate((t.BOOL, *f.domain))]
+        rows = self._rows[f] = [
+            [t.apply_function(Function(f"{f.name}@{k}.{i}", (), sort)) for i, sort in columns]
+            for k in range(self._bounds.rows)
+        ]
+        for earlier, later in pairwise(rows):  # breaks their symmetry
+            self._assert(t.implies(later[0], earlier[0]))
+        self._switches += [x[0] for x in rows]
+        xs = [t.variable(f"x{i}", sort) for i, sort in enumerate(f.domain)]
+        body = t.disjunction(t.conjunction((on, *map(t.equal, xs, row))) for on, *row in rows)
+        self._define(f.name, xs, t.BOOL, self._text(body))
+
+    # ------------------------------------------------------------------------------- counting
+    def _count_for_real(self) -> Iterator[Term]:
+        """Yield the formulas that give thresholds and sizes their real meaning."""
+        for sort, threshold in self._found.items():
+            yield from self._define_threshold(self.elements(sort), threshold)
+        for size, region in self._thresholds.sizes.items():
+            if size.function in self.declared:
+                x = region.measure.element
+                inside = (t.substitute(region.contains, {x: y}) for y in self.elements(x.sort))
+                yield t.equal(size, self._weigh(region.measure, inside))
+
+    def _define_threshold(self, sets: Sequence[Term], threshold: Threshold) -> Iterator[Term]:
+        """Each set of the sort meets the threshold, and any set that does contains one of them."""
+        measure, member = threshold.measure, self._signature.encode_quorum_membership
+        voters = self.elements(measure.element.sort)
+        table = [[member(threshold.sort, x, q) for x in voters] for q in sets]
+        if threshold.has_electorate:  # there are too many of those to list them all
+            f = Function(f"{sets[0].sort}.electorate", (voters[0].sort, sets[0].sort), t.BOOL)
+            for q, row in zip(sets, table, strict=True):
+                whole = self._weigh(measure, (t.apply_function(f, (x, q)) for x in voters))
+                yield threshold.is_met(self._weigh(measure, row), whole)
+            return
+        total = {measure.total: self._weigh(measure, [t.TRUE] * len(voters))}
+        is_met = {
+            some: t.replace_subterms(threshold.is_met(self._weigh(measure, some)), total)
+            for some in product((t.FALSE, t.TRUE), repeat=len(voters))
+        }
+        if measure.weight.op == "number":  # all sets of the least size that suffices, in order
+            is_too_few = t.TRUE
+            for size in range(len(voters) + 1):
+                chosen = [*combinations(range(len(voters)), size)]
+                suffices = is_met[(t.TRUE,) * size + (t.FALSE,) * (len(voters) - size)]
+                cells = (
+                    x if i in chosen[k % len(chosen)] else t.negate(x)
+                    for k, row in enumerate(table)
+                    for i, x in enumerate(row)
+                )
+                yield t.implies(t.conjunction((is_too_few, suffices)), t.conjunction(cells))
+                is_too_few = t.negate(suffices)
+            return
+        for row in table:
+            yield t.implies(threshold.reachable, threshold.is_met(self._weigh(measure, row)))
+        for some, suffices in is_met.items():
+            within = (t.conjunction(map(t.implies, row, some)) for row in table)
+            yield t.implies(suffices, t.disjunction(within))
+
+    def _weigh(self, measure: Measure, inside: Iterable[Term]) -> Term:
+        total = zero = t.int_literal(0)
+        for x, is_in in zip(self.elements(measure.element.sort), inside, strict=True):
+            weight = t.substitute(measure.weight, {measure.element: x})
+            total = t.add(total, t.ite(is_in, weight, zero))
+        return total
+
+    # ------------------------------------------------------------------------------ expansion
+    def list_bindings(self, binders: Sequence[Term], guard: Term) -> list[Binding]:
+        """Return the values of some variables that may satisfy a guard. A variable that a relation
+        binds ranges over its rows, and any other over its sort."""
+        choices: list[list[Binding]] = []
+        left = [*binders]
+        for atom in t.conjuncts(guard):
+            if atom.function in self._rows and (own := [x for x in left if x in atom.args]):
+                rows = self._rows[atom.function]
+                choices.append([{x: row[1 + atom.args.index(x)] for x in own} for row in rows])
+                left = [x for x in left if x not in own]
+        choices += [[{x: value} for value in self.elements(x.sort)] for x in left]
+        return [{x: y for part in each for x, y in part.items()} for each in product(*choices)]
+
+    def _format(self, f: Term) -> str:
+        """Return SMT-LIB without quantifiers. The body of each is a macro, which Z3 expands."""
+        if f.op in ("var", "member"):
+            self.elements(f.sort)
+            return f"|{f.name}|"
+        if f.op == "number":
+            return str(f.value) if f.value >= 0 else f"(- {-f.value})"
+        if f.binders:
+            body, is_all = f.args[0], f.op == "forall"
+            name, xs = self._define_macro(body, self._text(body))
+            found = self.list_bindings(f.binders, t.negate(body) if is_all else body)
+            calls = [_call(name, [self._text(each.get(x, x)) for x in xs]) for each in found]
+            text = _call("and" if is_all else "or", calls)
+        elif f.function is not None:
+            self._declare(f.function)
+            text = _call(f"|{f.name}|", [*map(self._text, f.args)])
+        else:
+            text = _call("=>" if f.op == "implies" else f.op, [*map(self._text, f.args)])
+        if len(text) <= LONG_TEXT:
+            return text
+        name, xs = self._define_macro(f, text)
+        return _call(name, [*map(self._text, xs)])
+
+    def _define_macro(self, f: Term, text: str) -> tuple[str, list[Term]]:
+        self._macros += 1
+        name, xs = f"macro{self._macros}", sorted(f.free, key=lambda x: x.name)
+        self._define(name, xs, f.sort, text)
+        return name, xs
+
+    def _define(self, name: str, xs: Sequence[Term], sort: str, text: str) -> None:
+        head = " ".join(f"(|{x.name}| |{x.sort}|)" for x in xs)
+        self._lines.append(f"(define-fun |{name}| ({head}) |{sort}| {text})")
+
+
+def _call(name: str, arguments: Sequence[str]) -> str:
+    return f"({name} {' '.join(arguments)})" if arguments else name

@@ -1,0 +1,139 @@
+"""Find the refutations for a written argument, subgoal by subgoal. Nothing here is trusted.
+
+The prover's search is run again from the lemmas that it needed. Its Skolem constants become the
+checker's witnesses, and the refutations of its subgoals are joined by the cut rule.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from itertools import product
+
+from ...backends.fol.signature import EncodingOptions
+from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
+from ..obligations.proof_obligations import ProofObligation
+from ..solving.prover import RESOURCES, ProverSettings
+from ..solving.queries import Query
+from ..solving.strategies import BY_DEPTH
+from .checker import Premises, TermTable
+from .cuts import GOAL, join_refutations
+from .ground_prover import Instance, Step, refute
+from .quantifier_instances import QuantifierInstantiator
+
+__all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder"]
+
+Instantiators = Callable[[EncodingOptions], QuantifierInstantiator]
+
+
+def refute_by_subgoals(
+    instantiators: Instantiators,
+    cell: ProofObligation,
+    query: Query,
+    premises: Premises,
+    resources: int,
+) -> list[Step] | None:
+    """Refute the premises that stand for one query of an obligation."""
+    main, own = instantiators(BY_DEPTH), cell.property_name
+    after = {x: f for x, f in query.hypotheses.items() if x.endswith("'")}
+    search = ProofSearch(
+        lambda style: instantiators(style).translate.lowering,
+        replace(query, hypotheses={x: f for x, f in query.hypotheses.items() if x not in after}),
+        ProverSettings(resources=resources),
+        own=own,
+        cited=query.hypotheses,
+        later={x: partial(after.__getitem__, x) for x in after},
+        induction=main.translate.lowering.induction_of(cell),
+    )
+    if search.run() is not None:
+        return None
+    opened = dict.fromkeys(x for proved in search.proved for x in proved.subgoal.opened)
+    witnesses = [x for each in opened for x in main.name_witnesses(*each)]
+    hypotheses = {**search.query.hypotheses, **after}
+
+    def refute_subgoal(proved: ProvedSubgoal, given: Premises) -> list[Step] | None:
+        used, pinned = {x: hypotheses[x] for x in proved.used}, list[Instance]()
+        if own in used and proved.attempt.hypotheses[own] is not used[own]:
+            used[own], instances = search.instantiate_own(proved.subgoal)
+            pinned = [x for each in instances for x in main.instantiate(*each)]
+        part = replace(search.query, hypotheses=used, goal=proved.subgoal.formula)
+        for style, effort, depth, seed in _list_variations(proved):
+            found = instantiators(style).find_refuting_instantiations(
+                part, style, resources=effort * THOUSAND * resources // RESOURCES + 1,
+                seed=seed, models=style == MODELS, depth=depth,
+            )  # fmt: skip
+            if found is not None and (steps := refute(main.terms, given, [*pinned, *found])):
+                return steps
+        return None
+
+    parts = {}
+    for proved in search.proved:
+        goal = main.translate(proved.subgoal.formula)
+        if (steps := refute_subgoal(proved, {**premises, GOAL: -goal})) is None:
+            return None
+        parts[goal] = steps
+    return join_refutations(main.terms, premises[GOAL], parts, premises, witnesses)
+
+
+def _list_variations(proved: ProvedSubgoal) -> Iterator[tuple[EncodingOptions, int, int, int]]:
+    """Yield styles, efforts, depths and seeds. Z3 gets other formulas when it records a proof: it
+    has the axioms of orders, and an atom for each quantifier. So it may need longer chains."""
+    own, depth = proved.attempt.style, proved.attempt.depth
+    for seed, effort in enumerate((600, 3_000, 10_000)):
+        for more in (2,) if own == MODELS else (2, 0, 6):
+            yield own, effort, depth + more, 2 * seed
+        for style in (BY_DEPTH, WITNESSES, ALL_TERMS, MODELS):
+            if style != own:
+                yield style, effort, 8 + 2 * seed, 2 * seed
+
+
+def refute_coverage(terms: TermTable, premises: Premises, at: str) -> list[Step] | None:
+    """Show that a lemma follows from its claim for every key. The two have the same outer
+    quantifiers, so those of the claim are instantiated with the witnesses of the lemma."""
+    found: dict[Instance, None] = {}
+
+    def follow(claim: int, lemma: int) -> None:
+        for x in _list_atoms(terms, [claim]):
+            if terms.rows[x][:2] == ("apply", at):
+                found[premises["every key"], terms.rows[x][2]] = None
+        own, others = ([*_list_quantifiers(terms, [f])] for f in (claim, lemma))
+        for p, q in product(own, others):
+            _, body, arguments = terms.rows[q]
+            if p not in others and q not in own and _sorts_of(terms, p) == _sorts_of(terms, q):
+                chosen = [
+                    terms.make("witness", (body, v), *arguments) for v in terms.variables(body)
+                ]
+                found[q, None] = found[p, (*chosen,)] = None
+                follow(terms.body(p, chosen), terms.body(q, None))
+
+    follow(premises["claim"], premises[GOAL])
+    return refute(terms, premises, found)
+
+
+def refute_disorder(terms: TermTable, premises: Premises) -> list[Step] | None:
+    """Show that keys are strictly ordered, with the axioms of orders for three arbitrary keys."""
+    values = sorted(terms.free[premises[GOAL]])
+    orders = (f for name, f in premises.items() if name.endswith(" is totally ordered"))
+    instances = [
+        (q, chosen)
+        for q in _list_quantifiers(terms, orders)
+        for chosen in product(
+            *([x for x in values if terms.sort[x] == s] for s in _sorts_of(terms, q))
+        )
+    ]
+    return refute(terms, premises, instances)
+
+
+def _list_atoms(terms: TermTable, formulas: Iterable[int]) -> Iterator[int]:
+    for f in map(abs, formulas):
+        operator, _, parts = terms.rows[f]
+        yield from _list_atoms(terms, parts) if operator == "and" else (f,)
+
+
+def _list_quantifiers(terms: TermTable, formulas: Iterable[int]) -> Iterator[int]:
+    return (x for x in _list_atoms(terms, formulas) if terms.rows[x][0] == "forall")
+
+
+def _sorts_of(terms: TermTable, quantifier: int) -> list[str]:
+    return [terms.sort[x] for x in terms.variables(terms.rows[quantifier][1])]

@@ -1,0 +1,45 @@
+"""The answer for one lemma and one handler, as data for the cache, the report and ``--json``."""
+
+from __future__ import annotations
+
+from enum import Enum
+
+import msgspec
+
+__all__ = ["Answer", "HandlerAnswer", "Quote"]
+
+
+class Answer(Enum):
+    """What is known of a lemma, from best to worst."""
+
+    HOLDS = "holds"
+    """It holds if the other lemmas do."""
+    UNDECIDED = "undecided"
+    NOT_INDUCTIVE = "not inductive"
+    """A state satisfies the lemmas, and a step breaks this one; or it does not follow from them."""
+    FALSE = "false"
+    """A run from an initial state breaks it."""
+
+
+class Quote(msgspec.Struct, frozen=True):
+    """A condition in the source at ``file:line:column``, and its truth value in the case shown."""
+
+    place: str
+    text: str
+    value: bool
+
+
+class HandlerAnswer(msgspec.Struct, frozen=True):
+    """Whether a ``handler``, such as ``receive(Prepare)``, preserves a lemma.
+
+    If not, ``conjunct`` is the part of the lemma that fails or is hard, and ``path`` has the tests
+    on the way through the handler. ``counterexample`` describes the step and the state, line by
+    line. ``suggested`` are lemmas that exclude every small counterexample.
+    """
+
+    handler: str
+    answer: Answer
+    conjunct: Quote | None = None
+    path: tuple[Quote, ...] = ()
+    counterexample: tuple[str, ...] = ()
+    suggested: tuple[str, ...] | None = None

@@ -1,0 +1,54 @@
+"""The drafts of "Write the argument" get the answers that it shows, and the gallery is proved."""
+
+import re
+import shutil
+
+import pytest
+
+from .command import run_here
+from .pages import DOCS, blocks
+
+HOW_TO = DOCS / "how_to"
+
+TWINS = {
+    "caspaxos": ("promise: Durable[Ballot | None]", "promise: Ballot | None", "promises_true"),
+    "omnipaxos": ("chosen = 2 * len(", "chosen = 3 * len(", "decides_true"),
+    "ben_or": ("if most(len(zeros)):", "if zeros:", "proposals_backed"),
+    "tendermint": ("self.locked_round <= m.valid_round", "True", "prevotes_respect_locks"),
+    "two_phase_commit": ("yes_record: Durable[bool]", "yes_record: bool", "votes_true"),
+}
+"""For each protocol of the gallery, an unsafe edit and a lemma that it breaks."""
+
+
+@pytest.mark.costly
+def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
+    """The solver and the sampler may choose other values, so the states are not compared."""
+    shutil.copy(HOW_TO / "argument/dependencies.py", tmp_path)
+    whole = (HOW_TO / "argument/dependencies_proof.py").read_text("utf-8")
+    head, *lemmas = whole.replace("a in self.nodes[r].seen", "r in self.nodes[a].seen").split(
+        "    @lemma\n"
+    )
+    shown = [x.text for x in blocks(HOW_TO / "argument.md") if x.language == "text"]
+    for count, code, text in zip((1, 3, 4), (14, 14, 12), shown, strict=True):
+        draft = "    @lemma\n".join([head, *lemmas[:count]])
+        (tmp_path / "dependencies_proof.py").write_text(draft, "utf-8")
+        result, said = run_here(["prove", "dependencies_proof.py", "--jobs=1"], tmp_path)
+        lines = re.findall(r"(?m)^ {2,4}[a-z].*", text)
+        assert len(lines) >= 4
+        assert (result, [x for x in lines if x not in said]) == (code, []), said
+
+
+@pytest.mark.slow
+@pytest.mark.nightly_cases("caspaxos", "omnipaxos", "ben_or", "tendermint")
+@pytest.mark.parametrize("name", TWINS)
+def test_a_proof_of_the_gallery_is_certified_and_its_unsafe_twin_is_not_proved(name, tmp_path):
+    shutil.copytree(HOW_TO / "gallery", tmp_path, dirs_exist_ok=True)
+    command = ["prove", f"{name}_lemmas.py", "--jobs=1"]
+    code, said = run_here([*command, "--strict", "--certify", "out"], tmp_path)
+    assert code == 0, said
+    old, new, lemma = TWINS[name]
+    text = (tmp_path / f"{name}.py").read_text("utf-8")
+    (tmp_path / f"{name}.py").write_text(text.replace(old, new, 1), "utf-8")
+    code, said = run_here([*command, "--cell", lemma], tmp_path)
+    assert code in (12, 14)
+    assert re.search(rf"{lemma} +(false|not inductive)", said), said

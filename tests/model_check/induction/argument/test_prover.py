@@ -1,0 +1,110 @@
+"""A class with lemmas gets an answer for each lemma and handler, also from a warm cache."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.induction.argument.search import ProofSearch
+
+from ....docs.command import run_here
+from .drafts import BACKED, RELAY, define, list_failures, prove, read_answer
+
+GUIDE = Path(__file__).resolve().parents[4] / "docs/how_to/argument"
+FROM_MINUS_ONE = "all(m.stamp.number >= -1 for m in self.notes)"
+
+
+@pytest.fixture
+def solved(monkeypatch, tmp_path):
+    """The queries that reach the solver, starting from an empty cache."""
+    names, run = [], ProofSearch.run
+    monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))
+    monkeypatch.setattr(
+        ProofSearch, "run", lambda x, **k: names.append(x.query.name) or run(x, **k)
+    )
+    return names
+
+
+def test_a_false_lemma_has_a_short_run(tmp_path):
+    code, said = prove(
+        tmp_path, define("low", "all(m.stamp.number < 0 for m in self.notes)"), "--json"
+    )
+    proof, rows = read_answer(said)
+    assert (code, rows["low"]["answer"], len(proof["broken_trace"]["states"])) == (12, "false", 3)
+    assert list_failures(rows["low"]) == {"copy(Note)": "not inductive"}
+
+
+def test_an_undecided_lemma_has_its_hard_part_and_advice(tmp_path):
+    code, said = prove(tmp_path, define("high", FROM_MINUS_ONE), "--resources=1", "--no-cache")
+    said = " ".join(said.split())
+    assert (code, "high undecided copy(Note)" in said) == (14, True), said
+    assert "is the hard part" in said
+    assert "name the lemmas that it needs in `uses=[...]`" in said
+
+
+@pytest.mark.critical
+def test_a_deleted_or_weakened_premise_is_missed_despite_the_cache(tmp_path, solved):
+    good = define("good", "all(m.is_good for m in self.notes)", "induction=lambda m: m.stamp")
+    for lemmas, answer, calls in (
+        (BACKED, "holds", 1),
+        ("", "not inductive", 2),
+        (BACKED.replace(" < ", " <= "), "not inductive", 3),
+        (BACKED, "holds", 3),
+    ):
+        _, said = prove(tmp_path, lemmas + good, "--json", "--cell=good")
+        assert (read_answer(said)[1]["good"]["answer"], len(solved)) == (answer, calls)
+
+
+@pytest.mark.critical
+def test_an_edited_action_is_solved_again(tmp_path, solved):
+    lemma = define("high", FROM_MINUS_ONE)
+    for protocol, failures in ((RELAY, 0), (RELAY.replace("number + 1", "number - 1"), 1)):
+        _, said = prove(tmp_path, lemma, "--json", "--cell=high", protocol=protocol)
+        assert len(list_failures(read_answer(said)[1]["high"])) == failures
+
+
+@pytest.mark.costly
+def test_an_edited_lemma_comes_first_and_is_all_that_is_solved(tmp_path, solved):
+    trivial = define("plain", "True")
+    assert prove(tmp_path, trivial)[0] == 0
+    solved.clear()
+    _, said = prove(tmp_path, trivial + define("high", FROM_MINUS_ONE), "--json")
+    rows = read_answer(said)[1]
+    assert [(x, row["edited"]) for x, row in rows.items()][:2] == [
+        ("high", True),
+        ("plain", False),
+    ]
+    assert solved == ["any state/goal", "copy/high notes"]
+
+
+VARIANT = """
+from dependencies import Dependencies, Id, PreAccept, PreAcceptOK, Replica
+from dependencies_proof import Lemmas
+
+from ballotproof import Cluster
+
+
+class Changed(Replica):
+    def on_message(self, sender: Id, message: PreAccept | PreAcceptOK) -> None:
+        super().on_message(sender, message)
+        if isinstance(message, PreAcceptOK):
+            self.seen {} message.deps
+
+
+class Variant(Dependencies, Cluster[Changed]): ...
+
+
+class VariantLemmas(Lemmas, Variant): ...
+"""
+
+
+@pytest.mark.slow
+def test_a_variant_inherits_the_lemmas_and_solves_only_its_own_handler(tmp_path, solved):
+    shutil.copytree(GUIDE, tmp_path, dirs_exist_ok=True)
+    assert run_here(["prove", "dependencies_proof.py", "--jobs=1"], tmp_path)[0] == 0
+    for operator, expected in (("|=", 0), ("=", 12)):
+        solved.clear()
+        (tmp_path / "variant.py").write_text(VARIANT.format(operator), "utf-8")
+        code, said = run_here(["prove", "variant.py", "--jobs=1"], tmp_path)
+        assert (code, "of Variant running Changed" in said) == (expected, True), said
+        assert solved == ["receive/answered_are_seen PreAcceptOK"]

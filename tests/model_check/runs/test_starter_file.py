@@ -1,0 +1,58 @@
+"""An open proof of node code leaves a file in which its author can write lemmas."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.discovery.discover import find_models, find_proofs
+from ballotproof.model_check.induction.inference.proof_source import ProofSource
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.runs.proving import proof_subject
+from ballotproof.model_check.runs.proving.starter_file import format_starter_file
+from ballotproof.model_check.runs.stages import inference
+
+from ...docs.command import run_here
+
+GUIDE = Path(__file__).resolve().parents[3] / "docs/how_to/argument"
+
+VARIANT = """
+from ballotproof.spec.nodes.raft import Raft
+
+
+class Mine(Raft):
+    is_marked: bool = False
+"""
+
+
+@pytest.mark.costly
+def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch):
+    def interrupt(subject, _):
+        subject.status.report("sampling")
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(inference, "run", interrupt)
+    monkeypatch.setattr(proof_subject, "PATIENCE_S", 0)
+    shutil.copy(GUIDE / "dependencies.py", tmp_path)
+    code, said = run_here(["prove", "dependencies.py", "--jobs=1", "--write", "draft.py"], tmp_path)
+    assert (code, "writes draft.py for your own lemmas" in said) == (130, True), said
+    assert "PROOFS" not in (tmp_path / "draft.py").read_text("utf-8")
+    code, said = run_here(["prove", "draft.py", "--jobs=1"], tmp_path)
+    assert (code, "visibility  not inductive" in said) == (14, True), said
+
+
+@pytest.mark.costly
+def test_the_draft_for_a_variant_has_the_lemmas_and_hints_of_its_base(tmp_path):
+    (tmp_path / "marked_raft.py").write_text(VARIANT, "utf-8")
+    models = [x.model for x in find_models(str(tmp_path / "marked_raft.py"))]
+    start = build_starting_proof(models[0].protocol, models)
+    text = format_starter_file(ProofSource(start, dropped=["held_kept"]))
+    (tmp_path / "marked_lemmas.py").write_text(text, "utf-8")
+    (found,) = find_proofs(str(tmp_path / "marked_lemmas.py"))
+    conditions = generate_obligations(found.proof)
+    assert found.proof.of.__name__ == start.proof.of.__name__
+    assert found.proof.lemmas == start.proof.lemmas
+    assert found.proof.instances
+    assert [*conditions.justifications] == ["held_kept"]
+    assert "created_led" in conditions.invariants_by_name
