@@ -49,7 +49,7 @@ def describe_unlisted_protocols(file: Path) -> list[str]:
     **Errors** SpecError, UsageError.
     """
     module = import_file(file)
-    if not getattr(module, "PROOFS", None):
+    if not (getattr(module, "PROOFS", None) or find_written_arguments(module, str(file))):
         bases = find_unchecked_bases(find_models(str(file)))
         return [f"{base} has no model, and the file extends it" for base in bases]
     if hasattr(module, "MODELS"):

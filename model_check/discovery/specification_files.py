@@ -19,6 +19,7 @@ __all__ = [
     "files_with_unchecked_models",
     "files_without_models",
     "find_specifications",
+    "has_lemmas",
     "has_matching_cfg_file",
     "has_models",
     "has_models_without_import",
@@ -39,6 +40,7 @@ LISTS = re.compile(
 PROTOCOL = re.compile(
     r"^class \w+\((?:\w+\.)?Protocol\):|^    @(?:\w+\.)?(?:action|invariant)$", re.MULTILINE
 )
+LEMMA = re.compile(r"^[ \t]+@(?:\w+\.)?lemma\b", re.MULTILINE)
 PROTOCOL_ARGUMENT = re.compile(r"\bprotocol\s*=")
 SHIPPED = re.compile(r"ballotproof\.spec\.(?!lang)")
 BASE = re.compile(r"^class \w+\((\w+)", re.MULTILINE)
@@ -57,13 +59,15 @@ IMPORT = re.compile(
 
 
 def is_specification(file: Path) -> bool:
-    """Whether a file in a project is checked: Python with models, a variant of node code that is
-    no helper of another file, or a configured TLA+ module."""
+    """Whether a file in a project is checked: Python with models or lemmas, a variant of node code
+    that is no helper of another file, or a configured TLA+ module."""
     if file.suffix == ".tla":
         return has_matching_cfg_file(file)
     if file.suffix != ".py":
         return False
-    return has_models(file) or (_is_short_variant(file) and not _is_helper(file))
+    return (
+        has_models(file) or has_lemmas(file) or (_is_short_variant(file) and not _is_helper(file))
+    )
 
 
 def _is_short_variant(file: Path) -> bool:
@@ -114,6 +118,21 @@ def has_models(file: Path) -> bool:
     return defines_model_list(file) and imports_ballotproof(file)
 
 
+def has_lemmas(file: Path) -> bool:
+    """Whether a file that is no test has a class with a ``@lemma``, or extends a neighbour's."""
+    text = _source_without_strings(file)
+    if TEST_FILE.fullmatch(file.stem) or not BASES.search(text):
+        return False
+    waiting = {name for name, _ in BASES.findall(text)}
+    for source in chain([text], (_source_without_strings(x) for _, x in local_imports(file))):
+        for definition in reversed(re.split(r"(?m)^(?=class )", source)):
+            if (head := BASES.match(definition)) and head[1] in waiting:
+                if LEMMA.search(definition):
+                    return imports_ballotproof(file)
+                waiting.update(re.findall(r"\w+", head[2]))
+    return False
+
+
 def has_models_without_import(file: Path) -> bool:
     """Whether a file lists models of a protocol, but is skipped because neither it nor a local
     module imports ballotproof. It probably takes ``Model`` from an installed package."""
@@ -152,7 +171,7 @@ def is_protocol_file_without_models(file: Path) -> bool:
     varies = set(BASE.findall(text)) & set(re.findall(r"\w+", shipped))
     return (
         bool(varies or PROTOCOL.search(text) or _extends_local_protocol(file, text))
-        and not defines_model_list(file)
+        and not (defines_model_list(file) or has_lemmas(file))
         and imports_ballotproof(file)
     )
 

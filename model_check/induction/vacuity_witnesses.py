@@ -367,9 +367,10 @@ class _PremiseSearch(_WitnessSearch):
         """Return whether the answer is certain: all premises were met, or all states searched."""
         system = self.system
         if is_cluster(self.model.protocol):  # uniform walks restart too often
-            for _ in range(FEW_WALKS if system.initial() else 0):
-                self.walk_with_prompt_reactions()
             self.search_by_swarm()
+            prompt = _PremiseSearch(system, self.model, self.unmet)  # with its own random numbers
+            for _ in range(FEW_WALKS if system.initial() else 0):
+                prompt.walk_with_prompt_reactions()
         for _ in range(FEW_WALKS if system.initial() else 0):
             self.random_walk(self.chance)
         states = ReachableStates(system.initial(), system.successors)

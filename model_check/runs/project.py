@@ -10,7 +10,7 @@ import msgspec
 
 from ...spec.lang.errors import UsageError
 from ..discovery.discover import import_file
-from ..discovery.specification_files import find_specifications
+from ..discovery.specification_files import find_specifications, has_lemmas
 from ..support.resources import parse_duration
 from ..support.text_files import read_text
 from .options import Options
@@ -58,7 +58,9 @@ def select_project_targets(options: Options, listed: str) -> Options:
 
     def has_list(file: Path) -> bool:
         """A TLA+ module has a model, and a variant without either list has those of its base."""
-        names = vars(import_file(file)).keys() if file.suffix == ".py" else ()
+        names = {*vars(import_file(file))} if file.suffix == ".py" else set()
+        if names and has_lemmas(file):
+            names.add("PROOFS")
         return listed in names or (listed == "MODELS" and "PROOFS" not in names)
 
     chosen = [*filter(has_list, files)]

@@ -108,3 +108,18 @@ def test_a_variant_inherits_the_lemmas_and_solves_only_its_own_handler(tmp_path,
         code, said = run_here(["prove", "variant.py", "--jobs=1"], tmp_path)
         assert (code, "of Variant running Changed" in said) == (expected, True), said
         assert solved == ["receive/answered_are_seen PreAcceptOK"]
+
+
+@pytest.mark.costly
+def test_a_project_proves_its_files_of_lemmas(tmp_path):
+    (tmp_path / "pyproject.toml").write_text('[tool.ballotproof]\nspecs = ["."]\n', "utf-8")
+    (tmp_path / "relay.py").write_text(RELAY, "utf-8")
+    false = define("empty", "not self.notes").replace("\n", "\n    ")
+    head = "from relay import Relay\nfrom ballotproof import lemma\n"
+    (tmp_path / "draft.py").write_text(f"{head}class Lemmas(Relay):{false}\n", "utf-8")
+    (tmp_path / "more.py").write_text(
+        "from draft import Lemmas\nclass More(Lemmas): ...\n", "utf-8"
+    )
+    for command in ("ci", "prove"):
+        code, said = run_here([command, "--jobs=1"], tmp_path)
+        assert (code, "draft.py/lemmas" in said, "more.py/lemmas" in said) == (12, True, True), said
