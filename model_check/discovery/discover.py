@@ -331,12 +331,11 @@ def find_written_arguments(
 def proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model] = ()) -> Proof:
     """Return the proof that a class with a ``@lemma`` stands for. Its instances are the ``models``,
     by default those of its protocol."""
-    from .written_arguments import build_proof_of_lemmas, find_argued_protocol  # noqa: PLC0415  # only for lemmas
+    from .written_arguments import build_proof_of_lemmas, find_argued_protocol, list_models_beside  # noqa: PLC0415  # only for lemmas
 
     of = find_argued_protocol(lemmas)
-    homes = filter(None, dict.fromkeys(sys.modules.get(x.__module__) for x in (lemmas, of)))
-    listed = {id(x.model): x for home in homes for x in _read_and_validate_models(home, "")}
-    found = own_or_inherited_models(of, "", [*listed.values()])
+    listed = [FoundModel("", x) for x in list_models_beside(lemmas, of)]
+    found = own_or_inherited_models(of, "", listed)
     return build_proof_of_lemmas(lemmas, models or [x.model for x in found])
 
 

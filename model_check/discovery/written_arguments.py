@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from types import FunctionType
 from typing import TypeVar
 
 from ...spec.lang.errors import SpecError
@@ -17,7 +18,7 @@ from ...spec.lang.proof import Proof, properties_except
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.source import class_span
 
-__all__ = ["build_proof_of_lemmas", "find_argued_protocol"]
+__all__ = ["build_proof_of_lemmas", "find_argued_protocol", "list_models_beside"]
 
 T = TypeVar("T")
 
@@ -72,6 +73,11 @@ def build_proof_of_lemmas(lemmas: type[Protocol], models: Sequence[Model]) -> Pr
     )
 
 
+def list_models_beside(*classes: type) -> list[Model]:
+    """Return the models in the files of these classes, each once."""
+    return [*{id(x): x for cls in classes for x in _listed(cls, "MODELS", Model)}.values()]
+
+
 def _choose_instances(models: Sequence[Model]) -> list[Model]:
     """Return a few models that have their sizes; those that meet the assumptions, if any does."""
     sized = [
@@ -98,5 +104,9 @@ def _adds_lemmas(base: type, proof: Proof) -> bool:
 
 
 def _listed(cls: type, name: str, kind: type[T]) -> list[T]:
-    listed = getattr(sys.modules.get(cls.__module__), name, ())
+    """Return a list of a class's file. Its methods have the right one even if the file has been
+    imported again since, as another target of a project."""
+    own = (x.__globals__ for x in vars(cls).values() if isinstance(x, FunctionType))
+    module = getattr(sys.modules.get(cls.__module__), "__dict__", {})
+    listed = next((x for x in own if x.get(cls.__name__) is cls), module).get(name, ())
     return [x for x in listed if isinstance(x, kind)] if isinstance(listed, list | tuple) else []

@@ -130,6 +130,12 @@ class _Printer:
             after = case.fields
             before = after if encoder.conditions.is_initiation(cell) else before
         for x in spec.fields:
+            if (
+                is_in_cluster_model(x.span)
+                and x.sort == ir.INT
+                and self.show(before[x.name]) == ANY
+            ):
+                continue  # such as its counters of random draws
             yield from self._describe_field(x.name, x.sort, before[x.name], after[x.name])
         for name, sort in spec.constants:
             value = encoder.evaluator.evaluate(n.Constant(name, sort), SymbolicEnvironment({}, {}))

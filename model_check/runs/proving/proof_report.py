@@ -163,7 +163,8 @@ def format_vacuity_check(p: ProofResult, paint: Colouriser, *, details: bool) ->
         if w.broken.refutes_only_points:
             yield "  that refutes the order of linearization_point(); `check` tries every order"
     if not w.instances:
-        yield paint("open", "  no instance shows that the assumptions can hold; give `instances`")
+        needed = "the protocol a `Model`" if p.conditions.justifications else "`instances`"
+        yield paint("open", f"  no instance shows that the assumptions can hold; give {needed}")
     elif w.dead and not w.false and not w.broken:
         names = ", ".join(w.dead)
         yield paint("open", f"  no instance was seen to take {names}; a larger one may")
