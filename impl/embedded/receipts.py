@@ -105,7 +105,8 @@ class ReceiptBook:
         return not self.is_busy and self.credit >= self._cost
 
     def charge(self, steps: int, *, finished: bool) -> None:
-        self.credit -= steps
+        """Pay for a digest. An attempt that was given up uses all the credit, so it is rare."""
+        self.credit -= steps if finished else self.credit
         self._cost = min(steps, MOST_STEPS) if finished else MOST_STEPS
 
     def on_heartbeat(self) -> None:

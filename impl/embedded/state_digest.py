@@ -14,6 +14,7 @@ from contextlib import suppress
 from functools import cached_property
 from hashlib import blake2b
 from itertools import islice, product
+from operator import length_hint
 from typing import Any
 
 from msgspec import Raw, msgpack
@@ -27,8 +28,10 @@ __all__ = ["digest_sample", "digest_state"]
 WHOLE_ITEMS = 64
 """An attribute whose containers have up to this many items in all is sampled whole."""
 FEW_ITEMS, END_ITEMS, KEYS_PER_CALL, VALUES_PER_CALL, TEXT_LENGTH = 8, 2, 16, 32, 4096
-SCALARS_PER_STEP, CHARACTERS_PER_STEP = 16, 1024
+SCALARS_PER_STEP, CHARACTERS_PER_STEP = 16, 128
 """What takes as long to digest as one other value, which is a step of about a microsecond."""
+LARGE_BYTES = 256 << 10
+"""No command or query waits for a walk over a larger state. Only audits compare all of it."""
 
 _MAPPINGS = frozenset({dict, OrderedDict, Counter, defaultdict})
 _CONTAINERS = _MAPPINGS | {list, tuple, deque, set, frozenset}
@@ -154,7 +157,9 @@ def digest_sample(
 
 
 class _MeteredEncoder(ValueEncoder):
-    steps = 0
+    """Charges for each value before it is copied or hashed, so that giving up is cheap."""
+
+    steps = characters = 0
     limit: int | None = None
 
     def spend(self, steps: int) -> None:
@@ -162,12 +167,22 @@ class _MeteredEncoder(ValueEncoder):
         if self.limit is not None and self.steps > self.limit:
             raise EncodingError("the state is too large")
 
+    def count_text(self, characters: int) -> None:
+        self.characters += characters
+        if self.limit is not None and self.characters > LARGE_BYTES:
+            raise EncodingError("the state is too large")
+
     def encode_value(self, x: Any, depth: int) -> Any:
+        if type(x) in _TEXTS:
+            self.count_text(len(x))
         self.spend(len(x) + 1 if type(x) in (set, frozenset) else 1)
         return super().encode_value(x, depth)
 
     def _encode_items(self, items: Any, depth: int) -> list[Any]:
         self.spend(len(items) // SCALARS_PER_STEP)
+        if self.fast and SCALARS.issuperset(map(type, items)):  # they are not encoded one by one
+            self.count_text(sum(map(length_hint, items)))
+            return list(items)
         return super()._encode_items(items, depth)
 
 
@@ -175,7 +190,8 @@ def digest_state(
     codec: Codec, form: Format, attributes: dict[str, Any], limit: int | None, *, fast: bool = True
 ) -> tuple[tuple[bytes, ...], int]:
     """Return the digests of the whole state, and the steps that they took. There are none if they
-    take more than ``limit`` steps, or if the state cannot be encoded.
+    take more than ``limit`` steps, if there is a limit and the state's texts are large, or if the
+    state cannot be encoded.
 
     Releases have hashed the same encoding in two ways, and receipts of both are stored and sent.
     The first digest is that of 0.4.0 and later, the second that of 0.2.0 and 0.3.0.

@@ -39,7 +39,7 @@ from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClas
 from .receipts import Receipt, ReceiptBook
 from .recovery import AdoptState, Recovery
 from .replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass, ReplicatedMethod
-from .state_digest import digest_sample, digest_state
+from .state_digest import LARGE_BYTES, digest_sample, digest_state
 from .versions import ClusterVersions
 
 __all__ = [
@@ -54,8 +54,6 @@ log = logging.getLogger(__name__)
 
 SMALL_BYTES = 1024
 """A state up to this size is compared in full before and after every query."""
-LARGE_BYTES = 256 << 10
-"""A larger state takes too long to encode between two heartbeats, and no query does so."""
 HISTORY_ENTRIES = 4096
 """The commands of this many entries can be named after a divergence."""
 KEEP_OLD_CLASS = "Nothing is lost: start the replica with a version of the class that fits"
@@ -280,7 +278,8 @@ class ObjectStateMachine(StateMachine):
         sample, is_whole = digest_sample(codec, form, attributes, calls)
         earlier = book.find(index, checksum)
         whole = sample if is_whole else b""
-        if not whole and (earlier.state if earlier else book.can_afford_digest):
+        is_affordable = book.can_afford_digest and self.size_bytes <= LARGE_BYTES
+        if not whole and (earlier.state if earlier else is_affordable):
             digests, work = digest_state(codec, form, attributes, None if earlier else book.credit)
             if earlier is None:
                 book.charge(work, finished=bool(digests))
