@@ -17,6 +17,7 @@ from .cluster_folder import DEFAULT_FOLDER, create_cluster_folder, read_cluster_
 from .options import CommandFailed, InvalidUsage
 from .supervision import CHILD, lifeline
 from .targets import load_program
+from .text_log import LogReader
 
 __all__ = ["LocalCluster"]
 
@@ -115,7 +116,7 @@ class LocalCluster(ClusterClient):
         return [self.folder / f"{name}.ndjson" for name in self.names if self.settings.trace]
 
     def log(self, name: str) -> Path:
-        """Return the file with a node's outputs and errors."""
+        """Return the file with a node's latest outputs and errors."""
         return self.folder / f"{name}.log"
 
     def command(self, name: str) -> list[str]:
@@ -125,11 +126,11 @@ class LocalCluster(ClusterClient):
 
     def start(self, *names: str) -> None:
         """Start nodes that are down, and wait until they listen. **Errors** CommandFailed."""
-        offsets = {}
+        readers = {}
         for name in names:
             if name not in self.processes or self.processes[name].poll() is not None:
                 with self.log(name).open("ab") as out:
-                    offsets[name] = out.tell()
+                    readers[name] = LogReader(self.log(name))
                     self.processes[name] = subprocess.Popen(
                         [sys.executable, "-m", *self.command(name)],
                         stdin=lifeline(),
@@ -138,10 +139,11 @@ class LocalCluster(ClusterClient):
                         stderr=out,
                     )
         until = time.monotonic() + START_S
-        for name, offset in offsets.items():
+        for name, reader in readers.items():
+            said = ""
             while True:
                 ended = self.processes[name].poll() is not None
-                said = self.log(name).read_bytes()[offset:].decode(errors="replace")
+                said += "".join(reader.read_lines())
                 if f"{name} listens on " in said:
                     break
                 if ended or time.monotonic() > until:

@@ -30,6 +30,7 @@ from .options import (
 from .server_process import serve_until_signal
 from .supervision import exit_with_parent, is_child
 from .targets import load_program
+from .text_log import LogReader, log_with_rotation
 
 __all__ = ["main"]
 
@@ -178,6 +179,8 @@ def run_one_node(o: RunOptions, name: str) -> None:
         raise InvalidUsage(f"{o.target} writes no trace; leave out --trace and --log")
     for warning in program.warnings:
         click.echo(f"warning: {warning}", err=True)
+    if is_child():
+        log_with_rotation(folder / f"{name}.log")
     me, owner, tick = names.index(name), Owner(name, cluster), o.tick_ms / 1000
     serve_until_signal(me, addresses, security, data, owner, log, tick, new=new, program=program)
 
@@ -195,7 +198,7 @@ def run_local_cluster(o: RunOptions) -> None:
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda n, _: signals.append(n))
     logs = [*map(cluster.log, cluster.names)]
-    offsets = {log: log.stat().st_size if log.exists() else 0 for log in logs}
+    readers = [*map(LogReader, logs)]
     with cluster:
         elements = cluster.program.elements or cluster.names
         for name, address, log, me in zip(
@@ -210,7 +213,8 @@ def run_local_cluster(o: RunOptions) -> None:
             click.echo(f"Try: ballotproof request {data}{cluster.program.example}")
         while not signals:
             ended = [x for x, process in cluster.processes.items() if process.poll() is not None]
-            offsets = {log: _print_outputs_and_errors(log, at) for log, at in offsets.items()}
+            for reader in readers:
+                _print_outputs_and_errors(reader)
             for name in ended:
                 del cluster.processes[name]
                 again = shlex.join(cluster.command(name))
@@ -220,15 +224,8 @@ def run_local_cluster(o: RunOptions) -> None:
             time.sleep(0.1)
 
 
-def _print_outputs_and_errors(log: Path, offset: int) -> int:
-    """Print those among the new whole lines of a log, and return where to continue."""
-    try:
-        with log.open("rb") as file:
-            file.seek(offset)
-            lines = [line for line in file if line.endswith(b"\n")]
-    except OSError:
-        return offset
-    for line in lines:
-        if line.startswith((f"{log.stem} outputs ".encode(), b"Error: ")):
-            click.echo(line.decode(errors="replace"), nl=False)
-    return offset + sum(map(len, lines))
+def _print_outputs_and_errors(reader: LogReader) -> None:
+    """Print those among the new lines of a log."""
+    for line in reader.read_lines():
+        if line.startswith((f"{reader.path.stem} outputs ", "Error: ")):
+            click.echo(line, nl=False)
