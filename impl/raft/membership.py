@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from ..core import Deliver, NodeId, Send
 from .check_quorum import quorum_timer
 from .configuration import Configuration
-from .log import Entry
+from .log import Entry, Index
 from .messages import PreVoteReply
 from .placed import Placed, followed_by, latest
 from .progress import Progress
@@ -132,9 +132,15 @@ def tell_if_removed(
     return result[0], (*result[1], Send(candidate, PreVoteReply(0, False, s.commit)))
 
 
-def may_stop(s: Server, node: NodeId) -> bool:
+def may_stop(s: Server, node: NodeId, change: Index | None = None) -> bool:
     """Whether a removed server may be switched off: a configuration without it is committed, so no
-    election or commit needs it again (4.2.2). A report from before its last addition is void."""
-    is_told = node == s.me and s.removed_by > 0
-    added = (x.index for x in s.configurations if node in x.configuration.members)
-    return has_left(s, node) or (is_told and s.removed_by >= max(added, default=0))
+    election or commit needs it again (4.2.2).
+
+    A configuration from before its addition lacks it too. So this server must know the log up to
+    ``change``, the index of the removal. Without that, it must lead or know of the addition.
+    """
+    added = [x.index for x in s.configurations if node in x.configuration.members]
+    if change is None and not added and s.role is not Role.LEADER:
+        return False
+    since = max(1, change or 0, *added)
+    return (has_left(s, node) and s.commit >= since) or (node == s.me and s.removed_by >= since)

@@ -46,7 +46,7 @@ class Progress(Struct, frozen=True):
     """The follower has acknowledged the leader's log up to here. Only this counts for commits."""
     flow: Flow = Flow.PROBE
     paused: bool = False
-    """Whether a probe is in flight."""
+    """Whether a probe or chunks are in flight, so that only a reply may have them sent again."""
     inflight: tuple[Index, ...] = ()
     """The last index of each unacknowledged message with entries, in order."""
     sending: Sending | None = None
@@ -62,6 +62,26 @@ class Progress(Struct, frozen=True):
     snapshot. It is 0 until the follower acknowledges a part of a snapshot."""
     furthest: tuple[Index, int] = (0, 0)
     """The index of a snapshot and an offset in it. Only a reply beyond them is progress."""
+    backoff: int = 0
+    """After a loss the window is smaller, until so many replies have acknowledged new entries."""
+
+
+REPLIES_PER_SLOT = 16
+"""How many replies widen the window by one message. Each loss wastes a window, so it is slow."""
+
+
+def room_in(p: Progress, window: int) -> int:
+    """Return how many more messages with entries may be in flight."""
+    return max(1, window - p.backoff // REPLIES_PER_SLOT) - len(p.inflight)
+
+
+def after_loss(p: Progress, window: int) -> Progress:
+    """Halve a window that was full, as TCP does: it may be larger than the link's queue, and would
+    then lose a part of every burst. A window of two is left as it is."""
+    count = len(p.inflight)
+    if count <= 2 or room_in(p, window) > 0:
+        return p
+    return replace(p, backoff=REPLIES_PER_SLOT * (window - count // 2))
 
 
 def probing(p: Progress, following: Index) -> Progress:
@@ -87,6 +107,8 @@ def succeeded(p: Progress, match: Index, base: Index) -> Progress:
     """Record that the follower's log matches up to ``match``. A snapshot transfer is finished once
     that reaches ``base``, where the leader's log begins."""
     if p.flow is Flow.REPLICATE:
+        if p.backoff > 0 and match > p.match:
+            p = replace(p, backoff=p.backoff - 1)
         match, inflight = max(match, p.match), p.inflight
         inflight = inflight[bisect_right(inflight, match) :]  # a contract stands for the search
         return replace(p, next=max(p.next, match + 1), match=match, inflight=inflight)

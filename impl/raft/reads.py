@@ -32,7 +32,7 @@ def read(s: Server, asked: Read) -> tuple[Server, Effects]:
     s = add_pending_read(s, Pending(asked.name, index, reads.round + 1))
     if reads.confirmed < reads.round:
         return s, ()
-    return broadcast(begin_confirmation_round(s, asked.now), anyway=True)
+    return broadcast(begin_confirmation_round(s, asked.now), anyway=True, repeats=False)
 
 
 def add_pending_read(s: Server, new: Pending) -> Server:
@@ -82,7 +82,7 @@ def confirm(s: Server) -> tuple[Server, Effects]:
     lease = begun[done - 1][1] if done else reads.lease
     s = replace(s, reads=replace(reads, confirmed=confirmed, lease=lease, begun=begun[done:]))
     if confirmed == reads.round and any(p.round > confirmed for p in reads.pending):
-        return broadcast(begin_confirmation_round(s, None), anyway=True)
+        return broadcast(begin_confirmation_round(s, None), anyway=True, repeats=False)
     return s, ()
 
 

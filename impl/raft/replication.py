@@ -12,7 +12,7 @@ from ..core import Deliver, NodeId, ProtocolError, Send
 from .check_quorum import contact, heard
 from .log import Entry, Index, Term
 from .messages import AppendEntries, AppendReply, Message, Refused
-from .progress import Flow, Progress, probing, succeeded
+from .progress import Flow, Progress, after_loss, probing, room_in, succeeded
 from .requests import Accepted, Propose, Reason, Unreachable
 from .server import (
     Effects,
@@ -65,11 +65,17 @@ def replicate(s: Server) -> tuple[Server, Effects]:
     return broadcast(advance_commit(s), anyway=False)
 
 
-def broadcast(s: Server, anyway: bool) -> tuple[Server, Effects]:
+def broadcast(s: Server, anyway: bool, repeats: bool = True) -> tuple[Server, Effects]:
     """Send each follower the entries that it lacks. With ``anyway``, send a heartbeat if there are
-    none, so that all hear from the leader and learn the commit index."""
+    none, so that all hear from the leader and learn the commit index. During a snapshot transfer a
+    heartbeat ``repeats`` data, which only the timer may ask for, and no commit or read."""
     plans = [
-        (node, (p, NO_MESSAGES) if node == s.me else build_messages_for_follower(s, p, anyway))
+        (
+            node,
+            (p, NO_MESSAGES)
+            if node == s.me
+            else build_messages_for_follower(s, p, anyway and (repeats or p.sending is None)),
+        )
         for node, p in s.progress
     ]
     sent = tuple([Send(node, m) for node, (_, messages) in plans for m in messages])
@@ -87,7 +93,7 @@ def build_messages_for_follower(
     if not config.window or (p.flow is Flow.PROBE and not p.paused):
         entries = next_entries(s, prev)
         return replace(p, paused=config.window > 0), (build_append_entries(s, prev, entries),)
-    room = 0 if p.flow is Flow.PROBE else config.window - len(p.inflight)
+    room = 0 if p.flow is Flow.PROBE else room_in(p, config.window)
     batches = next_batches(s, prev, room)
     if not batches:
         return p, (build_append_entries(s, prev, ()),) if anyway else ()
@@ -130,7 +136,7 @@ def on_append_reply(s: Server, sender: NodeId, m: AppendReply) -> tuple[Server, 
     if new.match > before:
         s = advance_commit(s)
     if s.commit > before:
-        return broadcast(s, anyway=True)
+        return broadcast(s, anyway=True, repeats=False)
     if new.match == s.log.last_index:
         return s, ()
     supplied, messages = build_messages_for_follower(s, new, anyway=False)
@@ -150,10 +156,13 @@ def progress_after_append_reply(s: Server, p: Progress, m: AppendReply) -> Progr
         return p
     if p.flow is Flow.REPLICATE:
         stale = m.refused is not None and m.refused.prev_index <= p.match
-        return p if stale else probing(p, p.match + 1)
+        return p if stale else probing(after_loss(p, s.config.window), p.match + 1)
+    earlier = probing(p, next_index_after_rejection(s, p, m.refused))
+    if p.paused and s.log.base < earlier.next == p.next:
+        return p  # a stale rejection: the probe that it asks for is in flight
     if m.refused is not None and p.next <= m.refused.prev_index < s.reads.first - 1:
-        return p  # in a search of many steps, a probe for each stale rejection would multiply them
-    return probing(p, next_index_after_rejection(s, p, m.refused))
+        return p  # without a window too, a probe for each stale rejection would multiply them
+    return earlier
 
 
 def next_index_after_rejection(s: Server, p: Progress, refused: Refused | None) -> Index:

@@ -78,8 +78,8 @@ def lacking(s: Server, p: Progress) -> Progress:
 
 
 def chunks(s: Server, p: Progress, anyway: bool) -> tuple[Progress, list[Message]]:
-    """Build as many chunks as the window allows. With ``anyway``, resend from the first
-    unacknowledged byte, because chunks may have been lost."""
+    """Build as many chunks as the window allows. With ``anyway``, build one message in any
+    case, whose reply shows whether a chunk was lost."""
     sending = p.sending
     if sending is None:
         raise AssertionError("no snapshot is being sent")
@@ -99,26 +99,42 @@ def size_of(data: Data) -> int:
     return len(data)
 
 
+PROBE_BYTES = 32
+"""How much of a chunk a heartbeat repeats: less than the other fields of its message take."""
+
+
 def next_chunks(
     s: Server, sending: Sending, anyway: bool, paused: bool
 ) -> tuple[tuple[tuple[int, Data], ...], int]:
     """Return the chunks to send, with their offsets, and how many bytes have then been sent. In the
-    proof, a contract stands for it."""
+    proof, a contract stands for it.
+
+    A chunk that is not acknowledged may be lost, or only slow. So a heartbeat (``anyway``) repeats
+    just its first bytes. They arrive after the chunk, and normally add nothing. If a new
+    reply (not ``paused``) ends inside a chunk, the rest of it was lost. That is sent again, with
+    the first bytes of the next chunk, which test that one in the same way.
+    """
     data, most = sending.snapshot.data, s.config.chunk_bytes
-    begin = sending.arrived if anyway else sending.sent
+    arrived, sent = sending.arrived, sending.sent
     if not data:
-        return ((0, data),) if anyway or not paused else (), sending.sent
-    limit = min(len(data), sending.arrived + most * max(1, s.config.window))
-    offsets = [begin + i * most for i in range((limit - begin + most - 1) // most)]
-    if anyway:
-        offsets = offsets[:1]  # one chunk is enough to get a reply
-    end = min(len(data), offsets[-1] + most) if offsets else begin
-    return tuple([(at, data[at : at + most]) for at in offsets]), max(end, sending.sent)
+        return ((0, data),) if anyway or not paused else (), sent
+    first = arrived - arrived % most  # where the first incomplete chunk begins
+    if anyway and arrived < sent:
+        return ((arrived, data[arrived : min(sent, first + most, arrived + PROBE_BYTES)]),), sent
+    parts: list[tuple[int, Data]] = []
+    if not paused and first < arrived < sent:
+        parts.append((arrived, data[arrived : min(sent, first + most + PROBE_BYTES)]))
+    limit = min(len(data), first + most * (1 if anyway else max(1, s.config.window)))
+    while sent < limit:
+        end = min(limit, sent - sent % most + most)
+        parts.append((sent, data[sent:end]))
+        sent = end
+    return tuple(parts), sent
 
 
 def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Server, Effects]:
-    """Continue after the acknowledged bytes. If they are fewer than before, the follower has lost
-    data or the reply is stale; some chunks are then sent twice, which is harmless."""
+    """Continue after the acknowledged bytes. If they are fewer than before, the reply is stale
+    or the follower has lost data. The transfer starts again only if it has nothing left."""
     s = adopt(s, m.term)
     if m.term != s.term or s.role is not Role.LEADER:
         return s, ()
@@ -135,9 +151,10 @@ def on_snapshot_reply(s: Server, sender: NodeId, m: SnapshotReply) -> tuple[Serv
         return s, ()
     if m.received == 0:  # it has crashed, and may do so for ever, so this transfer is not extended
         p = replace(p, furthest=(m.last_index, size_of(sending.snapshot.data)))
-    sent = sending.sent if m.received > sending.arrived else m.received
-    sending = replace(sending, arrived=m.received, sent=max(sent, m.received))
-    p, messages = chunks(s, replace(p, sending=sending), anyway=False)
+    is_stale = m.received < sending.arrived
+    sent = max(sending.sent, m.received) if m.received > 0 else 0
+    sending = replace(sending, arrived=m.received, sent=sent)
+    p, messages = chunks(s, replace(p, paused=is_stale, sending=sending), anyway=False)
     return with_progress(s, sender, p), tuple([Send(sender, x) for x in messages])
 
 

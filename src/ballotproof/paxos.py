@@ -22,14 +22,14 @@ from collections.abc import Iterable, Sequence
 
 from .impl.buffers import freeze_bytes
 from .impl.core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
-from .impl.paxos.multi.messages import Entry, Execute, Message, Noop, Reconfigure, Snapshot
+from .impl.paxos.flow.control import Effect, FlowControl, Input
+from .impl.paxos.flow.messages import Message
+from .impl.paxos.multi.messages import Entry, Execute, Noop, Reconfigure, Snapshot
 from .impl.paxos.multi.server import (
     ChangeMembership,
     Compact,
     Durable,
     DurableStateUpdate,
-    Effect,
-    Input,
     Options,
     Propose,
     Rejected,
@@ -41,7 +41,6 @@ from .impl.paxos.multi.server import (
     initial_durable_state,
     recover,
 )
-from .impl.paxos.multi.step import step
 
 __all__ = [
     "ChangeMembership",
@@ -119,6 +118,8 @@ class Node:
         """All that the node knows."""
         self._first: Sequence[Effect]
         self.state, self._first = recover(me, disk, config)
+        self._flow = FlowControl()
+        self._former_members: set[NodeId] = set()  # compaction makes the state forget them
 
     @property
     def leads(self) -> bool:
@@ -137,10 +138,13 @@ class Node:
         """The group that decides this node's next slot."""
         return self.state.acceptors_for_slot(self.state.last_executed_slot + 1)
 
-    def may_stop(self, server: NodeId) -> bool:
+    def may_stop(self, server: NodeId, change: int | None = None) -> bool:
         """Whether a server that you have removed may be switched off, because a majority of the new
-        group has taken over. Ask the leader, or the removed node itself."""
-        return self.state.may_stop(server)
+        group has taken over. ``change`` is the slot in which the removal was chosen. Pass it if the
+        server was removed before, or a node that lags may answer for that earlier removal."""
+        if change is None and server in self._former_members:
+            change = 0
+        return self.state.may_stop(server, change)
 
     def start(self) -> Sequence[Effect]:
         """What is to be done before anything happens: restore what was saved, and wait for a
@@ -170,5 +174,8 @@ class Node:
             given = Compact(given.through, freeze_bytes(given.state, "Compact"))
         elif isinstance(given, ChangeMembership):
             given = ChangeMembership(tuple(sorted(set(given.members))))
-        self.state, effects = step(self.state, given)
+        before = self.state
+        self.state, effects = self._flow.step(before, given)
+        if self.state.groups != before.groups:
+            self._former_members.update(before.all_members)
         return (*self.start(), *effects)

@@ -209,6 +209,7 @@ class Node:
         """All that the node knows."""
         self._first: Sequence[Effect]
         self.state, self._first = recovered(me, members, disk, config, lost)
+        self._former_members: set[NodeId] = set()  # compaction makes the state forget them
 
     @property
     def leads(self) -> bool:
@@ -220,10 +221,13 @@ class Node:
         """Whom the node takes for the leader."""
         return self.state.leader
 
-    def may_stop(self, server: NodeId) -> bool:
+    def may_stop(self, server: NodeId, change: int | None = None) -> bool:
         """Whether a server that you have removed may be switched off, because its removal is
-        committed. Ask the node that has accepted the change, or the removed one itself."""
-        return may_stop(self.state, server)
+        committed. ``change`` is the index at which the removal was :class:`Accepted`. Pass it if
+        the server was removed before, or a node that lags may answer for that earlier removal."""
+        if change is None and server in self._former_members:
+            change = 0
+        return may_stop(self.state, server, change)
 
     def start(self) -> Sequence[Effect]:
         """What is to be done before anything happens: wait for a leader, and restore what was
@@ -251,8 +255,12 @@ class Node:
         if isinstance(given, Propose):
             given = Propose(freeze_bytes(given.command, "Propose"))
         elif isinstance(given, Compact):
-            given = Compact(given.index, freeze_bytes(given.data, "Compact"))
+            given = replace(given, data=freeze_bytes(given.data, "Compact"))
         elif isinstance(given, Read) and given.now == 0:
             self.state = replace(self.state, reads=replace(self.state.reads, lease=None))
-        self.state, effects = step(self.state, given)
+        before = self.state
+        self.state, effects = step(before, given)
+        if self.state.snapshot is not before.snapshot:
+            committed = [x for x in before.configurations if x.index <= before.commit]
+            self._former_members.update(n for x in committed for n in x.configuration.members)
         return (*self.start(), *effects)

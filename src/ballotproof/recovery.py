@@ -17,6 +17,12 @@ from .impl.refine.recovery.paxos import MultiPaxosCluster, SingleDecreeCluster
 from .impl.refine.recovery.raft import RaftCluster
 from .impl.refine.recovery.timed_cluster import Limits, TimedCluster
 from .impl.refine.recovery.trials import Recovery, run_trials
+from .impl.refine.recovery.under_load import (
+    LoadedCluster,
+    LoadedMultiPaxos,
+    LoadedRaft,
+    run_loaded_trials,
+)
 from .spec.lang.errors import UsageError
 
 __all__ = ["Recovery", "check_recovery"]
@@ -27,6 +33,10 @@ _CORES: dict[str, Callable[[random.Random], TimedCluster]] = {
     "impl.raft": RaftCluster,
     "impl.paxos.multi": MultiPaxosCluster,
     "impl.paxos.single_decree": SingleDecreeCluster,
+}
+_LOADED_CORES: dict[str, Callable[[random.Random], LoadedCluster]] = {
+    "impl.raft": LoadedRaft,
+    "impl.paxos.multi": LoadedMultiPaxos,
 }
 
 
@@ -42,12 +52,17 @@ def check_recovery(
     timeout_ms: int = 300,
     goal: Literal["apply", "reply", "output"] | None = None,
     request: Callable[[int], Any] | None = None,
+    load: bool = False,
 ) -> Recovery:
     """Run recoveries of a core or a node class, named as for ``ballotproof run``, until one stalls.
 
     Each goal must be met within ``timeouts`` election timeouts, and ``messages`` messages for each
     server. The servers outside the majority are down. With ``one_way``, which is the default for a
     core, they may instead keep some of their links.
+
+    ``load`` is for ``impl.raft`` and ``impl.paxos.multi``. Messages, handlers and syncs then take
+    time, and one server must catch up over a slow link while clients read and write. The limits on
+    time and bytes follow from what it has missed.
 
     The other arguments are for node code. ``timeout_ms`` is its election timeout. ``goal`` is that
     each node outputs a new command ("apply", the default), that a call gets a reply ("reply", the
@@ -60,10 +75,14 @@ def check_recovery(
         raise UsageError("recoveries, timeouts, messages and timeout_ms must be at least 1")
     if goal not in (None, *get_args(Goal)):
         raise UsageError(f'there is no goal {goal!r}; pass "apply", "reply" or "output"')
+    if load and target not in _LOADED_CORES:
+        raise UsageError(f"load is for {' and '.join(_LOADED_CORES)}; leave it out")
     limits = Limits(timeouts, messages)
     if target in _CORES:
         if (servers, goal, request) != (None, None, None):
             raise UsageError("servers, goal and request are for node code; leave them out")
+        if load:
+            return run_loaded_trials(_LOADED_CORES[target], recoveries, seed)
         return run_trials(_CORES[target], recoveries, seed, limits, one_way is not False)
     code = NodeClass(target, servers)
     if len(code.ids) > _MOST_SERVERS:

@@ -20,20 +20,27 @@ CORRECTED_HANDOVER = {11: (1780, 41)}
 """In 0.4.0, a leader of Multi-Paxos steps down twice in this run before any server of the new group
 has its last slot. That stalls a cluster for ever if the old servers are then stopped."""
 
+CORRECTED_REPETITIONS = {
+    0: (1388, 19), 1: (2803, 18), 3: (1642, 33), 4: (1462, 22), 5: (1496, 17), 6: (1982, 15),
+    7: (1336, 19), 13: (4122, 89),
+}  # fmt: skip
+"""Up to 0.5.0, a leader of Raft sends data again in these runs that is still in flight: entries for
+a stale rejection, or a chunk for a commit or a read. That stalls a follower on a slow link."""
+
 
 def test_a_seed_of_each_kind_of_run() -> None:
     results = [run_of(seed).run() for seed in range(15)]
-    corrected = CORRECTED | CORRECTED_HANDOVER
+    corrected = CORRECTED | CORRECTED_HANDOVER | CORRECTED_REPETITIONS
     expected = [corrected.get(seed, x) for seed, x in enumerate(EVENTS_AND_APPLIED_ENTRIES)]
     assert [(r.events, r.applied) for r in results] == expected
 
 
 @pytest.mark.costly
 def test_a_cluster_that_removes_a_server() -> None:
-    """These values are from 0.4.0."""
+    """With the repetitions of 0.4.0 and 0.5.0, the values were 4910, 86 and 1."""
     run = SoakRun(7, traced=False)
     counts = run.run_and_check()
-    assert (run.world.now, counts["answers"], counts["removals"]) == (4910, 86, 1)
+    assert (run.world.now, counts["answers"], counts["removals"]) == (4904, 63, 1)
 
 
 @pytest.mark.parametrize(

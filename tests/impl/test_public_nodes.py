@@ -50,3 +50,23 @@ def test_paxos_refuses_what_only_raft_allows():
         paxos.Node(4, voters=())
     with pytest.raises(ValueError, match="under a new number"):
         paxos.Node(1, voters=(1, 2, 3), lost=True)
+
+
+@pytest.mark.parametrize(("keeps_entries", "base"), [(True, 0), (False, 1)])
+def test_compaction_may_discard_all_entries(keeps_entries, base):
+    node = elect(raft)[1]
+    node.give(raft.Compact(1, bytearray(b"image"), keeps_entries))
+    assert node.state.log.base == base
+
+
+@pytest.mark.parametrize(
+    ("api", "limits"), [(raft, {"most_uncommitted": 2}), (paxos, {"window": 1, "most_waiting": 1})]
+)
+def test_other_writers_can_starve_a_client(api, limits):
+    """This is why the theorems of progress assume that no other client writes."""
+    nodes = elect(api, config=api.Config(**limits))
+    for _ in range(10):
+        effects = [e for x in (b"other", b"other", b"mine") for e in nodes[1].propose(x)]
+        told = settle(nodes, 1, effects)
+        assert [type(x) for x in told if "mine" in repr(x)] == [api.Rejected]
+        assert sum("other" in repr(x) for x in told) == 4

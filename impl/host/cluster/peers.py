@@ -11,6 +11,7 @@ from __future__ import annotations
 import asyncio
 from asyncio import StreamReader, StreamWriter
 from collections.abc import Callable
+from functools import partial
 
 import msgspec
 from msgspec import Struct
@@ -222,7 +223,9 @@ class PeerConnections:
             if hello.version < VERSION:
                 raise MalformedFrame(f"{name} is not upgraded yet")
             writer.write(encode_frame(Welcome(VERSION, self.belonging.name)))
-            with IdleWatchdog(writer) as watch:
+            # On a slow link the peer's heartbeats wait behind its data, and it must not give up.
+            beat = partial(echo_heartbeat, writer.transport, self.belonging)
+            with IdleWatchdog(writer, beat) as watch:
                 receiver = PeerReceiver(self, hello.sender, reader, writer, watch)
                 self._receivers.add(receiver)
                 try:

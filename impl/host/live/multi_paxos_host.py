@@ -6,10 +6,12 @@ from functools import partial
 
 from msgspec import msgpack
 
-from ...core import NodeId
+from ...address import format_server_name
+from ...core import NodeId, ProtocolError, Receive
+from ...paxos.flow.control import Effects, FlowControl, Input
+from ...paxos.flow.messages import Message
 from ...paxos.multi import messages as m
 from ...paxos.multi import server as core
-from ...paxos.multi.step import step
 from ..key_value_store import KeyValueStore, decode_command
 from ..transport.frames import MalformedFrame
 from .core_host import CoreHost, Environment, Reply
@@ -24,7 +26,7 @@ NAME = "multi-paxos"
 SNAPSHOT_ENTRIES = 500
 OPTIONS = core.Options()
 
-_decoder: msgpack.Decoder[m.Message] = msgpack.Decoder(m.Message)
+_decoder: msgpack.Decoder[Message] = msgpack.Decoder(Message)
 
 
 def multi_paxos_program(servers: int, snapshot_entries: int = SNAPSHOT_ENTRIES) -> HostedProgram:
@@ -41,22 +43,30 @@ class MultiPaxosHost(CoreHost[core.Server]):
         self.waiting: dict[tuple[int, int], Reply] = {}
         self._gate = SessionGate(given.me, given.servers, self.app)
         self.protocol = f"{NAME} on {given.servers} servers"
+        self._flow = FlowControl()
         super().__init__(given)
 
     def recover(self, durable: core.Durable) -> tuple[core.Server, core.Effects]:
         return core.recover(self.me, durable, OPTIONS)
 
-    def step(self, state: core.Server, given: core.Input, /) -> tuple[core.Server, core.Effects]:
-        return step(state, given)
+    def step(self, state: core.Server, given: Input, /) -> tuple[core.Server, Effects]:
+        after, effects = self._flow.step(state, given)
+        if isinstance(given, Receive) and after.durable.snapshot is not state.durable.snapshot:
+            try:  # a snapshot that comes in chunks is whole only now
+                self.validate(m.Install(after.durable.snapshot))
+            except ValueError as error:
+                sender = format_server_name(given.sender)
+                raise ProtocolError(f"the snapshot from {sender} is invalid: {error}") from None
+        return after, effects
 
-    def pack(self, message: m.Message) -> Envelope:
+    def pack(self, message: Message) -> Envelope:
         return Envelope(self.journal.clock, self.protocol, msgpack.encode(message), sessions=True)
 
     def receive(self, sender: NodeId, packet: Packet | Envelope) -> None:
         self._gate.hear(sender, packet.sessions)
         super().receive(sender, packet)
 
-    def unpack(self, frame: Packet | Envelope) -> m.Message:
+    def unpack(self, frame: Packet | Envelope) -> Message:
         try:
             message = _decoder.decode(open_envelope(frame, self.protocol))
             self.validate(message)
@@ -64,7 +74,7 @@ class MultiPaxosHost(CoreHost[core.Server]):
             raise MalformedFrame(f"invalid message: {error}") from None
         return message
 
-    def validate(self, message: m.Message) -> None:
+    def validate(self, message: Message) -> None:
         """Reject what would be stored, and then fail at every start. **Errors** ValueError."""
         entries: tuple[m.Entry, ...] = ()
         match message:

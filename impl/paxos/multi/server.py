@@ -241,10 +241,26 @@ class Server(Struct, frozen=True):
         """Whether a quorum of the current group is known to need no earlier group."""
         return self.is_quorum(self.last_executed_slot + 1, self.informed)
 
-    def may_stop(self, server: NodeId) -> bool:
-        """Whether a removed server may be switched off: no known group has it, and each majority of
-        the current group has a server that knows all that the earlier ones have decided."""
-        return server not in self.all_members and self.is_handed_over
+    def may_stop(self, server: NodeId, change: Slot | None = None) -> bool:
+        """Whether a removed server may be switched off: no known or proposed group has it, and each
+        majority of the current group has a server that knows all that earlier ones have decided.
+
+        A group from before its addition lacks it too. So this server must have executed ``change``,
+        the slot of the removal. Without that, it must know of the addition, or lead and have no
+        change under way.
+        """
+        disk, leading = self.durable, self.leading
+        undecided = [vote.entry for _, vote in disk.votes]
+        if leading is not None:
+            undecided += [*(x.entry for x in leading.proposals), *leading.waiting]
+        proposed = [n for x in undecided if isinstance(x, Reconfigure) for n in x.members]
+        if server in self.all_members or server in proposed or not self.is_handed_over:
+            return False
+        if change is not None:
+            return self.last_executed_slot >= change
+        added = [n for x in disk.chosen if isinstance(x, Reconfigure) for n in x.members]
+        was_member = server in added or server in members_of(disk.snapshot.groups)
+        return was_member or (self.is_leader and not proposed)
 
 
 # --------------------------------------------------------------------------------- in and out

@@ -23,7 +23,7 @@ class LogCluster(TimedCluster):
     """A subclass calls :meth:`execute` for each entry and snapshot that a server delivers."""
 
     def __init__(self, rng: Random) -> None:
-        founders, spares = rng.choice(((3, 0), (3, 0), (3, 0), (3, 2), (3, 2), (1, 3), (5, 0)))
+        founders, spares = self.draw_size(rng)
         self.founders = tuple(range(founders))
         self.changes_members = self.is_defended and (spares > 0 or rng.random() < 0.2)
         self.compacts = rng.random() < 0.7
@@ -32,6 +32,10 @@ class LogCluster(TimedCluster):
         self.indices: dict[object, int] = {}
         """Where each command was first executed."""
         super().__init__(rng, founders + spares)
+
+    def draw_size(self, rng: Random) -> tuple[int, int]:
+        """Return the numbers of founders and of spare servers."""
+        return rng.choice(((3, 0), (3, 0), (3, 0), (3, 2), (3, 2), (1, 3), (5, 0)))
 
     @abstractmethod
     def reign(self, n: int) -> Any:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from copy import deepcopy
 from random import Random
+from typing import Any, Self
 
 from ...paxos import single_decree
 from ...paxos.ballot import Ballot
+from ...paxos.flow.control import FlowControl
 from ...paxos.multi import server, step
 from ...paxos.multi.messages import Execute, Reconfigure
 from .log_cluster import LogCluster
@@ -65,12 +68,15 @@ class MultiPaxosCluster(LogCluster):
         return server.recover(n, disk, self.options)
 
     def step(self, n: int, given: server.Input) -> tuple[server.Server, server.Effects]:
-        s, effects = step.step(self.servers[n], given)
+        s, effects = self.step_server(n, given)
         if self.changes_members and s.leading is not None:
             for slot, x in enumerate(s.leading.proposals, s.last_executed_slot + 1):
                 if isinstance(x.entry, Reconfigure):
                     self.proposed.add((slot, x.entry.members))
         return s, effects
+
+    def step_server(self, n: int, given: server.Input) -> tuple[server.Server, Any]:
+        return step.step(self.servers[n], given)
 
     def store(self, n: int, record: server.DurableStateUpdate) -> None:
         self.disks[n] = server.apply_record(self.disks[n], record)
@@ -135,3 +141,27 @@ class MultiPaxosCluster(LogCluster):
             f"executed {s.last_executed_slot}, groups {s.groups}, promised {s.durable.promised}, "
             f"leading {s.leading}"
         )
+
+
+class PacedMultiPaxosCluster(MultiPaxosCluster):
+    """The core with its flow control, whose limits are so small that every rule applies."""
+
+    def __init__(self, rng: Random) -> None:
+        self.flows: dict[int, FlowControl] = {}
+        self.flow_limits: dict[str, Any] = {
+            "chunk_bytes": rng.choice((1, 2, 64)),
+            "window_bytes": rng.choice((2, 200, 1 << 18)),
+        }
+        super().__init__(rng)
+
+    def recover(self, n: int, lost: bool) -> tuple[server.Server, server.Effects]:
+        self.flows[n] = FlowControl(**self.flow_limits)
+        return super().recover(n, lost)
+
+    def step_server(self, n: int, given: server.Input) -> tuple[server.Server, Any]:
+        return self.flows[n].step(self.servers[n], given)
+
+    def fork(self, rng: Random) -> Self:
+        other = super().fork(rng)
+        other.flows = deepcopy(self.flows)
+        return other

@@ -36,14 +36,17 @@ class Recovery:
     """The most messages that one took, for each server."""
     stall: str | None = None
     """The first stall, with the seed that repeats it."""
+    copies: float = 0
+    """Under load, the most bytes that a server was sent, over those that it was missing."""
 
     def __bool__(self) -> bool:
         return self.stall is None
 
     def __repr__(self) -> str:
+        sent = f", and {self.copies:.2f} times the missing bytes" if self.copies else ""
         return self.stall or (
             f"no stall in {self.recoveries:,} recoveries; a goal took at most "
-            f"{self.timeouts:.1f} timeouts and {self.messages:,} messages a server"
+            f"{self.timeouts:.1f} timeouts and {self.messages:,} messages a server{sent}"
         )
 
 

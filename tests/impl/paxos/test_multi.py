@@ -352,8 +352,11 @@ def test_an_idle_group_tells_a_removed_server_that_it_may_stop() -> None:
     answer = Chosen(5, (), 4)
     assert sent(effects) == [answer]
     removed, _ = given(removed, *heard((1, answer), (0, answer), (3, Chosen(4, (), 3))))
-    assert not removed.may_stop(0)
-    assert given(removed, *heard((2, answer)))[0].may_stop(0)
+    assert not removed.may_stop(0, change=1)
+    told = given(removed, *heard((2, answer)))[0]
+    assert told.may_stop(0, change=1)
+    assert not told.may_stop(0, change=told.last_executed_slot + 1)
+    assert not told.may_stop(0), "its snapshot could be from before its addition"
 
 
 def test_reports_from_before_a_change_do_not_release_the_old_group() -> None:

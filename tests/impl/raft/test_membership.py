@@ -447,3 +447,21 @@ def test_a_late_notice_of_its_removal_does_not_stop_a_server_that_was_added_sinc
     c.settle()
     c.give(3, Receive(1, PreVoteReply(0, False, before)))
     assert not may_stop(c.servers[3], 3)
+
+
+def test_a_configuration_from_before_its_addition_does_not_stop_a_server() -> None:
+    c = Cluster(voters=4, spares=1)
+    c.elect(0)
+    c.change(0, ChangeMembership((Remove(3),)))
+    c.settle()
+    c.time_out(3)
+    c.settle()
+    assert may_stop(c.servers[3], 3, change=2)
+    assert not may_stop(c.servers[2], 4), "it may have missed the addition"
+    c.cut = {3}
+    c.change(0, ADD_3)
+    c.settle()
+    c.change(0, ChangeMembership((Remove(3),)))
+    assert not any(may_stop(s, 3, change=4) for s in c.servers.values())
+    c.settle()
+    assert may_stop(c.servers[0], 3, change=4)

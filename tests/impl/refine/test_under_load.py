@@ -1,0 +1,60 @@
+"""Both cores recover where work takes time, and do not without their rules of flow control."""
+
+from random import Random
+
+import pytest
+
+from ballotproof.impl.raft import replication, snapshots
+from ballotproof.impl.refine.recovery.charged_cluster import Prices
+from ballotproof.impl.refine.recovery.paxos import MultiPaxosCluster
+from ballotproof.impl.refine.recovery.under_load import LoadedMultiPaxos, LoadedRaft
+from ballotproof.recovery import check_recovery
+from ballotproof.spec.lang.errors import UsageError
+
+CORES = ["impl.raft", "impl.paxos.multi"]
+
+
+@pytest.mark.parametrize("core", CORES)
+def test_a_laggard_catches_up(core, sample):
+    found = check_recovery(core, load=True, recoveries=8 if sample else 40)
+    assert found, found
+    assert 1 < found.copies < 2
+
+
+@pytest.mark.slow
+@pytest.mark.nightly
+@pytest.mark.parametrize("core", CORES)
+def test_2000_laggards_catch_up(core):
+    assert check_recovery(core, load=True, recoveries=2000).stall is None
+
+
+FAULTS = {
+    "a heartbeat repeats a whole chunk": ("impl.raft", snapshots, "PROBE_BYTES", 1 << 16),
+    "a loss keeps the window": ("impl.raft", replication, "after_loss", lambda p, _: p),
+    "the bare core": (CORES[1], LoadedMultiPaxos, "step_server", MultiPaxosCluster.step_server),
+}
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_missing_rule_is_found_and_its_seed_repeats_it(fault, monkeypatch):
+    core, *edit = FAULTS[fault]
+    monkeypatch.setattr(*edit)
+    found = check_recovery(core, load=True, recoveries=200)
+    assert not found
+    assert check_recovery(core, load=True, seed=found.recoveries).stall == found.stall
+
+
+def test_a_link_delays_by_size_and_drops_when_its_queue_is_full():
+    cluster = LoadedRaft(Random(0))
+    cluster.set_prices(Prices((1000, 10), queue_bytes=250, latency=2, handler=5))
+    cluster.carry_out(0, cluster.servers[0], ())
+    for _ in range(5):
+        cluster.transmit(0, 1, bytes(98))
+    assert sorted(x[0] for x in cluster.events if x[3] == 0) == [17, 27, 37]
+    assert cluster.carried_bytes == {1: 300}
+
+
+def test_node_code_is_refused():
+    with pytest.raises(UsageError, match="load is for"):
+        check_recovery("nodes.abd", load=True)
