@@ -2,8 +2,8 @@
 
 **Theorem** Let the faults end in any state, with any messages in flight. If a majority stays up and
 connected, the group stays fixed, and one server is left alone, then a client that retries a command
-there is answered, and every server of the majority executes the command. ``multi_paxos_model.py``
-has the exact assumptions.
+there is answered, and every server of the majority executes the command. No other client may
+write; ``multi_paxos_model.py`` has the exact assumptions.
 
 **The argument**
 

@@ -7,6 +7,7 @@ set them. `settle` may come in any state, with any earlier messages in flight. F
 - Time passes in *periods*. In each, the messages that were in flight at its start arrive in any
   order, each heartbeat timer fires, and the client retries. Up to `slack` other things happen, for
   any value of `slack`. So delays are bounded, but by no particular bound.
+- No other client writes.
 - `leader` is left alone: no other server begins a ballot, or gets a majority for one.
 - After the first periods, which `grace` counts, its election timer is slow. Without a ballot, it
   waits for the timers of those that follow another server, and then for the answers to its poll.

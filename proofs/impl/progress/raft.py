@@ -3,7 +3,7 @@
 **Theorem** Let the faults end in any state, with any messages in flight. If a quorum stays up and
 connected, the members stay fixed, and its most up-to-date server is left alone, then a client that
 retries a command there is answered, and every server of the quorum applies the command. That holds
-for any ``Config``. ``raft_model.py`` has the exact assumptions.
+for any ``Config``, if no other client writes. ``raft_model.py`` has the exact assumptions.
 
 **The argument**
 

@@ -11,6 +11,7 @@ set them. `settle` may come in any state, and keeps the messages in flight. From
   in flight at its start arrive in any order, each leader's heartbeat timer fires, and the client
   retries until it is answered. Up to `slack` other things happen, for any value of `slack`. A
   quorum check takes `PATIENCE` periods.
+- No other client writes. The `healthy` servers are voters, so no learner takes a step.
 - The hosts ask for no change of members and no transfer. They may compact any log at any time.
 
 An assumption that a step can break is no guard: the step ends `settled`, and the theorem then
@@ -461,7 +462,7 @@ trust(
     SettlingRaft,
     **contracts_of(RaftCore),
     lower_bounds="voters are addressed and may stand, no batch is empty, the median is the highest "
-    "index of a quorum, and a heartbeat repeats the first chunk that is not acknowledged",
+    "index of a quorum, and a heartbeat repeats the first bytes that are not acknowledged",
 )
 
 FAIRNESS = [
