@@ -22,8 +22,6 @@ from collections.abc import Iterable, Sequence
 
 from .impl.buffers import freeze_bytes
 from .impl.core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
-from .impl.paxos.flow.control import Effect, FlowControl, Input
-from .impl.paxos.flow.messages import Message
 from .impl.paxos.multi.messages import Entry, Execute, Noop, Reconfigure, Snapshot
 from .impl.paxos.multi.server import (
     ChangeMembership,
@@ -41,6 +39,8 @@ from .impl.paxos.multi.server import (
     initial_durable_state,
     recover,
 )
+from .impl.paxos_flow.control import Effect, FlowControl, Input
+from .impl.paxos_flow.messages import Message
 
 __all__ = [
     "ChangeMembership",

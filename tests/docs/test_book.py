@@ -221,7 +221,7 @@ def test_each_module_of_a_core_names_its_chapter_and_its_proof():
 
 
 def test_the_prose_names_only_what_exists():
-    files = [*ROOT.glob("impl/raft/*.py"), *ROOT.glob("impl/paxos/**/*.py")]
+    files = [*ROOT.glob("impl/raft/*.py"), *ROOT.glob("impl/paxos*/**/*.py")]
     words = {word for file in files for word in re.findall(r"\w+", read(file))}
     prose = re.sub(r"(?ms)^```.*?^```$", "", "\n".join(map(read, CHAPTERS)))
     assert {*re.findall(r"`(?:\w+\.)?([A-Za-z]\w{2,})`", prose)} - words == set()

@@ -14,7 +14,7 @@ import pytest
 PACKAGE = Path(__file__).resolve().parents[2] / "src" / "ballotproof"
 ROOMS = ("impl", "model_check", "proofs", "spec")
 
-CORES = {"impl.core", "impl.detector", "impl.paxos", "impl.raft"}
+CORES = {"impl.core", "impl.detector", "impl.paxos", "impl.paxos_flow", "impl.raft"}
 HOSTS = CORES | {
     "impl.register_sessions",
     "impl.address",

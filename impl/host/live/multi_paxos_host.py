@@ -8,10 +8,10 @@ from msgspec import msgpack
 
 from ...address import format_server_name
 from ...core import NodeId, ProtocolError, Receive
-from ...paxos.flow.control import Effects, FlowControl, Input
-from ...paxos.flow.messages import Message
 from ...paxos.multi import messages as m
 from ...paxos.multi import server as core
+from ...paxos_flow.control import Effects, FlowControl, Input
+from ...paxos_flow.messages import Message
 from ..key_value_store import KeyValueStore, decode_command
 from ..transport.frames import MalformedFrame
 from .core_host import CoreHost, Environment, Reply

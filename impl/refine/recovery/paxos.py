@@ -8,9 +8,9 @@ from typing import Any, Self
 
 from ...paxos import single_decree
 from ...paxos.ballot import Ballot
-from ...paxos.flow.control import FlowControl
 from ...paxos.multi import server, step
 from ...paxos.multi.messages import Execute, Reconfigure
+from ...paxos_flow.control import FlowControl
 from .log_cluster import LogCluster
 from .timed_cluster import TimedCluster, has_majority
 

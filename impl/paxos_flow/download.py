@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ...core import NodeId
-from ..multi.messages import Install, Snapshot
+from ..core import NodeId
+from ..paxos.multi.messages import Install, Snapshot
 from .messages import Chunk, Fetch, Offer
 
 __all__: list[str] = []

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 from msgspec.structs import astuple
 
-from ..multi import messages as core
-from ..multi.messages import Groups, Slot
+from ..paxos.multi import messages as core
+from ..paxos.multi.messages import Groups, Slot
 
 __all__: list[str] = []
 
@@ -71,6 +71,7 @@ Control = Probe | Echo | Offer | Fetch | Chunk
 
 if TYPE_CHECKING:
     Message = core.Message | Control
+    """What servers send to each other: the messages of the core, and those of flow control."""
 else:  # a decoder needs exactly one class for each tag
     Message = (
         Prepare | Promise | core.Accept | core.Accepted | core.Refused | core.Heartbeat | Missing

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..multi.messages import Accept, Entry, Execute, Slot, Snapshot
+from ..paxos.multi.messages import Accept, Entry, Execute, Slot, Snapshot
 from .messages import Probe
 
 __all__: list[str] = []

@@ -25,10 +25,10 @@ from typing import assert_never, cast
 
 from msgspec.structs import replace
 
-from ...core import NodeId, Receive, Send, TimerExpired
-from ..multi import messages as wire
-from ..multi import server as core
-from ..multi import step as core_step
+from ..core import NodeId, Receive, Send, TimerExpired
+from ..paxos.multi import messages as wire
+from ..paxos.multi import server as core
+from ..paxos.multi import step as core_step
 from .download import Download
 from .link import Link, size_of
 from .messages import Chunk, Control, Echo, Fetch, Message, Offer, Probe, mark_as_paced
@@ -36,9 +36,9 @@ from .messages import Chunk, Control, Echo, Fetch, Message, Offer, Probe, mark_a
 __all__: list[str] = []
 
 Input = core.Input | Receive[Message]
-"""What a host gives to a server."""
+"""What a host gives to a server: a request, an expired timer or a message."""
 Effect = core.Effect | Send[Message]
-"""What a server asks of its host."""
+"""What a server asks of its host: ``Persist``, ``Send``, ``SetTimer`` or ``Deliver``."""
 Effects = tuple[Effect, ...]
 
 CATCH_UP = ("catch up",)

@@ -7,10 +7,10 @@ from msgspec import msgpack
 
 from ballotproof import paxos
 from ballotproof.impl.core import Receive
-from ballotproof.impl.paxos.flow import messages as flow
 from ballotproof.impl.paxos.multi import messages as wire
 from ballotproof.impl.paxos.multi import server
 from ballotproof.impl.paxos.multi.step import step
+from ballotproof.impl.paxos_flow import messages as flow
 from ballotproof.impl.refine.recovery.paxos import PacedMultiPaxosCluster
 from ballotproof.impl.refine.recovery.timed_cluster import Limits
 from ballotproof.impl.refine.recovery.trials import run_trials
