@@ -20,12 +20,14 @@ from importlib import import_module
 from pathlib import Path
 from random import Random
 
+from ballotproof.impl.refine.recovery.variant_cluster import HandlerFailed
 from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
+from ballotproof.model_check.checking.clause_plan import monitor_model, plan_clauses
 from ballotproof.model_check.discovery.companions import companions_of, load_companion
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.rounds.campaign import Campaign, is_translated
-from ballotproof.model_check.runs.contract.clause_plan import monitor_model, plan_clauses
 from ballotproof.spec.lang.contract.binding import find_declaration
+from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.model import Model
 from ballotproof.spec.lang.nodes.description import roles_of
 from ballotproof.spec.lang.reflection_cache import caching_reflection
@@ -41,7 +43,7 @@ NEIGHBOURS: dict[type[ast.cmpop], ast.cmpop] = {
     ast.Lt: ast.LtE(), ast.LtE: ast.Lt(), ast.Gt: ast.GtE(), ast.GtE: ast.Gt(),
     ast.Eq: ast.NotEq(), ast.NotEq: ast.Eq(),
 }  # fmt: skip
-EFFORT, RECOVERIES, MOST_S = 0.1, 24, 120
+EFFORT, RECOVERIES, MOST_S = 0.1, 24, 60
 
 
 def list_changes(method: ast.FunctionDef) -> Iterator[tuple[ast.expr | ast.stmt, str]]:
@@ -104,12 +106,19 @@ def find_fault(file: Path) -> str:
     try:
         if find_stall(instance_for_recovery(large), goal, request, RECOVERIES, 0, lambda _: None):
             return "recovery"
-    except (LookupError, TypeError, AttributeError, ValueError) as error:
-        return type(error).__name__
+    except HandlerFailed:
+        return "crash"
     if fails_in_samples(small):
         return "sampling"
     clauses = plan_clauses(small).monitored
     return "contract" if clauses and fails_in_samples(monitor_model(small, clauses)) else "SURVIVES"
+
+
+def judge(file: Path) -> str:
+    try:
+        return find_fault(file)
+    except SpecError:  # as for a handler that nothing calls
+        return "refused"
 
 
 def main() -> None:
@@ -124,7 +133,7 @@ def main() -> None:
         (file := options.folder / f"mutant_{number}.py").write_text(text, "utf-8")
         with multiprocessing.get_context("fork").Pool(1) as pool:
             try:
-                outcome = pool.apply_async(find_fault, [file]).get(MOST_S)
+                outcome = pool.apply_async(judge, [file]).get(MOST_S)
             except multiprocessing.TimeoutError:
                 outcome = "TIME"
         print(f"{number:3} {outcome:10} {description}", flush=True)

@@ -122,3 +122,16 @@ def test_every_example_of_the_playground_starts(call_all, part):
     assert len(requests) > 5
     answers = call_all("page_checker.check_source", requests)
     assert {name: x["report"] for name, x in answers.items() if x["status"] == "error"} == {}
+
+
+@pytest.mark.slow
+def test_the_playground_holds_a_short_variant_to_the_contract(call_all):
+    source = (
+        "from ballotproof.spec.nodes.raft import Raft\n"
+        "class Twice(Raft):\n"
+        "    def commit(self, index: int) -> None:\n"
+        "        self.commit_index = 0\n"
+        "        super().commit(index)\n"
+    )
+    answers = call_all("page_checker.check_source", {"twice": {"source": source, "effort": 0.1}})
+    assert answers["twice"]["headline"].startswith("applies_in_order violated")

@@ -165,12 +165,21 @@ def check_source(
 
 def _sample_larger_instances(model: Model, held: Verdict, effort: float) -> tuple[Model, Verdict]:
     """Return an instance that fails, or else the model with a note of what was sampled."""
+    from ballotproof.model_check.checking.clause_plan import (  # noqa: PLC0415  # likewise
+        SHARE_OF_EFFORT,
+        monitor_model,
+        plan_clauses,
+    )
     from ballotproof.model_check.rounds.campaign import search_by_rounds  # noqa: PLC0415  # only for node code
     from ballotproof.model_check.rounds.verdicts import verdict_of_run  # noqa: PLC0415  # likewise
 
     remarks = held.evidence.remarks
     sampling = search_by_rounds(model, is_translated=remarks.is_translated, effort=effort)
-    if (run := sampling.failure) is not None:
+    run, clauses = sampling.failure, plan_clauses(model).monitored
+    if run is None and clauses and model.properties is None:
+        watched, share = monitor_model(model, clauses), effort * SHARE_OF_EFFORT
+        run = search_by_rounds(watched, is_translated=remarks.is_translated, effort=share).failure
+    if run is not None:
         return run.model, verdict_of_run(run, 0, is_translated=remarks.is_translated)
     remarks = replace(remarks, notes=(*remarks.notes, f"sampled: {sampling.describe()}"))
     return model, held.with_evidence(replace(held.evidence, remarks=remarks))

@@ -10,10 +10,6 @@ from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Tu
 from ..settings import effort_from_options
 from ..variant_checks.subject import Subject
 
-SHARE_OF_EFFORT = 0.2
-"""A wrong order needs no rival leaders, so it shows in far fewer runs than a disagreement. An
-effort below this is not reduced further."""
-
 
 def run(subject: Subject, turn: Turn) -> Outcome:
     if subject.contract is None:
@@ -24,7 +20,7 @@ def run(subject: Subject, turn: Turn) -> Outcome:
     models = [x for x in holding if x.model.properties is None]
     if not models:
         return NotApplicable("each model selects its properties, or is expected to fail")
-    from ..contract.clause_plan import monitor_model, plan_clauses  # noqa: PLC0415  # only with a contract
+    from ...checking.clause_plan import monitor_model, plan_clauses  # noqa: PLC0415  # only with a contract
 
     models = [x for x in models if x.model.protocol is models[0].model.protocol]
     plan = plan_clauses(models[0].model)
@@ -48,6 +44,7 @@ def run(subject: Subject, turn: Turn) -> Outcome:
 
 
 def _sample(subject: Subject, turn: Turn, models: list[FoundModel]) -> Outcome:
+    from ...checking.clause_plan import SHARE_OF_EFFORT  # noqa: PLC0415  # only with a contract
     from ..variant_checks.node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
 
     given = effort_from_options(subject.options)

@@ -12,12 +12,12 @@ from ....spec.lang.errors import SpecError
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import methods_of
 from ...answers.verdict import ExitCode
+from ...checking.clause_plan import plan_clauses
 from ...induction.obligations.proof_obligations import model_without_sort_sizes
 from ...induction.vacuity_witnesses import InvariantViolation
-from ..contract.clause_plan import plan_clauses
-from ..contract.order_proof import prove_order
 from ..plans.prove import GRACE_S
 from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
+from ..proving.order_proof import prove_order
 from ..proving.proofs import Proving
 from ..proving.refutation import refute_written_proof
 

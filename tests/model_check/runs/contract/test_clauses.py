@@ -7,11 +7,11 @@ import pytest
 from ballotproof import Proof, check
 from ballotproof.impl.refine.recovery.costs import measure_costs
 from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
+from ballotproof.model_check.checking.clause_plan import monitor_model, plan_clauses
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.rounds.campaign import search_by_rounds
-from ballotproof.model_check.runs.contract.clause_plan import monitor_model, plan_clauses
-from ballotproof.model_check.runs.contract.order_proof import prove_order
+from ballotproof.model_check.runs.proving.order_proof import prove_order
 from ballotproof.spec.lang.contract.binding import find_declaration
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal

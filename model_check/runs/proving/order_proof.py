@@ -27,7 +27,7 @@ from ...induction.vacuity_witnesses import find_non_vacuity_witnesses
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import RecordSort
-from ..proving.prove import cross_check_encodings_with_python
+from .prove import cross_check_encodings_with_python
 
 __all__ = ["prove_order"]
 

@@ -15,10 +15,10 @@ from collections.abc import Sequence
 from functools import cache
 from typing import assert_never
 
-from ....spec.lang.nodes.description import is_in_cluster_model
-from ...ir import nodes as n
-from ...ir import sorts as ir
-from ...ir import walk
+from ...spec.lang.nodes.description import is_in_cluster_model
+from ..ir import nodes as n
+from ..ir import sorts as ir
+from ..ir import walk
 
 __all__ = ["takes_only_from_requests"]
 

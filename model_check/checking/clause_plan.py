@@ -5,17 +5,21 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from ....spec.lang.contract.binding import bind_contract, find_declaration
-from ....spec.lang.contract.monitoring import INVARIANTS, monitored, why_not_monitored
-from ....spec.lang.errors import SpecError
-from ....spec.lang.model import Model, is_class
-from ....spec.lang.nodes.description import roles_of
-from ....spec.lang.values import Sort, SubsetOf
-from ...frontend.read import read
-from ...ir.sorts import sort_name_of_class
+from ...spec.lang.contract.binding import bind_contract, find_declaration
+from ...spec.lang.contract.monitoring import INVARIANTS, monitored, why_not_monitored
+from ...spec.lang.errors import SpecError
+from ...spec.lang.model import Model, is_class
+from ...spec.lang.nodes.description import roles_of
+from ...spec.lang.values import Sort, SubsetOf
+from ..frontend.read import read
+from ..ir.sorts import sort_name_of_class
 from .data_independence import takes_only_from_requests
 
-__all__ = ["ClausePlan", "monitor_model", "plan_clauses"]
+__all__ = ["SHARE_OF_EFFORT", "ClausePlan", "monitor_model", "plan_clauses"]
+
+SHARE_OF_EFFORT = 0.2
+"""A wrong order needs no rival leaders, so it shows in far fewer runs than a disagreement. An
+effort below this is not reduced further."""
 
 
 class ClausePlan(NamedTuple):

@@ -1,1 +1,0 @@
-"""Check and prove the clauses of the contract of consensus that need a monitor."""
