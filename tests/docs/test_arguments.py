@@ -12,7 +12,11 @@ HOW_TO = DOCS / "how_to"
 
 TWINS = {
     "caspaxos": ("promise: Durable[Ballot | None]", "promise: Ballot | None", "promises_true"),
-    "omnipaxos": ("chosen = 2 * len(", "chosen = 3 * len(", "decides_true"),
+    "omnipaxos": (
+        "promised_rnd: Durable[Round | None]",
+        "promised_rnd: Round | None",
+        "logs_copied",
+    ),
     "ben_or": ("if most(len(zeros)):", "if zeros:", "proposals_backed"),
     "tendermint": ("self.locked_round <= m.valid_round", "True", "prevotes_respect_locks"),
     "two_phase_commit": ("yes_record: Durable[bool]", "yes_record: bool", "votes_true"),

@@ -252,9 +252,12 @@ class ProofSearch:
         yield Attempt(self._select(more, subgoal), MODELS, effort, 10)
 
     def _list_last_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
+        yield Attempt({**self._light, **self._select(self._hints)}, LOCAL, 1_000, 5, 9)
         yield Attempt(self.query.hypotheses, LOCAL, 1_500, 5, 9)
         for name in self._later:  # each is as large as the goal, so they are tried singly
             yield Attempt(self._select([*self._likely, name], subgoal), LOCAL, 100, 6)
+        for name in self._later:
+            yield Attempt({**self._light, **self._select([name])}, LOCAL, 200, 6)
         yield Attempt(self._light, BARE, 1_000, 5, 9)
         yield Attempt(self._select(self._cited), BY_DEPTH, 1_000, 8, 12)
         yield Attempt(self.query.hypotheses, BY_DEPTH, 1_000, 5, 12)
