@@ -74,6 +74,10 @@ class AnnotationTranslator:
     local_sorts: dict[Local, ir.Sort] = field(default_factory=dict)  # see `empty_locals`
     new_locals: dict[Local, ir.Sort] = field(default_factory=dict)  # those inferred besides
     has_python_sorts: bool = False
+    normal_forms: dict[Any, ast.FunctionDef | ast.AsyncFunctionDef] = field(default_factory=dict)
+    """The methods that are translated in their :mod:`.normal_form`."""
+    failed_methods: dict[Any, None] = field(default_factory=dict)  # those with an error
+    fixes_order: bool = False  # see `read_in_fixed_order`
     extensions: Extensions | None = None  # None outside node code, where no record extends another
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read
     _named: dict[str, type[Any]] = field(default_factory=dict)  # each class by its name

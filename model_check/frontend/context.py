@@ -14,7 +14,7 @@ from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
 from ...spec.lang.model import Model
-from ...spec.lang.nodes.description import is_cluster, is_node_class
+from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, is_node_class
 from ...spec.lang.nodes.extensions import signature_of
 from ...spec.lang.nodes.output_class import OutputClass
 from ...spec.lang.protocol import Protocol
@@ -42,7 +42,7 @@ from ..ir.walk import statements_in
 from .analysis.cross_step_aliases import CrossStepSharingFacts
 from .analysis.stand_ins import refuse_inexact_equality
 from .annotations import AnnotationTranslator
-from .coercion import show_sort, try_coerce
+from .coercion import is_ordered_domain, show_sort, try_coerce
 from .diagnostics.advice import (
     advise_on_diagnostic,
     stores_parameter_in_field,
@@ -193,7 +193,7 @@ class MethodContext:
         self.declared = declared
         self.method = method
         self.name = method.__name__
-        self.node = method_ast(method)
+        self.node = declared.annotations.normal_forms.get(method) or method_ast(method)
         self.file = method.__code__.co_filename
         self.self_name = method.__code__.co_varnames[0] if method.__code__.co_argcount else "self"
         if not self.callee.is_method:
@@ -209,7 +209,7 @@ class MethodContext:
         self.reads_after = after
         self.pure = pure
         self.result = result
-        self.own_names = local_names(self.node)
+        self.own_names = local_names(self.node) | local_names(method_ast(method))
         self.aliases: dict[str, str] = {}  # IR locals that alias a mutable field
         self.truth_only: dict[int | str, n.Expr] = {}  # expressions by identity, locals by name
         self.ends_in_bool: dict[int, n.Expr] = {}  # `and` and `or` whose last operand is a bool
@@ -241,6 +241,17 @@ class MethodContext:
         receiver = self.callee.receiver
         cls = receiver and self.declared.annotations.python_class_of_sort(receiver)
         return is_node_class(cls)
+
+    @property
+    def fixes_order(self) -> bool:
+        """Whether the user's sets and dicts count as ordered; see ``read_in_fixed_order``."""
+        return self.declared.annotations.fixes_order and not is_in_cluster_model(
+            self.span(self.node)
+        )
+
+    def is_ordered(self, domain: n.Expr) -> bool:
+        """Return whether code may depend on the order in which it iterates over a domain."""
+        return is_ordered_domain(domain) or self.fixes_order
 
     def assignable_locals(self, scope: Scope) -> set[str]:
         """Return the IR names of the locals whose value may change."""

@@ -148,6 +148,18 @@ def rewrite_dicts_as_maps(d: ProtocolContext, loop: n.Loop) -> tuple[n.Stmt, ...
             ):
                 total = ir.MapSort(sort.key, sort.value)
                 return n.MapPut(rewrite(g.domain), rewrite(key), rewrite(value), total, span=e.span)
+            case n.Fold(
+                n.FoldOp.SET,
+                n.Var(pair),
+                [n.Generator(_, _, of, n.Not(n.Eq(its, key)))],
+                DictSort() as sort,
+            ) if (
+                its == n.TupleItem(e.body, 0, sort.key)
+                and pair == e.generators[0].name
+                and pair not in variable_names(key)
+            ):  # `del d[key]`
+                gone, total = n.Literal(None, ir.NEVER), ir.MapSort(sort.key, sort.value)
+                return n.MapPut(rewrite(of), rewrite(key), gone, total, span=e.span)
             case n.Call() if given := match_dict_lookup(d, e):
                 return n.MapGet(rewrite(given[0]), rewrite(given[1]), e.sort, span=e.span)
             case n.LetIn(name, n.TupleItem(n.Var(name=loop.name)) as key, body):

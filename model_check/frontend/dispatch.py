@@ -322,6 +322,7 @@ def translate_block(m: MethodContext, body: list[ast.stmt], scope: Scope) -> tup
                         )
                     result += translated
                 except SpecError as error:
+                    m.declared.annotations.failed_methods[m.method] = None
                     if not _is_cascading_error(m, node):
                         m.errors.add(error)
                     infer_from_insertions(

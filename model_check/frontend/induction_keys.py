@@ -17,7 +17,7 @@ from ...spec.lang.errors import SpecError
 from ...spec.lang.source import span_of
 from ..ir import nodes as n
 from ..ir import sorts as ir
-from .constructs.ordering import _flatten_to_comparable_parts
+from .constructs.ordering import list_comparable_parts
 from .context import MethodContext, ProtocolContext
 from .dispatch import (
     register_expression,
@@ -81,7 +81,7 @@ def _translate_claim_with_key(
     m: MethodContext, node: _ClaimWithKey, scope: Scope, _want: ir.Sort | None
 ) -> n.Expr:
     key, at = translate_expression(m, node.key, scope), m.span(node)
-    parts = _flatten_to_comparable_parts(m, key)
+    parts = list_comparable_parts(m, key)
     if not parts:
         raise _error(
             m,

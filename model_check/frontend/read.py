@@ -18,7 +18,7 @@ from typing import Any, TypeVar
 
 from ...spec.lang.cluster import check_requests
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError
+from ...spec.lang.errors import ErrorCollector, SpecError
 from ...spec.lang.loaded_code import require_loaded_code
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
@@ -28,7 +28,8 @@ from ...spec.lang.nodes.handler_advice import advise_on_missing_name
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
-from ...spec.lang.source import class_span, text_of
+from ...spec.lang.source import class_span, method_ast, text_of
+from ...spec.lang.ties import describe_ties
 from ..ir import nodes as n
 from ..ir import sorts as ir
 from .analysis.cross_step_aliases import CrossStepAlias
@@ -42,13 +43,17 @@ from .diagnostics.advice import suggest_initial_value
 from .diagnostics.special_methods import check_protocol_class
 from .faults import make_network_fault_actions, make_restart_action
 from .functions import translate_action, translate_helper
+from .normal_form.normalise import normalise
+from .normal_form.variables import Function
 from .properties import translate_property, translate_refinement
 from .python_sorts import erase_python_sorts
+from .scope import without_versions
 
 __all__ = [
     "find_cross_step_aliases",
     "list_strings",
     "read",
+    "read_in_fixed_order",
     "refinement_targets",
     "translate_single_helper",
 ]
@@ -82,6 +87,15 @@ def read(protocol: type[Protocol], model: Model) -> n.Spec:
     fairness = model.fairness if isinstance(model.fairness, tuple) else ()  # else it is an error
     refuse_tie_breaks_that_decide_enabledness(protocol, spec, fairness, deadlock=model.deadlock)
     return spec
+
+
+def read_in_fixed_order(model: Model) -> n.Spec:
+    """Translate a cluster as if its sets and dicts had the order in which native code stores them.
+
+    Every loop, list and tie then has a meaning, but it is Python's only where the order does not
+    matter. So this serves only to look for runs that plain Python confirms. **Errors** SpecError.
+    """
+    return erase_python_sorts(_translate_with_inference(model.protocol, model, fixes_order=True)[0])
 
 
 def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
@@ -172,25 +186,47 @@ def _translate_in_run(protocol: type[Protocol], model: Model) -> tuple[n.Spec, P
 
 
 def _translate_with_inference(
-    protocol: type[Protocol], model: Model
+    protocol: type[Protocol], model: Model, *, fixes_order: bool = False
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
-    locals (:mod:`.analysis.local_type_inference`) or of :mod:`.analysis.signature_inference`."""
+    locals (:mod:`.analysis.local_type_inference`) or of :mod:`.analysis.signature_inference`. The
+    methods that still fail are then tried in their :mod:`.normal_form`."""
     strings: tuple[str, ...] = ()
     local_sorts: dict[Local, ir.Sort] = {}
+    normal_forms: dict[Any, Function] = {}
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
+        found.normal_forms, found.fixes_order = normal_forms, fixes_order
         if is_cluster(protocol):
             found.extensions = extensions_of(protocol)
         try:
             spec = _translate_protocol(d := ProtocolContext(protocol, model, found))
             if not found.new_strings and not found.has_inferred_new_sorts:
                 return spec, d
-        except SpecError:
-            if not found.has_inferred_new_sorts:
-                raise
+        except SpecError as errors:
+            if not (found.has_inferred_new_sorts or _normalise_failed_methods(found)):
+                _raise_with_written_names(errors)
         strings = tuple(sorted({*strings, *found.new_strings}))
         local_sorts = {} if found.new_strings else local_sorts | found.new_locals
+
+
+def _normalise_failed_methods(found: AnnotationTranslator) -> bool:
+    """Return whether there is a new normal form. Plain Python refuses ties by the text as it is
+    written, so a form that would refuse others is of no use."""
+    before = len(found.normal_forms)
+    for method in found.failed_methods.keys() - found.normal_forms.keys():
+        tree = normalise(method)
+        if found.fixes_order or describe_ties(tree) == describe_ties(method_ast(method)):
+            found.normal_forms[method] = tree
+    return len(found.normal_forms) > before
+
+
+def _raise_with_written_names(errors: SpecError) -> None:
+    merged = ErrorCollector()
+    for x in errors.each:
+        x.message, x.advice = without_versions(x.message), without_versions(x.advice)
+        merged.add(x)
+    merged.raise_if_any()
 
 
 def _translate_protocol(d: ProtocolContext) -> n.Spec:

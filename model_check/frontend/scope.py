@@ -3,16 +3,24 @@
 from __future__ import annotations
 
 import ast
+import re
 from dataclasses import field
 
 from ...spec.lang.classes import dataclass
 from ..ir import nodes as n
 from ..ir.sorts import Sort
 
-__all__ = ["LocalBinding", "NameAllocator", "Scope"]
+__all__ = ["VERSION_MARK", "LocalBinding", "NameAllocator", "Scope", "without_versions"]
 
 RESERVED = ("_source", "_dest")
 """The names that :mod:`.constructs.networks` binds without an allocator."""
+VERSION_MARK = "\N{PRIME}"
+"""In :mod:`.normal_form`, this and a number tell apart the variables that share a name."""
+
+
+def without_versions(text: str) -> str:
+    """Return a name or a message with the names that the source has."""
+    return re.sub(rf"{VERSION_MARK}\d+", "", text) if VERSION_MARK in text else text
 
 
 @dataclass(frozen=True)
@@ -36,6 +44,7 @@ class NameAllocator:
     sets: set[str] = field(default_factory=set)  # locals that may be a mutable set
 
     def fresh(self, name: str) -> str:
+        name = without_versions(name)
         result, count = name, 1
         while result in self.used or result in RESERVED:
             count += 1

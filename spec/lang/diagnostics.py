@@ -359,7 +359,7 @@ class Diagnostic(Enum):
     LOCAL_TYPE_CHANGES = _Limit(
         "BP219",
         "{name} was {old} and becomes {new}",
-        "use another name: a name keeps one meaning and one type",
+        "use another name: an action's parameter is fixed, and values that meet need a common type",
     )
     REQUIRE_IN_PROPERTY = (
         "BP220",
@@ -436,7 +436,7 @@ class Diagnostic(Enum):
     )
     LAMBDA = _Limit(
         "BP305",
-        "a lambda is supported only as the `key` of sorted, min or max",
+        "a lambda can only be called, or be the `key` of sorted, min or max",
         "write a helper method",
     )
     LIST_DISPLAY = _Limit(

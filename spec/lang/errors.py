@@ -14,6 +14,7 @@ __all__ = [
     "BallotproofError",
     "CheckpointError",
     "ErrorCollector",
+    "IntTooLarge",
     "InternalError",
     "Span",
     "SpecError",
@@ -209,6 +210,10 @@ class CheckpointError(BallotproofError):
 
 class Unsupported(BallotproofError):
     """A backend cannot express this specification; the message names one that can."""
+
+
+class IntTooLarge(Unsupported):
+    """An int does not fit into a word of native code."""
 
 
 class InternalError(BallotproofError):

@@ -21,6 +21,7 @@ from types import CodeType, FunctionType
 from typing import Any, TypeVar
 from weakref import WeakSet
 
+from .best_loops import match_best_loop
 from .bytecode import compiled_functions, find_replacement
 from .callees import reachable_functions
 from .diagnostics import Diagnostic
@@ -33,6 +34,7 @@ from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
 from .source import RENAMING, module_text
+from .syntax_trees import template
 from .ties import (
     best_elements,
     chosen_first,
@@ -40,9 +42,11 @@ from .ties import (
     mark_tied_counts,
     match_first_of_set,
     match_most_common,
+    match_most_common_value,
     only_best,
     part_used_of_best,
     refuse_tied,
+    refuse_tied_rounds,
     require_equal_values,
     source_of_first_item,
     source_of_values,
@@ -57,6 +61,7 @@ __all__ = [
     "instrument_statements",
     "instrumented_code",
     "instrumented_globals",
+    "is_negated",
     "negative_literal",
 ]
 
@@ -66,6 +71,7 @@ CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
 CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
 ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
 EQUAL_VALUES, MARK_TIED, REFUSE_TIED = "__equal_values__", "__mark_tied__", "__refuse_tied__"
+TIED_ROUNDS = "__refuse_tied_rounds__"
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
@@ -134,6 +140,13 @@ def negative_literal(node: ast.expr | None) -> int | None:
             return None
 
 
+def is_negated(node: ast.expr | None) -> bool:
+    """Return whether an index begins with a minus sign, and so is meant to count from the end."""
+    while isinstance(node, ast.BinOp):
+        node = node.left
+    return isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.USub)
+
+
 def _call(name: str, arguments: list[ast.expr], at: ast.AST) -> ast.expr:
     call = ast.copy_location(ast.Call(ast.Name(name, ast.Load()), arguments, []), at)
     return ast.fix_missing_locations(call)
@@ -150,7 +163,16 @@ class _Instrumenter(ast.NodeTransformer):
         self.implications = implications
         self.limit = limit
         self.sources: dict[ast.AST, list[ast.expr]] = {}  # the first arguments of `only_best`
-        self.may_be_tied: set[ast.Name] = set()  # the reads of a most common value
+        self.may_be_tied: set[ast.expr] = set()  # the reads of a most common value
+        self.before_loops: dict[ast.For, ast.stmt] = {}
+
+    def visit_For(self, node: ast.For) -> list[ast.AST]:
+        check = self.before_loops.get(node)
+        return [self.generic_visit(x) for x in (check, node) if x is not None]
+
+    def visit_block(self, body: list[ast.stmt]) -> list[ast.stmt]:
+        self.generic_visit(block := ast.Module(body, []))
+        return block.body
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         return _call(REFUSE_TIED, [node], node) if node in self.may_be_tied else node
@@ -167,7 +189,7 @@ class _Instrumenter(ast.NodeTransformer):
     def _keep_functions(self, node: Namespace) -> Namespace:
         """Drop the statements that cannot define a function: only functions are ever run."""
         body: list[ast.stmt] = node.body
-        kept = [self.visit(x) for x in body if hasattr(x, "body") or isinstance(x, ast.Match)]
+        kept = self.visit_block([x for x in body if hasattr(x, "body") or isinstance(x, ast.Match)])
         body[:] = kept or [ast.Pass(lineno=1, col_offset=0)]
         return node
 
@@ -177,7 +199,7 @@ class _Instrumenter(ast.NodeTransformer):
             self._guard_ties(node, parts)
         if any(map(is_draw, parts)):
             _prepare_draws(node)
-        node.body = list(map(self.visit, node.body))
+        node.body = self.visit_block(node.body)
         first = node.decorator_list[0].lineno if node.decorator_list else node.lineno
         if self.limit is not None and self.limit[0] == first:
             given: list[ast.expr] = [ast.Constant(x) for x in (node.name, *self.limit[1:])]
@@ -195,16 +217,27 @@ class _Instrumenter(ast.NodeTransformer):
             owner = ast.Name(function.args.args[0].arg, ast.Load())
             return [owner, ast.Dict([], []) if is_view else source]
 
+        inner_loops = set[ast.AST]()  # the check of the outermost loop covers them
         for x in parts:
             if isinstance(x, ast.Call) and is_keyed_call(x):
                 if (source := source_of_values(function, x.args[0])) is not None:
                     part = ast.Constant(part_used_of_best(function, x))
                     self.sources[x] = [*describe(source), part]
+            elif isinstance(x, ast.For) and x not in inner_loops and (loop := match_best_loop(x)):
+                if (source := source_of_values(function, x.iter)) is not None:
+                    rows = template("lambda: rows", x.iter, rows=loop.list_rows())
+                    given = [*describe(source), ast.Constant(loop.is_greatest), rows]
+                    check = ast.Expr(_call(TIED_ROUNDS, given, x.iter))
+                    self.before_loops[x] = ast.copy_location(check, x.iter)
+                    inner_loops.update(ast.walk(x))
         for x in parts:
             if inner := match_first_of_set(x):
                 inner.args = [_call(EQUAL_VALUES, [*describe(ast.Constant(None)), *inner.args], x)]
             elif isinstance(x, ast.Subscript) and (source := source_of_first_item(function, x)):
                 x.value = _call(EQUAL_VALUES, [*describe(source), x.value], x)
+            elif isinstance(x, ast.Subscript) and (method := match_most_common_value(x)):
+                method.value = _call(MARK_TIED, [describe(x)[0], method.value], method)
+                self.may_be_tied.add(x)
             elif found := match_most_common(function, x):
                 value, _, call = found
                 assert isinstance(call.func, ast.Attribute)
@@ -247,11 +280,13 @@ class _Instrumenter(ast.NodeTransformer):
 
     def visit_Subscript(self, node: ast.Subscript) -> ast.expr:
         self.generic_visit(node)
+        if node in self.may_be_tied:
+            return _call(REFUSE_TIED, [node], node)
         index = node.slice
-        if isinstance(index, ast.Constant) or negative_literal(index):
+        if isinstance(index, ast.Constant) or is_negated(index):
             return node
         bounds = [index.lower, index.upper] if isinstance(index, ast.Slice) else [index, index]
-        computed: Any = tuple(not negative_literal(x) for x in bounds)
+        computed: Any = tuple(not is_negated(x) for x in bounds)
         if not isinstance(node.ctx, ast.Load):
             node.value = _call(CHECKED_TARGET, [node.value, ast.Constant(computed)], node.value)
             return node
@@ -278,7 +313,7 @@ def _prepare_draws(function: ast.FunctionDef) -> None:
 
 def instrument_statements(body: list[ast.stmt], method: Callable[..., Any]) -> list[ast.stmt]:
     """Return an instrumented copy of some statements of a method."""
-    return [_Instrumenter(_aliases_of_implies(method)).visit(s) for s in copy.deepcopy(body)]
+    return _Instrumenter(_aliases_of_implies(method)).visit_block(copy.deepcopy(body))
 
 
 def _aliases_of_implies(method: Callable[..., Any]) -> frozenset[str]:
@@ -306,6 +341,7 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             EQUAL_VALUES: require_equal_values,
             MARK_TIED: mark_tied_counts,
             REFUSE_TIED: refuse_tied,
+            TIED_ROUNDS: refuse_tied_rounds,
             PREPARE_DRAW: prepare_draw,
             SILENCE: silence_in_model,
         }

@@ -19,9 +19,11 @@ from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
+from operator import itemgetter
 from types import GenericAlias
 from typing import Any, NamedTuple, cast, get_args, get_origin
 
+from .best_loops import match_best_loop
 from .diagnostics import Diagnostic
 from .errors import SpecError
 from .leniency import is_strict
@@ -36,13 +38,16 @@ __all__ = [
     "TieChoice",
     "best_elements",
     "chosen_first",
+    "describe_ties",
     "is_keyed_call",
     "mark_tied_counts",
     "match_first_of_set",
     "match_most_common",
+    "match_most_common_value",
     "only_best",
     "part_used_of_best",
     "refuse_tied",
+    "refuse_tied_rounds",
     "require_equal_values",
     "source_of_first_item",
     "source_of_values",
@@ -131,6 +136,9 @@ def source_of_values(function: ast.AST, values: ast.expr) -> ast.expr | None:
             stores = (x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id == name)
             match [x for x in stores if isinstance(x.ctx, ast.Store)]:
                 case [store] if (value := _value_assigned_to(function, store)) is not None:
+                    if isinstance(value, ast.List) and not value.elts:
+                        loop = _find_appending_loop(function, values)
+                        return (loop and source_of_values(function, loop.iter)) or values
                     is_view = (
                         isinstance(value, ast.ListComp | ast.Call) and value.lineno < values.lineno
                     )
@@ -143,9 +151,25 @@ def source_of_values(function: ast.AST, values: ast.expr) -> ast.expr | None:
             return None
 
 
+def _find_appending_loop(function: ast.AST, use: ast.Name) -> ast.For | None:
+    """Return the loop with the only method call of a list, if that is over a field or a view."""
+    parts = list(ast.walk(function))
+    calls = [x for x in parts if isinstance(x, ast.Attribute) and ast.unparse(x.value) == use.id]
+    earlier = (x for x in parts if isinstance(x, ast.For) and (x.end_lineno or 0) < use.lineno)
+    match [x.attr for x in calls], [x for x in earlier if calls and calls[0] in ast.walk(x)]:
+        case ["append"], [
+            ast.For(_, ast.Attribute(ast.Name("self")) | ast.Call(ast.Attribute())) as loop
+        ]:
+            return loop
+        case _:
+            return None
+
+
 def _value_assigned_to(function: ast.AST, target: ast.Name) -> ast.expr | None:
     assignments = (x for x in ast.walk(function) if isinstance(x, ast.Assign))
-    return next((x.value for x in assignments if x.targets == [target]), None)
+    declared = (x for x in ast.walk(function) if isinstance(x, ast.AnnAssign))
+    annotated = next((x.value for x in declared if x.target is target), None)
+    return next((x.value for x in assignments if x.targets == [target]), annotated)
 
 
 def part_used_of_best(function: ast.AST, call: ast.Call) -> str | None:
@@ -276,6 +300,60 @@ def match_most_common(
             return value, count, call
         case _:
             return None
+
+
+def match_most_common_value(node: ast.AST) -> ast.Attribute | None:
+    """Return the method in ``counts.most_common(1)[0][0]``, or None for any other node."""
+    match node:
+        case ast.Subscript(
+            ast.Subscript(
+                ast.Call(ast.Attribute(_, "most_common") as method, [] | [ast.Constant(1)], []),
+                ast.Constant(0),
+            ),
+            ast.Constant(0),
+        ):
+            return method
+        case _:
+            return None
+
+
+def refuse_tied_rounds(
+    owner: object, source: object, is_greatest: bool, list_rows: Callable[[], list[Any]]
+) -> None:
+    """Check a loop of :mod:`.best_loops` before it runs. The first arguments are as for
+    :func:`only_best`. **Errors** BP522 for a tie; BP519 if a round has no rank."""
+    if not _is_unordered_in_node(owner, source):
+        return
+    extremum, rounds = max if is_greatest else min, dict[Any, list[Any]]()
+    try:
+        for key, *row in list_rows():
+            rounds.setdefault(key, []).append(row)
+        ties = [best_elements(extremum, x, itemgetter(0), False) for x in rounds.values()]
+    except (ArithmeticError, AttributeError, LookupError, TypeError):  # the loop may skip that part
+        raise Diagnostic.ERROR_IN_SOME_ORDER.error(called_from(), others="") from None
+    for rows in ties:
+        values = (tuple(x[1:]) if x[2:] else x[1] for x in rows)
+        _refuse_different("this loop", values, "add what tells them apart to the comparison")
+
+
+def describe_ties(function: ast.AST) -> set[tuple[object, ...]]:
+    """Return, by positions in the source, all that decides where a method refuses a tie."""
+
+    def position(x: ast.AST | None) -> object:
+        return x and tuple(getattr(x, name, None) for name in x._attributes)
+
+    inner = (x for x in ast.walk(function) if isinstance(x, ast.FunctionDef) and x is not function)
+    nested, found = {y for x in inner for y in ast.walk(x)}, set[tuple[object, ...]]()
+    for x in ast.walk(function):
+        source, part = source_of_first_item(function, x), None
+        if isinstance(x, ast.Call) and is_keyed_call(x):
+            source, part = source_of_values(function, x.args[0]), part_used_of_best(function, x)
+        elif isinstance(x, ast.For) and match_best_loop(x):
+            source = source_of_values(function, x.iter)
+        is_choice = match_first_of_set(x) or match_most_common_value(x)
+        if source or is_choice or match_most_common(function, x):
+            found.add((position(x), position(source), part, x in nested))
+    return found
 
 
 class _Tied(NamedTuple):

@@ -10,7 +10,7 @@ from .aliasing_programs import FAMILIES, STRIDE, check_family, family_size
 from .random_aliasing import check_seeds
 
 SAMPLE = 100
-REFUSED = {"names": 86, "places": 76, "helpers": 58, "all": 85}
+REFUSED = {"names": 85, "places": 76, "helpers": 58, "all": 85}
 
 
 @pytest.mark.critical

@@ -11,11 +11,11 @@ from .operand_programs import FAMILIES, STRIDE, check_programs, family_size, pro
 ENGINES = ["interpreter", "inlined", "native", "step", "circuit"]
 SAMPLE = 200
 COUNTS = {
-    "unary": (72, 51),
+    "unary": (71, 52),
     "binary": (48, 9),
     "left raises": (56, 7),
     "right raises": (55, 8),
-    "left optional": (56, 8),
+    "left optional": (54, 10),
     "right optional": (52, 10),
     "ternary": (63, 10),
 }

@@ -96,6 +96,8 @@ FAILING = {
         f"{VOTED}if voted:\n    self.out = len(max(voted, key=lambda r: r.at).deps)",
     ),
     "a tied value that is read": ("BP522", f"{COUNTED}self.out = v"),
+    "a tied most common value": ("BP522", "self.out = Counter([0, 1]).most_common(1)[0][0]"),
+    "a tie in a loop": ("BP522", "top = -1\nfor i, r in self.replies.items():\n    if r.value > top:\n        top, self.out = r.value, i"),
     "one of different values": ("BP522", "self.out = [r.value for r in self.replies.values()][0]"),
     "one of two elements": ("BP522", "vs = {k, 0}\nself.out = next(iter(vs))"),
     "a key that is None": ("BP512", "self.out = max(self.replies.values(), key=lambda r: r.at).value"),
@@ -105,7 +107,7 @@ REFUSED = {
     "a replaced entry": ("BP228", "s = self.slot(k)\nself.slots[0] = Slot()\ns.count = 1"),
     "a copy or an entry": ("BP227", "s = self.either(k)\ns.count = 1"),
     "the oldest entry": ("BP407", "self.out = list(self.replies)[0]"),
-    "any most common value": ("BP301", "self.out = Counter([k]).most_common(1)[0][0]"),
+    "the second most common value": ("BP301", "self.out = Counter([k]).most_common(2)[1][0]"),
 }
 
 
@@ -156,7 +158,7 @@ def test_the_advice_on_a_loop_that_fills_a_dict_is_read():
 
 
 def test_the_advice_on_a_loop_that_merges_records_is_read():
-    body = "    if r.value not in self.best or self.best[r.value].value < r.value:\n        self.best[r.value] = r"
+    body = "    if r.value not in self.best or abs(self.best[r.value].value) < abs(r.value):\n        self.best[r.value] = r"
     field = "best: dict[int, Reply] = {}"
     first = "own = frozenset({Reply(None, self.n, frozenset()), Reply(None, 0, frozenset())})\n"
     error = refusal_of(write(f"{first}for r in own:\n{body}", field))

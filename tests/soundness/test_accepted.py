@@ -194,7 +194,7 @@ REFUSED = {
     "name for a field, unpacked into": (
         "",
         SAFE + "up = self.up\n up, k = frozenset(self.up), 1\n return up == self.up",
-        "BP219",
+        "BP402",
     ),
     "drawn in a branch": (
         "",

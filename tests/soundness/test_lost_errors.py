@@ -201,13 +201,18 @@ def test_a_key_that_python_can_use_is_accepted(statement: str, tmp_path: Path) -
     "statement",
     [
         "found: set[int] = frozenset(); found.add(1)",
-        "found = {1}; found.add(2); found = frozenset(); found.add(3)",
+        "found = {1}; found.add(2); found: set[int] = frozenset(); found.add(3)",
         "found: list[set[int]] = [frozenset()]; found[0].add(1)",
         "self.plain = frozenset(); self.plain.add(Key(0))",
     ],
 )
 def test_a_frozenset_is_not_changed_in_place(statement: str, tmp_path: Path) -> None:
     assert error_code(model_with(statement, tmp_path), Engine.INTERPRET) == "BP404"
+
+
+def test_a_name_that_is_reused_for_a_frozenset_has_no_add(tmp_path: Path) -> None:
+    statement = "found = {1}; found.add(2); found = frozenset({1}); found.add(3)"
+    assert error_code(model_with(statement, tmp_path), Engine.INTERPRET) == "BP217"
 
 
 def test_a_frozenset_in_a_field_is_a_set_in_the_next_state(tmp_path: Path) -> None:

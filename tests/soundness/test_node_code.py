@@ -16,6 +16,7 @@ from ballotproof.impl.host.nodes.stored_fields import SettingChanged, read_field
 from ballotproof.model_check.checking.languages import node_code
 from ballotproof.model_check.cli import main
 from ballotproof.model_check.explore.fair_loss import StepFairness
+from ballotproof.model_check.frontend.constructs import only_best
 from ballotproof.model_check.nodes import any_python
 from ballotproof.model_check.nodes.values import Values
 from ballotproof.model_check.runs.plans.stage import Passed
@@ -173,6 +174,7 @@ def test_validation_alone_voids_a_wrong_verdict(write, monkeypatch, case, small)
     monkeypatch.setattr(any_python, "ObjectGraphs", Trees)
     monkeypatch.setattr(any_python.PythonChecks, "check_outside_state", lambda *_, **__: None)
     monkeypatch.setattr(any_python.PythonChecks, "run_handler", lambda _, call, *__: call())
+    monkeypatch.setattr(only_best, "match_most_common_value", lambda _: None)  # not translated
     result = check(write(case))
     assert (result.exit_code, "a live " in result.output) == (65, True), result.output
     monkeypatch.setattr(node_code, "validate_tables", lambda _: 0)

@@ -16,6 +16,7 @@ from itertools import pairwise
 
 from ...ir import sorts as ir
 from ..diagnostics.error_recovery import nested_blocks
+from ..normal_form.local_functions import Evaluating
 from ..python_sorts import MutableSetSort
 from ..scope import Scope
 
@@ -40,6 +41,7 @@ def _operands_deciding_set_type(node: ast.expr) -> list[ast.expr]:
         case (
             ast.BinOp(left=source)
             | ast.NamedExpr(value=source)
+            | Evaluating(value=source)
             | ast.Call(ast.Attribute(source, "union" | "intersection" | "difference"))
         ):
             return [source]
@@ -163,6 +165,8 @@ def _possibly_aliased_names(value: ast.expr) -> set[str]:
     match value:
         case ast.Name(name):
             return {name}
+        case Evaluating(value=inner):
+            return _possibly_aliased_names(inner)
         case ast.NamedExpr(target, inner):
             return {target.id} | _possibly_aliased_names(inner)
         case ast.IfExp(_, body, orelse):

@@ -2,6 +2,7 @@
 
 The first translation fails at such a local, and notes what later statements put into it. The
 protocol is then translated again as if the local were annotated, so a wrong guess is a type error.
+In the same way, a local that is given values of several types gets their union.
 """
 
 from __future__ import annotations
@@ -11,8 +12,10 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 from ....spec.lang.errors import SpecError
+from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..coercion import has_unknown_element_sort, join_sorts
+from ..builders import widen_to_sort
+from ..coercion import has_unknown_element_sort, join_sorts, try_coerce
 from ..context import MethodContext
 from ..python_sorts import (
     CounterSort,
@@ -22,8 +25,33 @@ from ..python_sorts import (
     UnorderedListSort,
     is_hashable,
 )
+from ..scope import Scope
+from .signature_inference import record_possible_sort
 
-__all__ = ["infer_from_assignment", "infer_from_insertions"]
+__all__ = ["fit_to_local", "infer_from_assignment", "infer_from_insertions", "widen_local"]
+
+
+def widen_local(m: MethodContext, name: str, old: ir.Sort, new: ir.Sort) -> None:
+    """Note the sort that a local needs for a further value. An annotation is never widened."""
+    joined = join_sorts(old, new)
+    if ir.is_subsort(new, old) or joined in (old, None) or name in m.parameters:
+        return
+    assert joined is not None
+    for x in ast.walk(m.node):
+        if isinstance(x, ast.AnnAssign) and ast.unparse(x.target) == name:
+            if not ir.is_subsort(joined, m.evaluate_annotation(x.annotation)):
+                return
+    record_possible_sort(m.declared.annotations, m.method, name, joined)
+
+
+def fit_to_local(m: MethodContext, name: str, e: n.Expr, scope: Scope) -> n.Expr:
+    """Give a value exactly the sort of the local that it is assigned to, if that includes it."""
+    known = scope.names.variables.get(name)
+    sort = known.sort if known else m.declared.annotations.local_sorts.get((m.method, name))
+    if sort is None or sort == e.sort or join_sorts(e.sort, sort) != sort:
+        return e
+    fitted = try_coerce(e, sort)
+    return e if fitted is None else widen_to_sort(scope, fitted, sort)
 
 
 def infer_from_assignment(m: MethodContext, name: str, sort: ir.Sort) -> None:
@@ -40,7 +68,9 @@ def infer_from_insertions(
     """Note what these nodes, of a statement that could not be translated, put into locals."""
     for node in nodes if m.untyped_locals else ():
         match node:
-            case ast.Call(ast.Attribute(ast.Name(name), "append" | "add" | "setdefault"), given):
+            case ast.Call(
+                ast.Attribute(ast.Name(name), "append" | "add" | "setdefault" | "get"), given
+            ):
                 pass
             case ast.Assign([ast.Subscript(ast.Name(name), key)], value) | ast.AugAssign(
                 ast.Subscript(ast.Name(name), key), _, value

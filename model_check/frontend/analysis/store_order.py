@@ -11,6 +11,7 @@ import dis
 from types import CodeType
 
 from ..context import MethodContext
+from ..scope import without_versions
 
 __all__ = ["reads_name", "refuse_reordered_stores"]
 
@@ -18,9 +19,9 @@ __all__ = ["reads_name", "refuse_reordered_stores"]
 def refuse_reordered_stores(m: MethodContext, target: ast.Tuple) -> None:
     """Refuse a name that occurs twice in a target and may not keep its last value."""
     names = [x for x in target.elts if isinstance(x, ast.Name)]
-    for name in dict.fromkeys(x.id for x in names):
-        same = [x for x in names if x.id == name]
-        if len(same) > 1 and reads_name(m, name) and _are_reordered(m.method.__code__, same):
+    for name in dict.fromkeys(without_versions(x.id) for x in names):
+        same = [x for x in names if without_versions(x.id) == name]
+        if len(same) > 1 and reads_name(m, same[-1].id) and _are_reordered(m.method.__code__, same):
             advice = f"replace all but the last `{name}` by `_`: this Python keeps an earlier one"
             raise m.unsupported_error(target, "assigning one name twice at once", advice)
 
@@ -31,7 +32,8 @@ def _are_reordered(code: CodeType, targets: list[ast.Name]) -> bool:
     stores = [
         (x.positions.lineno, x.positions.col_offset)
         for x in dis.get_instructions(code)
-        if (x.opname, x.argval) == ("STORE_FAST", targets[0].id) and x.positions is not None
+        if (x.opname, x.argval) == ("STORE_FAST", without_versions(targets[0].id))
+        and x.positions is not None
     ]
     order = [written.index(x) for x in stores if x in written]
     return (

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from contextlib import suppress
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span, SpecError
@@ -18,7 +19,7 @@ from ..analysis.aliasing import (
     is_mutable_set,
     note_local_bound_to_frozenset,
 )
-from ..analysis.local_type_inference import infer_from_assignment
+from ..analysis.local_type_inference import fit_to_local, infer_from_assignment, widen_local
 from ..analysis.local_uses import (
     MUTATING,
     has_single_reaching_definitions,
@@ -37,13 +38,21 @@ from ..dispatch import (
     translate_value_or_condition,
 )
 from ..places import ELEMENT, make_alias_to_place, save_in_temporary
-from ..python_sorts import DictSort, ListSort, MutableSetSort, is_mutable, mutable_part_sorts
+from ..python_sorts import (
+    DictSort,
+    ListSort,
+    MutableSetSort,
+    UnorderedListSort,
+    is_mutable,
+    mutable_part_sorts,
+)
 from ..scope import LocalBinding, Scope
 from . import networks
 from .calls import translate_map_comprehension
 from .collections import translate_map_key
 from .dicts import translate_dict_fromkeys
 from .mutation import translate_in_place_operator, translate_item_or_attribute_assignment
+from .only_best import make_only_value
 from .operators import SIGNS
 
 __all__ = ["declare_local", "translate_local_assignment"]
@@ -308,7 +317,7 @@ def translate_local_assignment(
     expect = known.sort if known is not None else inferred
     if inferred is not None and mutable_part_sorts(inferred):
         m.declared.annotations.note_python_sort_used(inferred)
-    if annotation is not None:
+    if annotation is not None and not _is_list_without_order(m, value, scope):
         declared = _sort_of_annotated_local(m, name, annotation, scope)
         if expect is not None and declared != expect:
             raise m.type_change_error(target, name, expect, declared)
@@ -319,6 +328,7 @@ def translate_local_assignment(
         expect, ir.SeqSort
     )  # `(0, 1)` is a sequence
     is_typed = expect is not None and bool(mutable_part_sorts(expect))
+    is_typed &= not isinstance(value, ast.Constant)
     e = translate_value_or_condition(
         m, value, scope, expect if expects_sequence or is_typed else None
     )
@@ -340,6 +350,8 @@ def translate_local_assignment(
             advice = f"write `{name} = ...` as a statement of its own"
             raise m.unsupported_error(value, "this second name for a set", advice)
         scope.names.sets.add(name)
+    if known is not None:
+        widen_local(m, name, known.sort, e.sort)
     result = try_coerce(e, expect) if expect is not None else e
     if result is None and annotation is not None:
         raise m.make_error(Diagnostic.EXPECTED, value, expected=expect, found=e.sort)
@@ -350,12 +362,21 @@ def translate_local_assignment(
         example = f"{name}: {_suggest_example_annotation(result.sort)} = {ast.unparse(value)}"
         raise m.make_error(Diagnostic.EMPTY_COLLECTION_TYPE, value, example=example)
     infer_from_assignment(m, name, result.sort)
-    var = declare_local(m, name, result.sort, scope, target)
+    stored = fit_to_local(m, name, result, scope)
+    var = declare_local(m, name, stored.sort, scope, target)
     _track_alias_and_truthiness(m, target, var, e, first=known is None)
     _narrow_after_assignment(name, result, var.sort, scope)
     if not is_set:
         note_local_bound_to_frozenset(name, var.sort, scope)
-    return [n.Let(var.name, result, span=m.span(target))]
+    return [n.Let(var.name, stored, span=m.span(target))]
+
+
+def _is_list_without_order(m: MethodContext, value: ast.expr, scope: Scope) -> bool:
+    """Such a list keeps its own sort under the annotation ``list[...]``, which Python ignores."""
+    if m.method in m.declared.annotations.normal_forms:
+        with suppress(SpecError):
+            return isinstance(translate_expression(m, value, scope).sort, UnorderedListSort)
+    return False
 
 
 def _sort_of_annotated_local(
@@ -463,6 +484,15 @@ def _unpack_tuple(
         result.append(make_assertion(scope, fits, m.span(target)))
     elif stars:
         items = None
+    elif type(e.sort) in (ir.SetSort, MutableSetSort) and len(target.elts) == 1:
+        items = (make_only_value(m, whole, value, scope),)
+        result.append(
+            make_assertion(
+                scope,
+                n.Eq(n.Size(whole, span=e.span), make_int_literal(1, e.span), span=e.span),
+                m.span(target),
+            )
+        )
     if items is None or len(items) != len(target.elts) or has_unknown_element_sort(e.sort):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, target)
     for x, item in zip(target.elts, items, strict=True):

@@ -13,7 +13,6 @@ from ..analysis.narrowing import split_by_classes, split_isinstance_by_class
 from ..builders import bool_to_int, make_int_literal
 from ..coercion import (
     element_sort_of,
-    is_ordered_domain,
     join_sorts,
     strip_narrowing,
     unwrap_optional,
@@ -303,7 +302,7 @@ def translate_tuple_call(
         e = translate_iterable(m, argument, scope)
         domains = [(e, argument)]
     for domain, at in domains:
-        if not is_ordered_domain(domain):
+        if not m.is_ordered(domain):
             raise m.make_error(Diagnostic.TUPLE_FROM_SET, at, type=m.format_domain_type(domain))
     if isinstance(e.sort, ListSort):
         return n.Slice(e, None, None, ir.SeqSort(e.sort.of), span=e.span)

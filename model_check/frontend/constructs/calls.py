@@ -62,6 +62,7 @@ from ..python_sorts import (
     MutableSetSort,
     NamedTupleSort,
     NonFieldSetSort,
+    UnorderedListSort,
     reinterpret_as_sort,
 )
 from ..scope import Scope
@@ -392,7 +393,7 @@ def _translate_read_only_method(
             return make_dict_or_set_copy(of)
         case ListSort(), "copy" if not (node.args or node.keywords):
             return n.Slice(of, None, None, of.sort, span=m.span(node))
-        case ir.SeqSort(), "count" | "index":
+        case (ir.SeqSort(), "count" | "index") | (UnorderedListSort(), "count"):
             return translate_count_or_index(m, of, name, node, scope)
         case DictSort() | ir.MapSort(), "keys" | "values" | "items":
             advice = f"iterate over it, or write `list({ast.unparse(node)})`"

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
-from ....spec.lang.instrumentation import negative_literal
+from ....spec.lang.instrumentation import is_negated, negative_literal
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
@@ -17,6 +17,7 @@ from ..builders import (
     fresh_variable,
     make_generator,
     make_int_literal,
+    make_let_expression,
     make_reversed_sequence,
     make_tuple,
     tuple_items,
@@ -25,7 +26,6 @@ from ..coercion import (
     cast_with_type_test,
     element_sort_of,
     has_unknown_element_sort,
-    is_ordered_domain,
     join_sorts,
     show_sort,
     strip_optional,
@@ -67,6 +67,7 @@ __all__ = [
     "iteration_to_collection",
     "make_comprehension_scope",
     "make_fold_over_elements",
+    "make_signed_index",
     "require_element_sort",
     "translate_comprehension",
     "translate_filters",
@@ -229,11 +230,21 @@ def _resolve_literal_index(index: ast.expr, length: int) -> int | None:
 
 
 def translate_index(m: MethodContext, of: n.Expr, node: ast.expr, scope: Scope) -> n.Expr:
-    """Translate an index into a sequence. Only a negative number counts from the end."""
+    """Translate an index into a sequence. It counts from the end only after a minus sign."""
     if (back := negative_literal(node)) is not None:
         at = m.span(node)
         return n.Sub(n.Size(of, span=at), make_int_literal(back, at), span=at)
-    return _refuse_negative_index(m, translate_expression(m, node, scope, ir.INT), node)
+    index = translate_expression(m, node, scope, ir.INT)
+    if is_negated(node) or m.fixes_order:
+        return make_let_expression(scope, index, lambda i: make_signed_index(of, i))
+    return _refuse_negative_index(m, index, node)
+
+
+def make_signed_index(of: n.Expr, i: n.Expr) -> n.Expr:
+    """Build the position of an index that counts from the end if it is negative."""
+    at = i.span
+    from_end = n.Add(n.Size(of, span=at), i, span=at)
+    return n.If(n.Lt(i, make_int_literal(0, at), span=at), from_end, i, ir.INT, span=at)
 
 
 def translate_slice_bounds(
@@ -256,7 +267,7 @@ def _translate_slice_bound(
 ) -> n.Expr | None:
     if node is None:
         return None
-    if negative_literal(node):
+    if is_negated(node):
         at = m.span(node)
         return n.Max(translate_index(m, of, node, scope), make_int_literal(0, at), ir.INT, span=at)
     e = translate_expression(m, node, scope)
@@ -274,10 +285,10 @@ def _refuse_negative_index(m: MethodContext, e: n.Expr, node: ast.AST) -> n.Expr
 # ----------------------------------------------------------------------------- comprehensions
 def translate_iterable(m: MethodContext, node: ast.expr, scope: Scope) -> n.Expr:
     """Translate an iterable to a collection of its elements; a set, if it has no order."""
-    return iteration_to_collection(translate_iteration_source(m, node, scope), scope)
+    return iteration_to_collection(m, translate_iteration_source(m, node, scope), scope)
 
 
-def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
+def iteration_to_collection(m: MethodContext, found: TranslatedIterable, scope: Scope) -> n.Expr:
     """Build the sequence of the elements of an iteration, or their set if it has no order."""
     domain, at = found.domain, found.domain.span
     if found.element(x := n.Var("x", found.sort)) is x:
@@ -285,7 +296,7 @@ def iteration_to_collection(found: TranslatedIterable, scope: Scope) -> n.Expr:
         return reinterpret_as_sort(domain, ir.SetSort(found.sort)) if is_list else domain
     x = fresh_variable(scope, "x", found.sort, at)
     value, each = found.element(x), (make_generator(x, domain),)
-    if is_ordered_domain(domain):
+    if m.is_ordered(domain):
         return n.Fold(n.FoldOp.SEQ, value, each, ir.SeqSort(value.sort), span=at)
     return n.Fold(n.FoldOp.SET, value, each, ir.SetSort(value.sort), span=at)
 
@@ -334,6 +345,8 @@ def translate_iteration_source(
             return _iterate_over_collection(
                 n.Seq(items.items, ir.SeqSort(element_sort_of(items)), span=span)
             )
+        case ast.Tuple(items) if items[1:] and m.method in m.declared.annotations.normal_forms:
+            node = ast.copy_location(ast.List(items, ast.Load()), node)  # it may have no order
         case _:
             pass
     network = resolve_network_field(m, node, scope)

@@ -13,17 +13,19 @@ from ....spec.lang.errors import ErrorCollector, Span, SpecError
 from ....spec.lang.instrumentation import MAX_ITERATIONS
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.blame import blame_for_loop
 from ...ir.object_fields import split_object_fields
 from ...ir.walk import statements_in
 from ...ir.wellformed import always_returns
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
 from ..analysis.commuting_sends import without_commuting_sends
+from ..analysis.invariant_statements import without_invariant_statement
 from ..analysis.loop_dependence import find_order_dependence
 from ..analysis.narrowing import narrow_by_test
 from ..analysis.signature_inference import RESULT, record_possible_sort
 from ..analysis.truthiness import possible_result_variables
 from ..builders import fresh_variable, make_assertion, make_bool_literal, make_int_literal
-from ..coercion import is_ordered_domain, merge_narrowings
+from ..coercion import merge_narrowings
 from ..context import MethodContext
 from ..diagnostics.advice import advise_on_filling_dict, advise_on_unordered_loop
 from ..dict_encoding import rewrite_dicts_as_maps
@@ -45,6 +47,7 @@ from ..jumps import (
 )
 from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort
 from ..scope import Scope
+from .best_loops import translate_best_loop
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
 from .mutating_loops import refuse_changed_containers, translate_loop_iterable
@@ -148,6 +151,8 @@ def _translate_for_without_else(
         if isinstance(x, ast.Name) and x.id in (m.self_name, m.after_name):
             if isinstance(x.ctx, ast.Store):
                 raise m.make_error(Diagnostic.LOOP_TARGET, node.target)
+    if (best := translate_best_loop(m, node, scope)) is not None:
+        return best
     before: list[n.Stmt] = []
     pairs = translate_unordered_combinations(m, node.iter, scope)
     found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
@@ -172,14 +177,14 @@ def _translate_for_without_else(
     if search is not None:
         return [*before, search]
     if exits:
-        if not is_ordered_domain(found.domain):
+        if not m.is_ordered(found.domain):
             shown = ast.unparse(node.iter)
             if isinstance(exits[0], Break):
                 raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
             raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
         return [*before, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
-    if not is_ordered_domain(found.domain):
+    if not m.is_ordered(found.domain):
         if (reason := _explain_order_dependence(m, loop, kept)) is not None:
             shown = ast.unparse(node.iter)
             error = m.make_error(
@@ -188,6 +193,12 @@ def _translate_for_without_else(
                 reason=reason,
                 domain=shown,
             )
+            if (change := blame_for_loop(loop)) is not loop:
+                error.span = change.span
+                raise error.advised(
+                    f"the base runs this line for each of {shown}, at {loop.span}; give each its "
+                    "own entry of a dict, or make the change in a method that is called once"
+                )
             raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, node))
     return [*before, loop]
 
@@ -200,6 +211,8 @@ def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) ->
     reason = find_order_dependence(loop.name, body, kept, function)
     if reason is not None and (split := split_object_fields(loop, function)) is not None:
         reason = _explain_order_dependence(m, split.loop, kept)
+    elif reason is not None and (rest := without_invariant_statement(loop, kept, function)):
+        reason = _explain_order_dependence(m, rest, kept)
     return reason.replace("self.nodes.", "self.") if reason and m.is_node_method else reason
 
 

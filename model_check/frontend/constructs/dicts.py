@@ -17,7 +17,6 @@ from ..builders import (
 from ..coercion import (
     cast_with_type_test,
     has_unknown_element_sort,
-    is_ordered_domain,
     join_sorts,
     strip_optional,
 )
@@ -117,7 +116,7 @@ def translate_dict_comprehension(
         x = n.Var(g.name, g.sort)
         items = (tuple_items(x) or (x,))[: 1 if isinstance(g.domain.sort, DictSort) else None]
         if x not in parts and key != x and not all(item in parts for item in items):
-            if all(is_ordered_domain(x.domain) for x in generators):
+            if all(m.is_ordered(x.domain) for x in generators):
                 pair = n.Tuple((key, value), sort.pair_sort, span=at)
                 pairs = n.Fold(n.FoldOp.SEQ, pair, generators, ir.SeqSort(sort.pair_sort), span=at)
                 return _dict_from_ordered_pairs(pairs, sort, scope)

@@ -11,6 +11,7 @@ from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import SpecError
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.walk import map_children
 from ..analysis.stand_ins import refuse_inexact_equality
 from ..builders import (
     fresh_variable,
@@ -21,9 +22,15 @@ from ..builders import (
     make_tuple,
     tuple_items,
     unwrap_from_option,
+    widen_to_sort,
     wrap_in_option,
 )
-from ..coercion import has_unknown_element_sort, is_ordered_domain, join_sorts, strip_optional
+from ..coercion import (
+    has_unknown_element_sort,
+    join_sorts,
+    strip_optional,
+    try_coerce,
+)
 from ..context import MethodContext
 from ..diagnostics.advice import advise_on_unordered_list
 from ..dispatch import (
@@ -36,6 +43,7 @@ from ..dispatch import (
     translate_immutable_value,
 )
 from ..python_sorts import (
+    DictSort,
     ListSort,
     MutableSetSort,
     UnorderedListSort,
@@ -72,11 +80,18 @@ def translate_list_display(
 ) -> n.Expr:
     inner, at = _expected_element_sort(m, node, expect), m.span(node)
     parts = [
-        translate_ordered_iterable(m, x.value, scope)
+        _translate_starred(m, x.value, scope, inner)
         if isinstance(x, ast.Starred)
         else n.Seq((e := translate_immutable_value(m, x, scope, inner),), ListSort(e.sort), span=at)
         for x in node.elts
     ]
+    if any(isinstance(x.sort, UnorderedListSort) for x in parts):
+        whole, *others = sorted(parts, key=lambda x: isinstance(x.sort, ListSort))
+        for part in others:
+            if (joined := concatenate_unordered_lists(m, whole, part, scope)) is None:
+                raise m.make_error(Diagnostic.EXPECTED, node, expected=whole.sort, found=part.sort)
+            whole = joined
+        return whole
     sort: ir.Sort = m.declared.annotations.note_python_sort_used(ListSort(inner or ir.NEVER))
     for x, part in zip(node.elts, parts, strict=True):
         if (common := join_sorts(sort, part.sort)) is None:
@@ -90,6 +105,19 @@ def translate_list_display(
         else:
             result = n.Concat(result, fitted, sort, span=at)
     return result
+
+
+def _translate_starred(
+    m: MethodContext, node: ast.expr, scope: Scope, inner: ir.Sort | None
+) -> n.Expr:
+    """Only a list that is stored, and so has an expected sort, needs an order."""
+    if isinstance(node, ast.List | ast.Tuple):
+        return translate_list_display(
+            m, ast.copy_location(ast.List(node.elts, ast.Load()), node), scope, None
+        )
+    if inner is not None:
+        return translate_ordered_iterable(m, node, scope)
+    return translate_iterable_to_list(m, node, scope, None)
 
 
 @register_expression(ast.ListComp)
@@ -106,7 +134,7 @@ def translate_iterable_to_list(
     generators, value = translate_to_generators_and_element(m, node, scope, inner)
     at, use = m.span(node), m.declared.annotations.note_python_sort_used
     variables = [n.Var(g.name, g.sort, span=at) for g in generators]
-    if all(is_ordered_domain(g.domain) for g in generators):
+    if all(m.is_ordered(g.domain) for g in generators):
         sort = use(ListSort(inner or value.sort))
         if [value] == variables and generators[0].where is None:
             if type(whole := generators[0].domain) is not n.Range and whole.sort in (
@@ -115,18 +143,42 @@ def translate_iterable_to_list(
             ):
                 return n.Slice(whole, None, None, sort, span=at)
         return n.Fold(n.FoldOp.SEQ, value, generators, sort, span=at)
-    repeats = any(
-        isinstance(g.domain.sort, ir.SeqSort) and not isinstance(g.domain, n.Range)
-        for g in generators
-    )
-    if inner is not None or repeats or has_unknown_element_sort(value.sort):
-        unordered = next(g.domain for g in generators if not is_ordered_domain(g.domain))
+    if inner is not None or has_unknown_element_sort(value.sort):
+        unordered = next(g.domain for g in generators if not m.is_ordered(g.domain))
         error = m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(unordered))
         raise error.advised(None if inner is None else advise_on_unordered_list(inner))
-    row = value if [value] == variables else make_tuple(*variables, value)
+    generators, value = _iterate_by_position(generators, value, scope)
+    variables = [n.Var(g.name, g.sort, span=at) for g in generators]
+    is_keys = isinstance(generators[0].domain.sort, DictSort) and not hasattr(node, "generators")
+    is_keys &= value == n.TupleItem(variables[0], 0, value.sort)
+    row = value if is_keys or [value] == variables else make_tuple(*variables, value)
     return n.Fold(
         n.FoldOp.SET, row, generators, use(UnorderedListSort(value.sort, row.sort)), span=at
     )
+
+
+def _iterate_by_position(
+    generators: tuple[n.Generator, ...], value: n.Expr, scope: Scope
+) -> tuple[tuple[n.Generator, ...], n.Expr]:
+    """Let generators range over the indices of their sequences, which tell equal items apart."""
+    items: dict[str, n.Expr] = {}
+
+    def with_items(e: n.Expr) -> n.Expr:
+        if isinstance(e, n.Var) and e.name in items:
+            return reinterpret_as_sort(items[e.name], e.sort)
+        return map_children(with_items, e) if items else e
+
+    result = []
+    for g in generators:
+        own = replace(g, domain=with_items(g.domain))
+        if isinstance(g.domain.sort, ir.SeqSort) and not isinstance(g.domain, n.Range):
+            i = fresh_variable(scope, "i", ir.INT, g.span)
+            items[g.name] = n.SeqItem(own.domain, i, g.sort, span=g.span)
+            own = make_generator(
+                i, make_indexed_iterable(n.Size(own.domain, span=g.span), lambda x: x).domain
+            )
+        result.append(replace(own, where=g.where and with_items(g.where)))
+    return tuple(result), with_items(value)
 
 
 def concatenate_unordered_lists(
@@ -139,6 +191,9 @@ def concatenate_unordered_lists(
     at, sides = a.span, []
     if UnorderedListSort not in (type(a.sort), type(b.sort)):
         return None
+    for one, other in ((a, b), (b, a)):
+        if one == n.Seq((), ListSort(ir.NEVER)):
+            return other
     for e in (a, b):
         if isinstance(e.sort, UnorderedListSort):
             x = fresh_variable(scope, "row", e.sort.row, at)
@@ -154,8 +209,11 @@ def concatenate_unordered_lists(
         else:
             return None
     (left, left_key, left_value), (right, right_key, right_value) = sides
-    if left_value.sort != right_value.sort or mutable_part_sorts(left_value.sort):
+    common = join_sorts(left_value.sort, right_value.sort)
+    fitted = [y for e in (left_value, right_value) if common and (y := try_coerce(e, common))]
+    if common is None or len(fitted) < 2 or mutable_part_sorts(common):
         return None
+    left_value, right_value = (widen_to_sort(scope, x, common) for x in fitted)
     no_left, no_right = (
         n.Literal(None, ir.OptionSort(k.sort), span=at) for k in (left_key, right_key)
     )
@@ -178,10 +236,13 @@ def translate_ordered_iterable(
     """Translate an iterable that must be ordered to a new list of its elements."""
     if isinstance(node, ast.List | ast.Tuple):
         display = ast.copy_location(ast.List(node.elts, ast.Load()), node)
-        return translate_list_display(m, display, scope, inner and ListSort(inner))
+        listed = translate_list_display(m, display, scope, inner and ListSort(inner))
+        if isinstance(listed.sort, UnorderedListSort):
+            raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type="the source of this list")
+        return listed
     result = translate_iterable_to_list(m, node, scope, inner)
     if isinstance(result, n.Fold) and result.op is n.FoldOp.SET:
-        unordered = next(g.domain for g in result.generators if not is_ordered_domain(g.domain))
+        unordered = next(g.domain for g in result.generators if not m.is_ordered(g.domain))
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(unordered))
     return result
 
@@ -237,7 +298,7 @@ def _translate_to_length_and_lookup(
     index."""
     found = translate_iteration_source(m, node, scope, keep)
     items, at = found.domain, m.span(node)
-    if not is_ordered_domain(items):
+    if not m.is_ordered(items):
         raise m.make_error(Diagnostic.TUPLE_FROM_SET, node, type=m.format_domain_type(items))
     if isinstance(items, n.WholeSort):
         x = fresh_variable(scope, "x", found.sort, at)
@@ -332,7 +393,7 @@ def translate_combinations(
     source, size = m.expect_arguments(node, 2, "combinations")
     if not (isinstance(size, ast.Constant) and size.value == 2 and type(size.value) is int):
         raise m.unsupported_error(size, "a size other than 2", "write one `for` for each element")
-    if not is_ordered_domain(translate_iteration_source(m, source, scope).domain):
+    if not m.is_ordered(translate_iteration_source(m, source, scope).domain):
         raise unordered_combinations_error(m, node)
     (length, element), at = (
         _translate_to_length_and_lookup(m, source, scope, lambda e: e),
@@ -373,7 +434,7 @@ def translate_next(
         advice = "write `next(x for x in ... if ...)` with one `for`, or choose with a parameter"
         raise m.unsupported_error(source, "this argument of next()", advice)
     (g,), value = translate_to_generators_and_element(m, source, scope)
-    if not is_ordered_domain(g.domain):
+    if not m.is_ordered(g.domain):
         advice = "write `the(...)` if there is exactly one, or choose one with an action parameter"
         values = ast.unparse(source.generators[0].iter)
         raise m.make_error(
@@ -411,18 +472,23 @@ def translate_count_or_index(
     m: MethodContext, items: n.Expr, name: str, node: ast.Call, scope: Scope
 ) -> n.Expr:
     """Translate ``items.count(x)`` or ``items.index(x)``."""
-    assert isinstance(items.sort, ir.SeqSort)
+    assert isinstance(items.sort, ir.SeqSort | UnorderedListSort)
     (argument,) = m.expect_arguments(node, 1, name)
     given, at, of = translate_immutable_value(m, argument, scope), m.span(node), items.sort.of
     if join_sorts(given.sort, of) != of or has_unknown_element_sort(of):
         raise m.make_error(Diagnostic.EXPECTED, argument, expected=of, found=given.sort)
     refuse_inexact_equality(m, given.sort, of, node)
-    i = fresh_variable(scope, "i", ir.INT, at)
-    indices = n.Range(make_int_literal(0, at), n.Size(items, span=at), ir.SeqSort(ir.INT), span=at)
+    if isinstance(items.sort, UnorderedListSort):
+        rounds = translate_iteration_source(m, m.wrap_ir_in_ast_node(items, node), scope)
+    else:
+        rounds = make_indexed_iterable(
+            n.Size(items, span=at), lambda i: n.SeqItem(items, i, of, span=at)
+        )
+    i = fresh_variable(scope, "i", rounds.sort, at)
     op, body = (n.FoldOp.SUM, make_int_literal(1, at)) if name == "count" else (n.FoldOp.MIN, i)
 
     def search(x: n.Expr) -> n.Expr:
-        found = make_generator(i, indices, n.Eq(n.SeqItem(items, i, of, span=at), x, span=at))
+        found = make_generator(i, rounds.domain, n.Eq(rounds.element(i), x, span=at))
         return n.Fold(op, body, (found,), ir.INT, span=at)
 
     return make_let_expression(scope, m.coerce(given, of, argument), search)

@@ -21,6 +21,7 @@ from ..builders import (
 from ..coercion import cast_with_type_test, make_filter_to_element_sort, unwrap_optional
 from ..context import MethodContext
 from ..dict_encoding import (
+    is_dict_of_values,
     make_dict_lookup,
     make_dict_with_entry,
     make_dict_without_key,
@@ -57,9 +58,15 @@ from ..python_sorts import (
 from ..scope import Scope
 from ..strict_evaluation import make_type_test_evaluate_operand
 from .builtins import translate_as_set
-from .collections import translate_index, translate_map_key, translate_slice_bounds
+from .collections import (
+    make_signed_index,
+    translate_index,
+    translate_map_key,
+    translate_slice_bounds,
+)
 from .dicts import translate_dict_get, translate_key_membership
 from .lists import translate_count_or_index, translate_ordered_iterable
+from .only_best import make_only_value
 from .ordering import build_insertion_sort
 
 __all__ = [
@@ -77,6 +84,10 @@ def translate_mutating_call(
 ) -> Effect | None:
     """Translate the call of a method that changes ``of``, or return None if it is not one."""
     sort = of.sort
+    if isinstance(sort, MutableSetSort) and func.attr == "pop" and m.fixes_order:
+        change = _MutationBuilder(m, of, func.value, scope)
+        first, x = change.evaluate_into_local(make_only_value(m, of, node, scope), "removed")
+        return [first, *change.assign_new_value(n.WithoutElement(of, x, sort, span=change.at))], x
     if func.attr not in next((x for kind, x in METHODS.items() if type(sort) is kind), ()):
         return None
     if isinstance(sort, DictSort) and sort.is_map:
@@ -163,11 +174,10 @@ class _MutationBuilder:
 
     def translate_signed_index(self, node: ast.expr) -> n.Expr:
         """Translate an index that counts from the end if it is negative."""
-        i, at = self.translate_stored_value(node, ir.INT), self.at
+        i = self.translate_stored_value(node, ir.INT)
         if isinstance(i, n.Literal) and int(i.value or 0) >= 0:
             return i
-        from_end = n.Add(n.Size(self.of, span=at), i, span=at)
-        return n.If(n.Lt(i, make_int_literal(0, at), span=at), from_end, i, ir.INT, span=at)
+        return make_signed_index(self.of, i)
 
 
 def _sets_read_during_iteration(items: n.Expr) -> list[n.Expr]:
@@ -347,7 +357,8 @@ def translate_in_place_operator(
     if not is_mutable(of.sort) and not isinstance(of.sort, UnorderedListSort):
         return None
     advice = "use += on a list, and |=, &= or -= with a set on a set"
-    if not isinstance(of.sort, ListSort | MutableSetSort):
+    is_update = is_dict_of_values(of.sort) and isinstance(node.op, ast.BitOr)
+    if not (is_update or isinstance(of.sort, ListSort | MutableSetSort)):
         value = ast.copy_location(ast.BinOp(node.target, node.op, node.value), node)
         translate_expression(m, value, scope)  # its error has the better advice
         raise m.unsupported_error(node, f"this operator on {of.sort}", advice)
@@ -368,6 +379,9 @@ def translate_in_place_operator(
     ):
         raise m.make_error(Diagnostic.ASSIGN_TARGET, node.target)  # a property
     change = _MutationBuilder(m, of, node.target, scope)
+    if isinstance(of.sort, DictSort):
+        call = ast.copy_location(ast.Call(node.target, [node.value], []), node)
+        return _translate_dict_mutation(change, of.sort, "update", call)[0]
     if isinstance(of.sort, ListSort) and isinstance(node.op, ast.Add):
         return _translate_list_extend(change, of.sort, node.value)
     names: dict[type, str] = {

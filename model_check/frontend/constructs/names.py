@@ -35,8 +35,9 @@ from ..context import (
     is_sort_or_enum,
 )
 from ..dict_encoding import map_to_pairs
-from ..dispatch import register_expression, translate_expression
+from ..dispatch import register_expression, translate_expression, translate_value_or_condition
 from ..functions import translate_value_returning_call
+from ..normal_form.local_functions import Evaluating
 from ..python_sorts import mutable_part_sorts
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
@@ -61,6 +62,15 @@ def refuse_unsupported_expression(
     m: MethodContext, node: ast.expr, scope: Scope, expect: ir.Sort | None
 ) -> n.Expr:
     raise m.make_error(REFUSED[type(node)], node)
+
+
+@register_expression(Evaluating)
+def translate_evaluating(
+    m: MethodContext, node: Evaluating, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    first = translate_value_or_condition(m, node.first, scope)
+    value = m.require_immutable(translate_expression(m, node.value, scope), node)
+    return force_evaluation(first, value)
 
 
 @register_expression(ast.Constant)

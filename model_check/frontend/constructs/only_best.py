@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import ast
 
+from ....spec.lang.syntax_trees import template
 from ....spec.lang.ties import (
     is_keyed_call,
     match_first_of_set,
     match_most_common,
+    match_most_common_value,
     part_used_of_best,
     source_of_first_item,
     source_of_values,
@@ -19,7 +21,11 @@ from ....spec.lang.ties import (
 from ....spec.lang.values import Sort, TotalOrder
 from ...ir import nodes as n
 from ...ir import sorts as ir
-from ..builders import fresh_variable, make_generator, make_let_expression, tuple_items
+from ..builders import (
+    fresh_variable,
+    make_generator,
+    make_let_expression,
+)
 from ..coercion import has_unknown_element_sort, strip_optional, unwrap_with_none_check
 from ..context import MethodContext
 from ..dispatch import BUILTINS, PRELUDES, STATEMENTS, register_expression, translate_expression
@@ -32,6 +38,8 @@ from .set_functions import translate_unique_element
 
 __all__ = [
     "is_over_collection_of_node",
+    "is_unordered_in_node",
+    "make_only_value",
     "translate_first_of_set",
     "translate_only_best",
 ]
@@ -58,11 +66,12 @@ def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -
     """Return whether plain Python refuses a tie in this call; see ``only_best`` in
     ``spec/lang/ties``."""
     source = source_of_values(m.node, node.args[0]) if is_keyed_call(node) else None
-    return _is_unordered_in_node(m, source, scope)
+    return is_unordered_in_node(m, source, scope)
 
 
-def _is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope) -> bool:
-    if source is None or not m.is_node_method:
+def is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope) -> bool:
+    """Return whether plain Python refuses a tie among the values that come from a source."""
+    if source is None or not m.is_node_method or m.fixes_order:
         return False
     if isinstance(source, ast.Call | ast.SetComp):
         return True
@@ -124,8 +133,11 @@ def translate_part_of_best(
     return translate_attribute(m, node, scope, expect)
 
 
-def _make_only_value(m: MethodContext, values: n.Expr, node: ast.expr, scope: Scope) -> n.Expr:
+def make_only_value(m: MethodContext, values: n.Expr, node: ast.expr, scope: Scope) -> n.Expr:
     """Build the value that all elements have. It is an error if they differ, or there is none."""
+    if m.fixes_order:
+        inner = scope.fork_with_binding("xs", values)
+        return translate_expression(m, template("[*xs][0]", node), inner)
     call = ast.Call(ast.Name("the", ast.Load()), [m.wrap_ir_in_ast_node(values, node)], [])
     return translate_unique_element(m, ast.copy_location(call, node), scope)
 
@@ -135,12 +147,14 @@ def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
     inner = match_first_of_set(node)
     if inner is None or not m.is_node_method or m.resolve_object(inner.func, scope) is not iter:
         return None
+    if m.fixes_order:
+        return translate_expression(m, template("[*xs][0]", node, xs=inner.args[0]), scope)
     if m.resolve_class(inner.args[0], scope) is not None:
         return None
     values = unwrap_with_none_check(translate_expression(m, inner.args[0], scope))
     if type(values.sort) not in (ir.SetSort, MutableSetSort):
         return None
-    return _make_only_value(m, values, node, scope)
+    return make_only_value(m, values, node, scope)
 
 
 @register_expression(ast.Subscript)
@@ -149,10 +163,15 @@ def translate_first_item(
 ) -> n.Expr:
     """Translate ``values[0]`` of a list without an order, and ``counts.most_common(1)[0][1]``.
     Hand on any other subscript."""
-    if _is_unordered_in_node(m, source_of_first_item(m.node, node), scope):
+    if is_unordered_in_node(m, source_of_first_item(m.node, node), scope):
         values = translate_expression(m, node.value, scope)
         if isinstance(values.sort, UnorderedListSort) and is_hashable(values.sort.of):
-            return _make_only_value(m, values, node, scope)
+            return make_only_value(m, values, node, scope)
+    if (method := match_most_common_value(node)) and m.is_node_method:
+        counts = translate_expression(m, method.value, scope)
+        if isinstance(counts.sort, CounterSort) and not has_unknown_element_sort(counts.sort):
+            best = make_let_expression(scope, counts, lambda x: _make_most_common_keys(x, scope))
+            return make_only_value(m, best, node, scope)
     match node:
         case ast.Subscript(
             ast.Subscript(
@@ -164,6 +183,21 @@ def translate_first_item(
             return _make_highest_count(counts, scope)
         case _:
             return translate_subscript(m, node, scope, expect)
+
+
+def _make_most_common_keys(counts: n.Expr, scope: Scope) -> n.Expr:
+    top = _make_highest_count(counts, scope)
+    return make_let_expression(scope, top, lambda x: _make_keys_with_count(counts, x, scope))
+
+
+def _make_keys_with_count(counts: n.Expr, count: n.Expr, scope: Scope) -> n.Expr:
+    assert isinstance(counts.sort, CounterSort)
+    pair = fresh_variable(scope, "entry", counts.sort.pair_sort, at := counts.span)
+    key, its_count = (
+        n.TupleItem(pair, i, x, span=at) for i, x in enumerate(counts.sort.pair_sort.items)
+    )
+    each = make_generator(pair, counts, n.Eq(its_count, count, span=at))
+    return n.Fold(n.FoldOp.SET, key, (each,), ir.SetSort(key.sort), span=at)
 
 
 def _make_highest_count(counts: n.Expr, scope: Scope) -> n.Expr:
@@ -186,22 +220,16 @@ def translate_most_common(
     given, at = translate_expression(m, call.func.value, scope), m.span(call)
     if not isinstance(given.sort, CounterSort) or has_unknown_element_sort(given.sort):
         return [], False
-    counts, pair = (
-        fresh_variable(scope, name, sort, at)
-        for name, sort in (("counts", given.sort), ("entry", given.sort.pair_sort))
-    )
+    counts = fresh_variable(scope, "counts", given.sort, at)
     top = fresh_variable(scope, "top", ir.INT, at)
     best = fresh_variable(scope, "best", ir.SetSort(given.sort.key), at)
-    items = tuple_items(pair)
-    assert items is not None, "an entry of a dict is a pair"
-    key, its_count = items
-    each = make_generator(pair, counts, n.Eq(its_count, top, span=at))
+    keys = _make_keys_with_count(counts, top, scope)
     statements: list[n.Stmt] = [
         n.Let(counts.name, given, span=at),
         n.Let(top.name, _make_highest_count(counts, scope), span=at),
-        n.Let(best.name, n.Fold(n.FoldOp.SET, key, (each,), best.sort, span=at), span=at),
+        n.Let(best.name, keys, span=at),
     ]
-    scope.rebind(value.id, LocalBinding(_make_only_value(m, best, call, scope)))
+    scope.rebind(value.id, LocalBinding(make_only_value(m, best, call, scope)))
     assign = ast.copy_location(ast.Assign([count], m.wrap_ir_in_ast_node(top, call)), node)
     return statements + STATEMENTS[ast.Assign](m, assign, scope), True
 

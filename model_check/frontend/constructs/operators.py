@@ -402,7 +402,7 @@ def _translate_membership(
     elif (iteration := translate_iteration_source(m, right, scope)).keys_of is not None:
         return translate_key_membership(m, iteration.keys_of, e, scope, node)[0]
     else:
-        collection = iteration_to_collection(iteration, scope)
+        collection = iteration_to_collection(m, iteration, scope)
         _refuse_unhashable(m, e, right, iteration, node)
     element = element_sort_of(collection)
     refuse_inexact_equality(m, e.sort, element, node)

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Callable
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.ties import tie_choices
+from ....spec.lang.ties import is_keyed_call, tie_choices
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import (
@@ -20,17 +20,18 @@ from ..builders import (
     unwrap_from_option,
     wrap_in_option,
 )  # fmt: skip
-from ..coercion import is_ordered_domain, join_sorts, make_nonempty_test, unwrap_with_none_check
+from ..coercion import join_sorts, make_nonempty_test, unwrap_with_none_check
 from ..context import MethodContext
 from ..diagnostics.special_methods import has_generated_order
 from ..dispatch import register_builtin, translate_expression, translate_immutable_value
-from ..python_sorts import ListSort, is_hashable
+from ..python_sorts import DictSort, ListSort, is_hashable
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import iterable_to_generators, translate_to_generators_and_element
 
 __all__ = [
     "build_insertion_sort",
+    "list_comparable_parts",
     "make_lexicographic_comparison",
     "split_key_function",
     "translate_min_max_by_key",
@@ -40,7 +41,7 @@ __all__ = [
 Key = Callable[[n.Expr], n.Expr]
 
 
-def _flatten_to_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | None:
+def list_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | None:
     """Flatten a value to the ints and ordered elements by which Python compares it, or return None
     if it has no order."""
     if ir.is_ordered(e.sort):
@@ -54,7 +55,7 @@ def _flatten_to_comparable_parts(m: MethodContext, e: n.Expr) -> list[n.Expr] | 
         m.declared.annotations.python_class_of_sort(e.sort)
     ):
         items = tuple(n.Attr(e, name, x, span=e.span) for name, x in e.sort.fields)
-    parts = [_flatten_to_comparable_parts(m, x) for x in items or ()]
+    parts = [list_comparable_parts(m, x) for x in items or ()]
     return [x for part in parts for x in part or ()] if parts and None not in parts else None
 
 
@@ -62,14 +63,14 @@ def make_lexicographic_comparison(
     m: MethodContext, a: n.Expr, b: n.Expr, scope: Scope, *, strict: bool
 ) -> n.Expr | None:
     """Build ``a < b``, or ``a <= b``. Return None if the two have no common order."""
-    if a.sort != b.sort or _flatten_to_comparable_parts(m, a) is None:
+    if a.sort != b.sort or list_comparable_parts(m, a) is None:
         return None
     at = a.span
 
     def compare(left: n.Expr, right: n.Expr) -> n.Expr:
         *first, last = zip(
-            _flatten_to_comparable_parts(m, left) or (),
-            _flatten_to_comparable_parts(m, right) or (),
+            list_comparable_parts(m, left) or (),
+            list_comparable_parts(m, right) or (),
             strict=True,
         )
         result: n.Expr = (n.Lt if strict else n.Le)(*last, span=at)
@@ -151,12 +152,14 @@ def _iterable_to_single_generator(
     generators, value = (
         iterable_to_generators if several else translate_to_generators_and_element
     )(m, node, scope)
-    ordered = all(is_ordered_domain(g.domain) for g in generators)
+    ordered = all(m.is_ordered(g.domain) for g in generators)
     if len(generators) == 1:
         return generators[0], value, ordered
     at = m.span(node)  # the order of this sequence is used only if it is defined
     if not ordered:
-        raise m.unsupported_error(node, "several `for` over a set here", "give it a list: `[...]`")
+        assert isinstance(node, ast.GeneratorExp)
+        listed = ast.copy_location(ast.ListComp(node.elt, node.generators), node)
+        return _iterable_to_single_generator(m, listed, scope)
     x = fresh_variable(scope, "x", value.sort, at)
     return (
         make_generator(x, n.Fold(n.FoldOp.SEQ, value, generators, ir.SeqSort(x.sort), span=at)),
@@ -175,13 +178,44 @@ def translate_sorted(
     return build_insertion_sort(m, node.args[0], node, scope)
 
 
+def _first_item(e: n.Expr) -> n.Expr:
+    return (tuple_items(e) or (e,))[0]
+
+
+def _is_distinct(e: n.Expr, rounds: n.Generator) -> bool:
+    """Return whether an expression is the element of a set, or the key of a dict."""
+    x = n.Var(rounds.name, rounds.sort)
+    if isinstance(rounds.domain.sort, DictSort):
+        return e == _first_item(x)
+    return e == x and isinstance(rounds.domain.sort, ir.SetSort)
+
+
+def _breaks_all_ties(key: n.Expr, value: n.Expr, rounds: n.Generator) -> bool:
+    """Return whether rounds with equal keys have equal values."""
+    match key:
+        case _ if key == value or _is_distinct(key, rounds):
+            return True
+        case n.TupleItem(n.Tuple(items), i):
+            return _breaks_all_ties(items[i], value, rounds)
+        case n.Sub(n.Literal(), negated):
+            return _breaks_all_ties(negated, value, rounds)
+        case _:
+            return type(key) is n.Tuple and any(
+                _breaks_all_ties(x, value, rounds) for x in key.items
+            )
+
+
 def build_insertion_sort(
     m: MethodContext, values: ast.expr, node: ast.Call, scope: Scope
 ) -> n.Expr:
     """Build a stable insertion sort of ``values``, with the keywords of the call ``node``."""
     given, at = _parse_keyword_arguments(m, node, "sorted", "key", "reverse"), m.span(node)
     rounds, value, ordered = _iterable_to_single_generator(m, values, scope)
-    if "key" in given and not ordered:
+    key_of = _translate_key_function(m, given.get("key"), scope)
+    if "key" not in given and list_comparable_parts(m, value) is None:
+        if (items := tuple_items(value)) and _is_distinct(items[0], rounds):
+            key_of = _first_item  # so Python never compares the other items
+    if "key" in given and not ordered and not _breaks_all_ties(key_of(value), value, rounds):
         advice = (
             "sort the keys themselves, as in `sorted(key(x) for x in ...)`: ties keep that order"
         )
@@ -195,7 +229,7 @@ def build_insertion_sort(
     reverse = given.get("reverse", ast.Constant(False))
     if not isinstance(reverse, ast.Constant) or type(reverse.value) is not bool:
         raise m.unsupported_error(reverse, "this value of `reverse`", "write True or False")
-    key_of, descending = _translate_key_function(m, given.get("key"), scope), reverse.value
+    descending = reverse.value
     sort = m.declared.annotations.note_python_sort_used(ListSort(value.sort))
 
     def insert(done: n.Expr, x: n.Expr, key: n.Expr) -> n.Expr:
@@ -291,7 +325,10 @@ def translate_nondeterministic_tie_break(
     """Translate a call whose result the action chooses among ties (see ``spec/lang/ties``), or
     return None if this is not one."""
     ties = tie_choices(m.declared.protocol, m.method) if m.choices is not None else ()
-    tie = next((x for x in ties if x.call is node), None)
+    tie = next(
+        (x for x in ties if x.position == (node.lineno, node.col_offset) and is_keyed_call(node)),
+        None,
+    )
     if tie is None or m.choices is None:
         return None
     at = m.span(node)
@@ -310,6 +347,7 @@ def translate_nondeterministic_tie_break(
         advice = "assign the values, and the result, to names that are not used otherwise"
         raise m.unsupported_error(node, "this choice among ties", advice)
     values = fresh_variable(scope, "candidates", ir.SetSort(sort), at)
+    tie = tie._replace(call=node)  # the method may be in its normal form
     key_of = _translate_key_function(m, tie.key, scope)
     best = n.Var(tie.name, result, span=at)
     other, any_ = (fresh_variable(scope, x, sort, at) for x in ("other", "x"))

@@ -16,7 +16,6 @@ from ....spec.lang.diagnostics import Diagnostic
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ..builders import fresh_variable, make_generator, make_tuple
-from ..coercion import is_ordered_domain
 from ..context import MethodContext
 from ..dispatch import TranslatedIterable, translate_condition
 from ..scope import Scope
@@ -48,7 +47,7 @@ def _match_unordered_combinations(
             found = translate_iteration_source(m, source, scope)
         case _:
             return None
-    if is_ordered_domain(domain := found.domain):
+    if m.is_ordered(domain := found.domain):
         return None
     if isinstance(domain, n.WholeSort | n.SubsetMembers):
         domain = dataclasses.replace(domain, as_set=True)

@@ -12,6 +12,7 @@ from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import may_raise_error
 from ..analysis.aliasing import is_mutable_set, note_locals_bound_to_sets
+from ..analysis.local_type_inference import fit_to_local, widen_local
 from ..analysis.narrowing import narrow_by_test, narrowable_path
 from ..coercion import join_sorts, narrow_to_sort, strip_optional, union_of_records, unwrap_optional
 from ..context import MethodContext, getattr_static, is_record_class
@@ -68,9 +69,14 @@ def translate_match(m: MethodContext, node: ast.Match, scope: Scope) -> list[n.S
             tests.append(_translate_guard(m, case.guard, inner, captured))
         lets: list[n.Stmt] = []
         for pattern, name, e in captured:
-            var = declare_local(m, name, e.sort, inner, pattern)
+            if name in inner.names.variables and m.method in m.declared.annotations.normal_forms:
+                widen_local(m, name, inner.names.variables[name].sort, e.sort)
+            stored = fit_to_local(m, name, e, inner)
+            var = declare_local(m, name, stored.sort, inner, pattern)
+            if stored is not e and isinstance(var.sort, ir.OptionSort | ir.UnionSort):
+                inner.narrowed[name] = e.sort
             m.require_immutable(var, pattern)
-            lets.append(n.Let(var.name, e, span=m.span(pattern)))
+            lets.append(n.Let(var.name, stored, span=m.span(pattern)))
         facts = narrow_by_test(m, case.guard, inner, True) if case.guard is not None else {}
         if case.guard is not None:
             rest.maybe_unassigned.update(name for _, name, _ in captured if name in rest.locals)

@@ -23,6 +23,7 @@ from ....spec.lang.source import annotated_names, show_type, suggest_import, tex
 from ....spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
 from ...ir import sorts as ir
 from ..python_sorts import DictSort, ListSort, MutableSetSort, UnorderedListSort, inner_sorts
+from ..scope import without_versions
 
 __all__ = [
     "DEFAULT_DICT",
@@ -80,18 +81,12 @@ def advise_on_import_error(error: BaseException, span: Span | None) -> str | Non
 
 # --------------------------------------------------------------------------------------- loops
 def advise_on_unordered_loop(loop: ast.For, reason: str) -> str | None:
-    """Suggest a rewrite of an unordered loop that deletes from a dict or appends to a list."""
-    match loop:
-        case ast.For(ast.Name(x), keys, [ast.Delete([ast.Subscript(entries, ast.Name(y))])]) if (
-            x == y
-        ):
-            d, removed = ast.unparse(entries), ast.unparse(keys)
-            return f"write `{d} = {{k: v for k, v in {d}.items() if k not in {removed}}}`"
-        case _:
-            pass
+    """Suggest a rewrite of an unordered loop that appends to a list."""
     for node in ast.walk(loop):
         match node:
-            case ast.Call(ast.Attribute(ast.Name(name), "append")) if name in reason.split():
+            case ast.Call(ast.Attribute(ast.Name(name), "append")) if (
+                without_versions(name) in reason.split()
+            ):
                 source = f"for {ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
                 return f"write `{name} = [... {source} if ...]` for `{name} = []` and the loop"
             case ast.Call(ast.Attribute(ast.Attribute(ast.Name()) as of, "append")) if (

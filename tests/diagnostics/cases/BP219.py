@@ -20,8 +20,8 @@ class Election(Protocol):
     @action
     def elect(self, s: Server) -> None:
         votes = len(self.votes[s])
-        require(votes > 1)
-        votes = self.votes[s]
+        if votes > 1:
+            votes = self.votes[s]
         require(s in votes)
         self.leader = s
 

@@ -22,7 +22,7 @@ class Election(Protocol):
     @action
     def append(self, t: Term) -> None:
         indices = range(len(self.log))
-        require(all(self.log[i] < t for i in indices))
+        require(len(indices) < 2 and all(self.log[i] < t for i in indices))
         self.log = self.log + (t,)
 
 

@@ -19,7 +19,7 @@ class Election(Protocol):
 
     @action
     def elect(self, s: Server) -> None:
-        ahead = lambda r: self.votes[r] <= self.votes[s]
+        ahead = [lambda r: self.votes[r] <= self.votes[s]][0]
         require(all(ahead(r) for r in Server))
         self.leader = s
 

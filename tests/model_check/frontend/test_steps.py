@@ -92,6 +92,8 @@ for x in Server: self.term[s] = t
 for x in Server: self.n = 1
 for x in Server: self.group |= {x}
 for x in Server: self.group -= {x}
+for x in Server: self.log = (*self.log, t)
+x = 1$for x in Server: pass
 for m in self.sent: self.n += 1$self.n = 0
 for m in self.sent.of(Ping): self.count[m.source, s] += 1$self.count[s, s] = 0
 for m in self.bag: self.bag.remove(m)
@@ -123,13 +125,13 @@ BP208 for x in Server: self.count[x, s] = self.count[s, s] + 1
 BP208 for x in Server: self.count[s, s] += self.count[x, s]
 BP208 for x in Server:$  self.sent.add(Ping(x, t))$  self.n += len(self.sent)
 BP208 for x in Server: self.effect(x)
-BP208 for x in Server: self.log = (*self.log, t)
+BP208 for x in Server: self.log = (*self.log, self.term[x])
 BP218 for x in Server: y = x$self.one = y
 BP218 for x in Server: pass$self.one = x
 BP218 require(r == Role.A)$Role = r
 BP218 y: Server | None = s$match self.one:$  case y if self.n == 0: pass$  case _: pass$self.one = y
 BP219 for s in Server: self.term[s] = t
-BP219 x = 1$for x in Server: pass
+BP219 x = 1$for x in Server: pass$self.n = x
 BP219 match self.one:$  case s: self.n = 1
 BP224 x = self.sent$self.sent.add(Ping(s, t))
 BP224 x = self.term$self.term[s] = t

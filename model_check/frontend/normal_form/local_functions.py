@@ -1,0 +1,119 @@
+"""Inline the functions and lambdas that a method defines, if they only compute a value.
+
+A closure reads the variables of its method when it is called, so its body means the same at the
+place of the call.
+"""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Mapping, Sequence
+
+from ....spec.lang.nodes.draws import is_draw
+from ....spec.lang.resolution import local_names
+from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute
+from .variables import Function, Versions, blocks_in
+
+__all__ = ["Evaluating", "bind", "inline_local_functions"]
+
+
+class Evaluating(ast.expr):
+    """An expression that no source has: evaluate ``first`` for its errors, and then ``value``."""
+
+    _fields = ("first", "value")
+    first: ast.expr
+    value: ast.expr
+
+
+def bind(values: Mapping[str, ast.expr], body: ast.expr) -> ast.expr:
+    """Substitute for some names, but keep the errors of values that the body may not evaluate.
+    A value with a side effect is thereby refused."""
+    result = substitute(body, values)
+    for x in reversed([*values.values()]):
+        if not isinstance(x, ast.Name | ast.Constant):
+            make: type = Evaluating
+            result = locate(make(copy.deepcopy(x), result), body)
+    return result
+
+
+def inline_local_functions(tree: Function, versions: Versions) -> None:
+    for block in blocks_in(tree):
+        for i in range(len(block)):
+            if (found := _match_definition(block[i], versions)) is None:
+                continue
+            name, function = found
+            later = {x for s in block[i + 1 :] for x in ast.walk(s)}
+            own = {block[i], *getattr(block[i], "targets", ())}
+            uses = [x for s in tree.body for x in ast.walk(s) if _has_name(x, name)]
+            if all(x in own or (x in later and _is_read(x)) for x in uses):
+                block[i:] = [locate(ast.Pass(), block[i]), *_inline(name, function, block[i + 1 :])]
+    tree.body = rewrite(tree.body, _apply_lambda)
+
+
+def _has_name(node: ast.AST, name: str) -> bool:
+    return name in (getattr(node, x, None) for x in ("id", "name", "arg"))
+
+
+def _is_read(node: ast.AST) -> bool:
+    return isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)
+
+
+def _inline(name: str, function: ast.Lambda, block: list[ast.stmt]) -> list[ast.stmt]:
+    """Put the lambda for each use of its name, except where another function would capture one of
+    its variables. That use is then refused."""
+
+    def instead(x: ast.AST) -> ast.AST | None:
+        if isinstance(x, ast.FunctionDef) and local_names(x) & names_in(function):
+            return x
+        return copy.deepcopy(function) if isinstance(x, ast.Name) and x.id == name else None
+
+    return list(rewrite(block, instead))
+
+
+def _apply_lambda(node: ast.AST) -> ast.expr | None:
+    match node:
+        case ast.Call(
+            ast.Lambda(ast.arguments([], names, None, [], [], None, []), body), given, []
+        ):
+            if len(names) != len(given):
+                return None
+            values = {x.arg: rewrite(y, _apply_lambda) for x, y in zip(names, given, strict=True)}
+            return bind(values, rewrite(body, _apply_lambda))
+        case _:
+            return None
+
+
+def _match_definition(s: ast.stmt, versions: Versions) -> tuple[str, ast.Lambda] | None:
+    if not isinstance(s, ast.Assign | ast.FunctionDef):
+        return None
+    if any(is_draw(x) or isinstance(x, ast.NamedExpr) for x in ast.walk(s)):
+        return None
+    match s:
+        case ast.Assign([ast.Name(name)], ast.Lambda() as function):
+            return name, function
+        case ast.FunctionDef(name, ast.arguments([], given, None, [], [], None, []), body, []):
+            value = _to_expression(body[ast.get_docstring(s) is not None :])
+            names = {x.arg: locate(ast.Name(versions.fresh(x.arg), ast.Load()), x) for x in given}
+            if value is None or (local_names(s) - names.keys()) & names_in(value):
+                return None
+            arguments = ast.arguments(
+                [], [ast.arg(x.id) for x in names.values()], None, [], [], None, []
+            )
+            return name, locate(ast.Lambda(arguments, substitute(value, names)), s)
+        case _:
+            return None
+
+
+def _to_expression(block: Sequence[ast.stmt]) -> ast.expr | None:
+    match block:
+        case [ast.Return(value), *_]:
+            return value
+        case [ast.Assign([ast.Name(name)], value), *rest]:
+            result = _to_expression(rest)
+            return result and bind({name: value}, result)
+        case [ast.If(test, body, orelse), *rest]:
+            a, b = _to_expression([*body, *rest]), _to_expression([*orelse, *rest])
+            return a and b and locate(ast.IfExp(test, a, b), test)
+        case _:
+            return None
