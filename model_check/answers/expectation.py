@@ -22,7 +22,7 @@ from .verdict import (
     exit_code_of_verdict,
 )
 
-__all__ = ["Outcome", "format_expectation", "outcome_of"]
+__all__ = ["Outcome", "format_expectation", "has_other_counts", "outcome_of"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +66,13 @@ def outcome_of(
     elif same or code in (ExitCode.HOLDS, ExitCode.VACUOUS):
         code = ExitCode.UNEXPECTED
     return Outcome(verdict, expect, same and not differences, tuple(differences), code)
+
+
+def has_other_counts(expect: expected.Expectation | None, verdict: Verdict) -> bool:
+    """Return whether a model holds as expected, but not with its number of states."""
+    if not (isinstance(expect, expected.Holds) and isinstance(verdict, Holds)):
+        return False
+    return bool(_describe_state_count_mismatch(expect, verdict.evidence))
 
 
 def _compare_with_expectation(

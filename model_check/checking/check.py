@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import Any, TypeVar
 
 from ...spec.lang.diagnostics import Diagnostic
-from ...spec.lang.errors import SpecError, Unsupported, UsageError
+from ...spec.lang.errors import IntTooLarge, SpecError, Unsupported, UsageError
 from ...spec.lang.leniency import is_error_of_translation
 from ...spec.lang.model import Deadlocks, Model
 from ...spec.lang.model import Holds as ExpectHolds
@@ -24,6 +24,7 @@ from ...spec.lang.reflection_cache import caching_reflection
 from ...spec.lang.stack import with_deep_stack
 from ..answers.counterexample import Behaviour, behaviour_from_path
 from ..answers.evidence import Evidence, software_versions
+from ..answers.expectation import has_other_counts
 from ..answers.instance_bounds import InstanceBounds
 from ..answers.verdict import Deadlocked, Holds, Unknown, Verdict, Violated
 from ..discovery.system_loading import Engine, build_transition_system
@@ -212,24 +213,45 @@ def sample_random_behaviours(
 
 # ------------------------------------------------------------------------------------- stages
 def _load_and_run(model: AnyModel, plan: Plan, search: Callable[[Loaded], Exploration]) -> Verdict:
-    """Node code that relies on the order of a dict, or on a negative index, is checked again as
-    plain Python. If that is not possible, or it relies on the order of a set, the error stands."""
-    deadline = Deadline(plan.limits.seconds)
-    try:
+    """Node code that relies on the order of a dict, a negative index or a large int is checked
+    again as plain Python. If that is not possible, or it relies on the order of a set, the error
+    stands. The two ways count states differently, and a model may record the counts of either."""
+    if not (isinstance(model, Model) and is_cluster(model.protocol)):
         return _load_and_run_once(model, plan, search)
-    except RuntimeErrorWithTrace as error:
-        if not (is_error_of_translation(error) and isinstance(model, Model)):
-            raise
-        if not is_cluster(model.protocol):
-            raise
+    from .plain_python import LARGE_INT, RECORDED_COUNT, find_shared_object  # noqa: PLC0415  # loads the front end
+
+    deadline = Deadline(plan.limits.seconds)
+
+    def run_again(reason: SpecError | None) -> Verdict:
         limits = replace(plan.limits, seconds=deadline.left_s)
+        other = replace(
+            plan, limits=limits, error_of_translation=reason, copies_shared_objects=True
+        )
+        return _load_and_run_once(model, other, search)
+
+    try:
+        verdict = _load_and_run_once(model, plan, search)
+    except (RuntimeErrorWithTrace, IntTooLarge) as error:
+        if isinstance(error, SpecError) and not is_error_of_translation(error):
+            raise
         try:
-            plain = replace(plan, limits=limits, error_of_translation=error)
-            return _load_and_run_once(model, plain, search)
+            return run_again(error if isinstance(error, SpecError) else LARGE_INT)
         except SpecError as second:
-            if second.code == Diagnostic.NODE_CLASS.code:
+            if second is LARGE_INT or second.code == Diagnostic.NODE_CLASS.code:
                 raise error from None
             raise
+    is_translated = verdict.evidence.remarks.is_translated
+    counted = model.expect
+    if not isinstance(counted, ExpectHolds) or counted.states is None:
+        return verdict
+    if has_other_counts(counted, verdict) and (is_translated or find_shared_object(model)):
+        if is_translated and (counted.orbits or counted.states < verdict.evidence.states):
+            return verdict  # plain Python counts no orbits, and never fewer states
+        with suppress(SpecError, Unsupported):
+            other = run_again(RECORDED_COUNT if is_translated else None)
+            if isinstance(other, Holds) and not has_other_counts(counted, other):
+                return other
+    return verdict
 
 
 def _load_and_run_once(

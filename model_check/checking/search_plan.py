@@ -51,6 +51,7 @@ class Plan:
     """Whether large node code gets the reduced search whatever the engine and the state limit."""
     most_work: float | None = None
     """Node code is reduced at once, and gets this much work, in units of about a microsecond."""
+    copies_shared_objects: bool = False  # if so, they are no reason to run plain Python
     error_of_translation: SpecError | None = None
     """An error of translated node code, because of which its handlers now run as plain Python."""
     is_engine_implied: bool = False

@@ -55,7 +55,7 @@ class _OrderedFrozenset(frozenset[Any]):
         return f"frozenset({self.orders.show(frozenset(self))})"
 
     def __reduce_ex__(self, _: object) -> Any:
-        return frozenset, ([*self],)
+        return frozenset, (self.orders.serialise(frozenset(self)),)
 
 
 class _OrderedSet(set[Any]):
@@ -69,7 +69,7 @@ class _OrderedSet(set[Any]):
         return self.orders.show(frozenset(self))
 
     def __reduce_ex__(self, _: object) -> Any:
-        return set, ([*self],)
+        return set, (self.orders.serialise(frozenset(self)),)
 
 
 # If a library puts such a copy into a node, the state has a plain set.
@@ -108,9 +108,13 @@ class Orders:
         return self._arrange(collection)
 
     def show(self, members: frozenset[Any]) -> str:
-        """Each text is a possible outcome, also in the user's own file."""
+        return "{" + ", ".join(map(repr, self.serialise(members))) + "}"
+
+    def serialise(self, members: frozenset[Any]) -> list[Any]:
+        """List a set for a text or a pickle. Each order is a possible outcome and no error, also in
+        the user's own file."""
         is_fixed = all(type(x) is int and 0 <= x < LEAST_TABLE for x in members)
-        return "{" + ", ".join(map(repr, members if is_fixed else self._arrange(members))) + "}"
+        return [*members] if is_fixed else self._arrange(members)
 
     def ordered(self, value: Any) -> Any:
         """Return a copy of a set that iterates in the current order, and other values unchanged."""

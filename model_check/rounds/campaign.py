@@ -19,14 +19,17 @@ from ...spec.lang.model import Model
 from ...spec.lang.reflection_cache import caching_reflection
 from ..answers.phrases import pluralise
 from ..checking.check import check, raise_if_interrupted
+from ..checking.plain_python import find_shared_object
 from ..explore.search import Limits
 from ..frontend.read import read
-from ..native.step.compiled_node import compile_steps
+from ..native.step.compiled_node import compile_in_fixed_order, compile_steps
+from ..native.step.linking import has_llvm
 from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
 from ..support.collector import pausing_collector
 from ..support.stage_status import report_stage
 from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_translation
+from .fixed_order import FixedOrderSearch
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
 from .scripts import Cue, PlainStep
 from .search import RoundSearch, WholeStateSearch, raise_to_maximum
@@ -82,6 +85,7 @@ class ShardResult(NamedTuple):
     extent: Mapping[str, int] = {}  # see `Sampler.measure_runs`
     limit: str = ""  # a limit of the checker for which a step was left out
     violated: str = ""  # the property that `script` violates, or ERROR for a run-time error
+    runs_in_fixed_order: int = 0  # besides `runs`; see `FixedOrderSearch`
 
 
 class FailingRun(NamedTuple):
@@ -103,7 +107,7 @@ class Sampling:
     def __init__(self, seed: int) -> None:
         self.seed = seed
         self.runs = self.steps = self.longest = self.origin = 0
-        self.deliveries = self.validated = 0
+        self.deliveries = self.validated = self.runs_in_fixed_order = 0
         self.nodes = set[int]()
         self.refusal = self.fallback = self.limit = ""
         self.branches = defaultdict[int, set[int]](set)
@@ -113,6 +117,7 @@ class Sampling:
 
     def add(self, shard: Shard, result: ShardResult) -> None:
         self.runs += result.runs
+        self.runs_in_fixed_order += result.runs_in_fixed_order
         self.steps += result.steps
         self.deliveries += result.deliveries
         self.validated += result.validated
@@ -130,7 +135,11 @@ class Sampling:
         if not self.runs:
             return f"nothing, since {self.refusal or 'no larger instance is allowed'}"
         runs, steps = pluralise(self.runs, "run"), pluralise(self.longest, "step")
-        return f"{runs} of up to {steps} on {self.describe_nodes()} (seed {self.seed})"
+        text = f"{runs} of up to {steps} on {self.describe_nodes()} (seed {self.seed})"
+        if self.runs_in_fixed_order:
+            compiled = pluralise(self.runs_in_fixed_order, "compiled run")
+            text += f", and {compiled} with sets and dicts in one fixed order"
+        return text
 
     def describe_nodes(self) -> str:
         *fewer, most = sorted(self.nodes)
@@ -172,6 +181,9 @@ class Campaign:
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
         self._programs: dict[int, StepProgram | str] = {}
+        self._in_fixed_order: dict[int, StepProgram | None] = {}
+        for shared in filter(None, map(find_shared_object, () if is_translated else models[:1])):
+            self.sampling.fallback = shared.message
 
     def plan(self, effort: float) -> list[Shard]:
         """Return the next shards. An effort above 1 makes more of them, and none larger."""
@@ -240,6 +252,25 @@ class Campaign:
 
     @pausing_collector()
     def search_shard(self, shard: Shard) -> ShardResult:
+        result = self._search_exactly(shard)
+        is_done = self.reading.is_translated or result.script is not None or result.refusal
+        if is_done or self._first_steps or not has_llvm():
+            return result
+        if shard.origin not in self._in_fixed_order:
+            self._in_fixed_order[shard.origin] = compile_in_fixed_order(
+                self.growths[shard.origin].model
+            )
+        if (program := self._in_fixed_order[shard.origin]) is None:
+            return result
+        with (
+            simulating(self.instance_of(shard), self.reading) as simulator,
+            closing(FixedOrderSearch(simulator, shard.seed, program)) as search,
+        ):
+            if (found := search.run(shard.work)) is not None:
+                result = result._replace(script=found.script, violated=found.name)
+            return result._replace(runs_in_fixed_order=search.runs)
+
+    def _search_exactly(self, shard: Shard) -> ShardResult:
         try:
             with self._searching(shard) as search:
                 search.first_steps = self._first_steps
@@ -351,7 +382,8 @@ def is_translated(model: Model) -> bool:
     """Whether the front end accepts the code of a cluster. **Errors** SpecError for a mistake."""
     with suppress(SpecError):
         read(model.protocol, model)
-        return True
+        if find_shared_object(model) is None:
+            return True
     verdict = check(Growth(model).model, limits=Limits(states=1))
     return raise_if_interrupted(verdict).evidence.remarks.is_translated
 

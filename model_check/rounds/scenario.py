@@ -12,6 +12,7 @@ from typing import Any, Self
 
 from ...spec.lang.errors import UsageError
 from ...spec.lang.execute import Execution, parameter_names
+from ...spec.lang.leniency import as_in_host
 from ...spec.lang.model import Model
 from ...spec.lang.node import hosted_by, node_types
 from ...spec.lang.nodes.description import description_of, is_cluster
@@ -120,7 +121,8 @@ class Scenario:
     # -------------------------------------------------------------------------------------- steps
     def _call(self, method: Callable[..., Any], *arguments: Any) -> bool:
         call = partial(self._execution.call, method, self.cluster, *arguments)
-        return self._execution._run_if_enabled(call)
+        with as_in_host():  # the nodes are live objects, so their dicts can break a tie
+            return self._execution._run_if_enabled(call)
 
     def _try_step(self, action: str, *arguments: Any) -> bool:
         if (method := self._execution.actions.get(action)) is None:
@@ -216,11 +218,16 @@ class Scenario:
         model = replace(self._model, constants=dict(self._universe.constants))
         steps = [PlainStep(x.action, tuple(x.arguments.values())) for x in self._steps]
         start_s, translated = monotonic(), is_translated(model)
-        campaign = Campaign([model], is_translated=translated, seed=seed, first_steps=steps)
+        campaign = Campaign(
+            [model], is_translated=translated, seed=seed, first_steps=steps, follows_dict_order=True
+        )
         sampling = campaign.run(effort)
         seconds = monotonic() - start_s
         if (run := sampling.failure) is not None:
-            return Result(run.model, verdict_of_run(run, seconds, is_translated=translated))
+            return Result(
+                run.model,
+                verdict_of_run(run, seconds, is_translated=campaign.reading.is_translated),
+            )
         if not sampling.runs:
             raise UsageError(f"the scenario cannot be continued, since {sampling.refusal}")
         remarks = ReportOnlyDetails(notes=(f"sampled: {sampling.describe()}",))

@@ -130,7 +130,9 @@ class _Search(ABC):
                     if words[at.STATUS] == at.ERROR and error is not None:
                         words[at.STATUS] = 0
                     elif words[at.STATUS] not in (0, at.FULL):
-                        if (found := self._confirm(sampler)).name != ERROR:
+                        if (found := self._confirm(sampler)) is None:
+                            continue
+                        if found.name != ERROR:
                             return found
                         error, work = found, min(work, words[mem.WORK] + AFTER_ERROR)
             finally:
@@ -161,7 +163,7 @@ class _Search(ABC):
         if isinstance(sampler, CompiledSteps):
             self.branches.update(sampler.list_taken_branches())
 
-    def _confirm(self, sampler: Sampler) -> FailingRun:
+    def _confirm(self, sampler: Sampler) -> FailingRun | None:
         """Return the current run, which has failed in the kernel, if it fails in Python too."""
         is_limit = sampler.words[at.STATUS] == at.BEYOND
         sampler.use_reserve()

@@ -46,6 +46,7 @@ from ...nodes.worker_choice import choose_workers, remote_workers
 from ...passes.strict_quantifiers import order_dependent_spans
 from ...support.resources import NO_RESOURCES, count_processors
 from ..emptiness import warn_of_empty_runs
+from ..plain_python import LONG_HISTORY, PreferPython, find_shared_object
 from ..search_plan import Plan
 from .base import LoadedModel, run_within_deadline, search_interpreted
 from .python import LoadedProtocol
@@ -71,9 +72,6 @@ SEARCHED_AGAIN: dict[type[Exception], str] = {
 
 MOST_TRANSLATED_CALLS = 5
 """Six calls have 46,656 sequences."""
-LONG_HISTORY = SpecError(
-    "BP301", "run as plain Python, which decides long histories sooner", "", None
-)
 
 
 class LoadedCluster(LoadedProtocol):
@@ -121,7 +119,10 @@ class LoadedCluster(LoadedProtocol):
             if not self._load_plain_python(refusal):
                 raise
         else:
-            self._run_long_histories_in_python()
+            may_share = self._may_run_plain_python and not self.plan.copies_shared_objects
+            shared = find_shared_object(self.model) if may_share else None
+            if shared is None or not self._load_plain_python(shared):
+                self._run_long_histories_in_python()
 
     def _load_plain_python(self, reason: SpecError) -> bool:
         """Return whether tables of the untranslated handlers can express the model."""
@@ -486,7 +487,7 @@ class LoadedCluster(LoadedProtocol):
             first = self._refusal.each[0]
             notes += [
                 first.message
-                if first is LONG_HISTORY
+                if isinstance(first, PreferPython)
                 else f"run as plain Python; `prove` and `bound` stop at {first.span} ({first.code})"
             ]
             remarks = replace(remarks, is_translated=False)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ....spec.lang.errors import Unsupported
+from ....spec.lang.errors import IntTooLarge
 from ...backends.codec import Codec
 from ...ir.sorts import (
     BagSort,
@@ -141,7 +141,7 @@ class Bounds:
         which, place = self.keys[number]
         match which:
             case "size":
-                raise Unsupported(f"{place}: {TOO_LARGE}")
+                raise IntTooLarge(f"{place}: {TOO_LARGE}")
             case "low":
                 self.low[place] = -_next_wider_limit(-self.low[place])
             case "high" if place.startswith(("temporary", "local")):  # mostly what some field holds

@@ -26,7 +26,7 @@ from functools import cached_property
 from typing import ClassVar
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.errors import InternalError, Unsupported
+from ....spec.lang.errors import InternalError, IntTooLarge
 from ...backends.codec import Value
 from ...ir.sorts import (
     INT,
@@ -97,7 +97,7 @@ class IntShape:
 
     def __post_init__(self) -> None:
         if self.high > LARGEST_INT or self.low < -LARGEST_INT:
-            raise Unsupported(TOO_LARGE)
+            raise IntTooLarge(TOO_LARGE)
 
     @cached_property
     def lanes(self) -> tuple[Lane, ...]:

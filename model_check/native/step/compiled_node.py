@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from ....spec.lang.errors import Unsupported
+from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.model import Model
 from ....spec.lang.mutable_values import make_freezer, make_thawer
 from ....spec.lang.node import node_types, operation_types
@@ -22,7 +22,7 @@ from ....spec.lang.reflection_cache import cached_during_run
 from ....spec.lang.source import written_hints_of
 from ....spec.lang.values import Universe
 from ...backends.codec import Codec, Value
-from ...frontend.read import read
+from ...frontend.read import read, read_in_fixed_order
 from ...ir import sorts as ir
 from . import layout as at
 from . import single_calls
@@ -31,7 +31,14 @@ from .program import ACTIONS, StepProgram, lower_cluster
 from .words import Words
 from .writer import Parameter, ParameterKind, is_record, item_sort
 
-__all__ = ["Answer", "CompiledNode", "Converter", "calls_kernel", "compile_steps"]
+__all__ = [
+    "Answer",
+    "CompiledNode",
+    "Converter",
+    "calls_kernel",
+    "compile_in_fixed_order",
+    "compile_steps",
+]
 
 HANDLERS = {"on_message": "receive", "on_timeout": "timeout", "on_request": "request"}
 """The action of each handler that is compiled. Starts and restarts are too few to gain from it."""
@@ -47,6 +54,15 @@ def compile_steps(model: Model) -> StepProgram:
     if not known or known[0].spec is not spec:
         known[:] = [lower_cluster(spec, [*node_fields(roles_of(model.protocol)).values()])]
     return known[0]
+
+
+def compile_in_fixed_order(model: Model) -> StepProgram | None:
+    """Return the program of ``read_in_fixed_order``, or None if that refuses the code too."""
+    try:
+        fields = [*node_fields(roles_of(model.protocol)).values()]
+        return lower_cluster(read_in_fixed_order(model), fields)
+    except (SpecError, Unsupported):
+        return None
 
 
 @cached_during_run

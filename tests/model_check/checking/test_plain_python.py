@@ -1,0 +1,71 @@
+"""Where translated node code could differ from Python, the verdict is Python's."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.answers.expectation import outcome_of
+from ballotproof.model_check.answers.verdict import Holds, Violated
+from ballotproof.model_check.checking.check import check
+from ballotproof.model_check.discovery.system_loading import Engine
+from ballotproof.model_check.rounds.campaign import Campaign, Shard, is_translated
+from ballotproof.spec.lang import Holds as ExpectHolds
+from ballotproof.spec.lang.errors import IntTooLarge
+
+from ...agree.two_engines import loaded
+
+DATA = Path(__file__).parents[2] / "data" / "as_python"
+
+
+def load(name, old="", new=""):
+    return loaded((DATA / f"{name}.py").read_text(encoding="utf-8").replace(old, new))
+
+
+@pytest.mark.critical
+def test_a_list_in_two_fields_is_one_list():
+    with load("shared_list") as (model,):
+        assert isinstance(check(model), Violated)
+        assert not is_translated(model)
+    with load("shared_list", "= self.log  #", "= list(self.log)  #") as (model,):
+        assert isinstance(check(model), Holds)
+        assert is_translated(model)
+
+
+@pytest.mark.parametrize(("states", "is_right"), [(215, True), (271, True), (272, False)])
+def test_states_may_be_counted_with_or_without_the_order_of_dicts(states, is_right):
+    with load("counted") as (model,):
+        expect = ExpectHolds(states=states)
+        assert outcome_of(check(replace(model, expect=expect)), expect).as_expected is is_right
+
+
+@pytest.mark.costly
+def test_a_large_int_is_refused_only_if_native_code_was_asked_for():
+    with load("large_hash") as (model,):
+        assert isinstance(check(replace(model, symmetry=True)), Holds)
+        with pytest.raises(IntTooLarge):
+            check(model, engine=Engine.NATIVE)
+
+
+def test_a_node_may_pickle_a_set():
+    with load("pickled_disk") as (model,):
+        verdict = check(model)
+    assert (type(verdict), verdict.evidence.states) == (Holds, 297)
+
+
+@pytest.mark.slow
+def test_a_bug_behind_a_tie_is_found_on_seven_nodes():
+    with load("fast_paxos_bug") as (model, *_):
+        failure = Campaign([model], is_translated=True, follows_dict_order=True).run().failure
+    assert failure.violation.name == "agreement"
+
+
+@pytest.mark.costly
+def test_a_run_that_fails_only_in_the_fixed_order_is_no_counterexample():
+    """In Python, the last key of a dict is the one that was added last."""
+    old = "self.got[sender] = message.n"
+    new = f"self.got.pop(sender, 0); {old}; assert list(self.got)[-1] == sender"
+    with load("counted", old, new) as (model,):
+        result = Campaign([model], is_translated=False).search_shard(Shard(0, 3, 0, 20_000, 1))
+    assert result.script is None
+    assert result.runs_in_fixed_order > 0
