@@ -32,6 +32,7 @@ __all__ = [
     "identify_members",
     "is_constant",
     "is_whole_sort",
+    "key_sort_of",
     "match_set_size",
     "match_weighted_sum",
     "may_select_by_state",
@@ -119,6 +120,12 @@ def identify_members(counted: n.Expr, preferred: Collection[Sort]) -> tuple[n.Ex
             return counted, True
 
 
+def key_sort_of(g: n.Generator) -> Sort:
+    """Return the sort of what tells the rounds of a generator apart: for a dict, of its keys."""
+    is_dict = isinstance(g.domain.sort, SetSort) and g.domain.sort.is_dict
+    return g.sort.items[0] if is_dict and isinstance(g.sort, TupleSort) else g.sort
+
+
 def has_distinct_values(e: n.Fold) -> bool:
     """Return whether the text of a set comprehension shows that each round adds a new element."""
     leaves = list(_leaves(e.body))
@@ -131,7 +138,7 @@ def has_distinct_values(e: n.Fold) -> bool:
 
 def _leaves(e: n.Expr) -> Iterator[n.Expr]:
     """Yield the expressions whose values can be read back from the value of ``e``."""
-    if isinstance(e, n.Tuple | n.Record | n.Cast):
+    if isinstance(e, n.Tuple | n.Record | n.Cast | n.Some):
         for part in walk.children(e):
             yield from _leaves(part)
     else:

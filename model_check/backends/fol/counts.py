@@ -37,12 +37,13 @@ from .environment import Evaluator, SymbolicEnvironment
 from .intersections import ELECTORATE, RESOURCES, Intersection, Measure, Threshold
 from .linear import ONE, Linear
 from .lists import by_position
+from .multisets import Multiset
 from .signature import NoFirstOrderEncodingError
 from .sums import SumEncoder
 from .terms import Term
 from .thresholds import Membership, ThresholdEncoder
 from .triggers import without_tags
-from .values import as_term
+from .values import ElementFamily, as_term, combine_nested_element_families, values_equal
 
 __all__ = ["CountEncoder"]
 
@@ -85,6 +86,7 @@ class CountEncoder:
         self.thresholds = ThresholdEncoder(self._signature, self._all_arithmetic)
         self.sums = SumEncoder(evaluator)
         self._counts: dict[Term, _Count] = {}
+        self._lengths: set[Term] = set()  # see `mark_as_length`
         self._is_reading_assumptions = False
         self._monotone: set[Measure] = set()
 
@@ -184,6 +186,86 @@ class CountEncoder:
 
         return count.measure is not None and count.is_exact and is_constant(count.of, count.env)
 
+    def mark_as_length(self, x: Term) -> Term:
+        """Return the length of a list, and note the dicts whose keys it counts.
+
+        Such a dict usually has every node, or all but its owner, although only an invariant says
+        so. In those two cases, a position in the middle of the list is a fixed quorum size.
+        """
+        for y in filter(self._is_summable, self._placeholders(x)):
+            of = self._counts[y].of
+            if isinstance(of, n.Fold) and getattr(of.generators[0].domain.sort, "is_dict", False):
+                self._lengths.add(y)
+        return x
+
+    def by_usual_lengths(self, x: Term, encode: Callable[[Term], Term]) -> Term:
+        """Encode a function of an integer separately for those two cases, and for all others."""
+        result = encode(x)
+        for case, (value,) in self.list_usual_lengths(x):
+            result = t.ite(case, encode(value), result)
+        return result
+
+    def encode_in_range(self, index: Term, length: Term) -> Term:
+        gaps = index, t.add(t.add(length, index, -1), ONE, -1)
+        return t.conjunction(self.by_usual_lengths(x, self.encode_nonnegative) for x in gaps)
+
+    def list_usual_lengths(self, *terms: Term) -> list[tuple[Term, tuple[Term, ...]]]:
+        """Return those two cases for the first such length in some terms, with their values."""
+        counts = {
+            y: self._counts[y] for x in terms for y in self._placeholders(x) if self._is_summable(y)
+        }
+        count = next((counts[y] for y in counts if y in self._lengths), None)
+        if count is None or count.measure is None:
+            return []
+        (a,), (b,) = (
+            self._signature.all_values_as_element_families(count.measure.of, y) for y in "ab"
+        )
+
+        def has(c: _Count, f: ElementFamily) -> Term:
+            return self._membership(c.keys, c.env)(as_term(f.value))
+
+        own = t.alpha_normalise(has(count, a))
+        same = [
+            y
+            for y, c in counts.items()
+            if c.measure == count.measure and (c is count or t.alpha_normalise(has(c, a)) is own)
+        ]
+        pair = combine_nested_element_families(a, b)
+        either = t.disjunction((has(count, a), has(count, b), values_equal(a.value, b.value)))
+        is_full = t.forall(a.binders, a.guard, has(count, a), a.patterns)
+        lacks_one = t.conjunction(
+            (t.negate(is_full), t.forall(pair.binders, pair.guard, either, pair.patterns))
+        )
+        sizes = (is_full, count.measure.total), (lacks_one, t.add(count.measure.total, ONE, -1))
+        return [
+            (case, tuple(t.substitute(x, dict.fromkeys(same, size)) for x in terms))
+            for case, size in sizes
+        ]
+
+    def _may_use_sums(self, x: Term) -> bool:
+        """The solver knows little of a sum. The author of a specification gets advice instead, but
+        a handler is read as it stands."""
+        counts = self._placeholders(x)
+        is_wanted = self._evaluator.is_node_code or not self._lengths.isdisjoint(counts)
+        return is_wanted and all(
+            self._is_summable(y) or self._unnest(self._counts[y]) for y in counts
+        )
+
+    def _unnest(self, count: _Count) -> tuple[n.Fold, SymbolicEnvironment] | None:
+        """Return a size as a sum over elements or ints, such as the keys that its list is from."""
+        if count.measure is not None and count.measure.weight is not ONE:
+            return None
+        values = Multiset(self._evaluator, count.of, count.env)
+        if not isinstance(size := values.length(), n.Fold):
+            return None
+        size = by_position(size)
+        keys = map(cardinality.key_sort_of, size.generators)
+        return (
+            (size, values.env)
+            if all(isinstance(x, ElementSort) or x == INT for x in keys)
+            else None
+        )
+
     def has_counts(self, x: Term) -> bool:
         """Return whether a term has placeholders."""
         return x.sort == t.INT and not self._counts.keys().isdisjoint(x.free)
@@ -195,6 +277,8 @@ class CountEncoder:
         """Return a term without its placeholders. **Errors** Unsupported unless the sets are
         constant."""
         x = self._with_sizes_of_peers(self._with_known_sizes(x))
+        if self.has_counts(x) and self._may_use_sums(x):
+            return self.by_usual_lengths(x, self.as_sums)
         for placeholder in self._placeholders(x):
             what = f"a count that is stored or used as a number; keep the set, and {EXAMPLES}"
             self._evaluator.raise_unsupported(self._counts[placeholder].source, what)
@@ -240,12 +324,12 @@ class CountEncoder:
         """Encode a comparison of integers that have placeholders."""
         if isinstance(e, n.Eq):
             sides = t.add(left, right, -1), t.add(right, left, -1)
-            return t.conjunction(map(self._encode_nonnegative, sides))
-        return self._encode_nonnegative(
+            return t.conjunction(map(self.encode_nonnegative, sides))
+        return self.encode_nonnegative(
             t.add(t.add(right, left, -1), ZERO if isinstance(e, n.Le) else ONE, -1)
         )
 
-    def _encode_nonnegative(self, x: Term) -> Term:
+    def encode_nonnegative(self, x: Term) -> Term:
         x = self._merge_equal_counts(x)
         form = linear.normalise(x)
         if (special := self._encode_by_literal(form) or self._encode_share(form, True)) is not None:
@@ -256,7 +340,7 @@ class CountEncoder:
             return t.compare("<=", ZERO, linear.to_term(form))
         for choice in (y for atom in form for y in _integer_subterms(atom) if y.op == "ite"):
             test, *cases = choice.args
-            a, b = (self._encode_nonnegative(t.replace_subterms(x, {choice: y})) for y in cases)
+            a, b = (self.encode_nonnegative(t.replace_subterms(x, {choice: y})) for y in cases)
             return t.ite(test, a, b)
         varying = [atom for atom in form if not _is_constant_arithmetic(atom)]
         if len(varying) == 1 and varying[0] in self._counts:
@@ -266,9 +350,14 @@ class CountEncoder:
         if (share := self._encode_share(form, False)) is not None:
             return share
         counts = [y for y in form if y in self._counts]
-        if len(counts) > 1 and all(self._is_summable(y) for y in self._placeholders(x)):
-            return self._encode_nonnegative(self._combine_two_counts(form) or self._as_sums(x))
+        if len(counts) > 1 and self.are_summable(x):
+            return self.encode_nonnegative(self._combine_two_counts(form) or self.as_sums(x))
+        if self._may_use_sums(x):
+            return t.compare("<=", ZERO, self.to_integer(x))
         raise NoFirstOrderEncodingError(f"this comparison of a count; {EXAMPLES}")
+
+    def are_summable(self, x: Term) -> bool:
+        return all(map(self._is_summable, self._placeholders(x)))
 
     def _is_summable(self, placeholder: Term) -> bool:
         return self._counts[placeholder].is_exact and self._counts[placeholder].measure is not None
@@ -313,12 +402,15 @@ class CountEncoder:
         joined = operation(n.Var("left set", sort), n.Var("right set", sort), sort)
         return _Count(a.source, joined, env, joined, True, a.measure)
 
-    def _as_sums(self, x: Term) -> Term:
+    def as_sums(self, x: Term) -> Term:
         """Replace each count by the sum of the weights of its elements."""
 
         def as_sum(count: _Count) -> Term:
             measure, contains = count.measure, self._membership(count.keys, count.env)
-            assert measure is not None
+            if measure is None or not count.is_exact:
+                return self._evaluator.wrap_to_skip_obligations(self.sums.encode)(
+                    *self._unnest(count) or ()
+                )
             return self.sums.sum_over(
                 measure.of,
                 lambda y: (contains(y), t.substitute(measure.weight, {measure.element: y})),

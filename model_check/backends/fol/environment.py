@@ -46,6 +46,9 @@ class Evaluator(Protocol):
     power_sets: dict[str, Sort]
 
     @cached_property
+    def is_node_code(self) -> bool: ...
+
+    @cached_property
     def extremum_encoder(self) -> ExtremumEncoder: ...
 
     def evaluate_formula(self, e: n.Expr, env: SymbolicEnvironment) -> Term: ...

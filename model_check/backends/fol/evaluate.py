@@ -20,6 +20,7 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ....spec.lang.nodes.description import is_in_cluster_model
 from ...ir import nodes as n
+from ...ir import walk
 from ...ir.sorts import (
     INT,
     BagSort,
@@ -42,8 +43,11 @@ from .duplicates import encode_test_for_duplicates
 from .environment import Fields, SymbolicEnvironment
 from .extrema import ExtremumEncoder
 from .loop_updates import LoopUpdates, simplify
-from .loops import encode_loop, is_lookup
+from .loops import NODE_LOOPS, REFUSAL, encode_loop, is_lookup
+from .multisets import Multiset
 from .named_formulas import NamedFormulas
+from .order_statistics import encode_kth_greatest
+from .random_choices import encode_random_choice
 from .rotation import QUOTIENT, REMAINDER, encode_division, encode_element_at
 from .scan_loops import rewrite_scan
 from .selection import select_element
@@ -52,6 +56,7 @@ from .terms import Term
 from .triggers import eliminate_name_of_entry
 from .values import (
     EMPTY_SET,
+    PARAMETER_ADVICE,
     POSITIONS,
     ElementFamily,
     MapValue,
@@ -148,7 +153,7 @@ class SymbolicEvaluator:
         listed = self._computed_list(e, env)
         value = self.evaluate_operand(e, env) if listed is None else self._list_elements(e, env)
         inner = env.with_binding(name, value)
-        if isinstance(value, SetValue | TupleValue):
+        if isinstance(value, SetValue | TupleValue) or isinstance(e, n.Seq):
             return replace(inner, sources={**env.sources, name: (value, e, env)})
         return inner
 
@@ -176,7 +181,20 @@ class SymbolicEvaluator:
         if not isinstance(e.sort, SeqSort):
             return None
         found = self.definition_of(e, env) if isinstance(e, n.Var) else (e, env)
+        if isinstance(found[0], n.Concat):  # an operand may be the name of one
+            if any(
+                isinstance(x, n.Var) and self._is_list_over_set(x, found[1])
+                for x in walk.children(found[0])
+            ):
+                return found
         return found if lists.is_computed(found[0]) else None
+
+    def _is_list_over_set(self, e: n.Var, env: SymbolicEnvironment) -> bool:
+        parts = Multiset(self, e, env).parts if self._computed_list(e, env) else ()
+        is_sortable = isinstance(e.sort, SeqSort) and is_ordered(e.sort.of)
+        return is_sortable and any(
+            not isinstance(g.domain.sort, SeqSort) for x in parts for g in x.generators
+        )
 
     def _list_elements(self, e: n.Expr, env: SymbolicEnvironment) -> Value:
         return (
@@ -276,6 +294,9 @@ class SymbolicEvaluator:
                     return self._evaluate_length(*listed)
                 if isinstance(e.of.sort, SeqSort):
                     return self.evaluate_sequence(e.of, env).length
+                if (rows := Multiset(self, e.of, env)).parts[1:]:
+                    self.element_families(e.of, env)  # to collect definedness obligations
+                    return self._evaluate_length_of_parts(rows)
                 return self.counts.evaluate(e, env)
             case n.SeqItem() | n.Slice() | n.Concat() | n.Seq() | n.Range():
                 return self._evaluate_sequence_operation(e, env)
@@ -638,6 +659,8 @@ class SymbolicEvaluator:
                 self.add_definedness_obligation(self.evaluate_formula(n.Eq(size, one), env), e)
                 return self.evaluate(only, env)
             case n.SeqItem():
+                if (chosen := encode_random_choice(self, self.counts.sums, e, env)) is not None:
+                    return chosen
                 if (ranked := self._evaluate_order_statistic(e, env)) is not None:
                     return ranked
                 of = self._ordered_part(e.of, self._evaluate_in_any_order(e.of, env))
@@ -686,20 +709,23 @@ class SymbolicEvaluator:
                 self._list_elements(e.of, env)  # to collect definedness obligations
                 return self.wrap_to_skip_obligations(self.evaluate)(end, listed[1])
         of_order = lists.match_list_of_order(listed[0])
-        found = of_order[0].body if of_order else lists.order_statistic(listed[0], index)
-        if found is None:
+        if of_order is None and lists.match_sorted(listed[0]) is None:
             return None
         value = self.evaluate_operand(e.index, env)
         if self.collecting:
-            bounds = (
-                n.Le(n.Literal(0, INT), index, span=e.span),
-                n.Lt(index, n.Size(e.of), span=e.span),
-            )
-            inside = self.evaluate_formula(n.And(bounds), env.with_binding(index.name, value))
+            length = as_term(self.evaluate_operand(n.Size(e.of, span=e.span), env))
+            if self.counts.has_counts(length):
+                inside = self.counts.encode_in_range(as_term(value), length)
+            else:
+                bounds = (
+                    n.Le(n.Literal(0, INT), index, span=e.span),
+                    n.Lt(index, n.Size(e.of), span=e.span),
+                )
+                inside = self.evaluate_formula(n.And(bounds), env.with_binding(index.name, value))
             self.add_definedness_obligation(inside, e)
-        if of_order is None:
-            return self.evaluate(found, listed[1].with_binding(index.name, value))
         self._list_elements(e.of, env)  # to collect definedness obligations
+        if of_order is None:
+            return self._evaluate_sorted_item(*listed, as_term(value))
         (g,), is_descending = of_order[0].generators, of_order[1]
         assert isinstance(g.sort, ElementSort)
         size, i = (
@@ -709,9 +735,34 @@ class SymbolicEvaluator:
         if is_descending:
             i = t.add(t.add(size, i, -1), t.int_literal(-1))
         inner = listed[1].with_binding(g.name, encode_element_at(self.signature, g.sort, size, i))
-        return self.wrap_to_skip_obligations(self.evaluate)(found, inner)
+        return self.wrap_to_skip_obligations(self.evaluate)(of_order[0].body, inner)
+
+    def _evaluate_sorted_item(self, e: n.Expr, env: SymbolicEnvironment, index: Term) -> Value:
+        """Encode ``sorted(values)[index]``, such as a median, for an index in range."""
+        found, k = lists.match_sorted(e), n.Var("rank", INT)
+        assert found is not None
+        values = Multiset(self, found[0], env)
+        if not values.parts:
+            return self._unspecified_value(found[0].body.sort)
+        measure = cache(lambda: as_term(self._evaluate_length(e, env)))
+        rank = t.add(index, t.int_literal(1)) if found[1] else t.add(measure(), index, -1)
+        # An axiom about a sort that is embedded in the integers would also cover non-elements.
+        sorts = values.list_counted_sorts()
+        is_exact = sorts is not None and not any(map(self.signature.is_embedded_in_integers, sorts))
+        if is_exact and self.counts.are_summable(rank):
+            if values.parts[1:] or self.counts.list_usual_lengths(rank):
+                encode = self.wrap_to_skip_obligations(encode_kth_greatest)
+                return encode(self, self.counts, values, rank, measure())
+        return self.evaluate(values.kth_greatest(k), values.env.with_binding(k.name, rank))
+
+    def _evaluate_length_of_parts(self, values: Multiset) -> Term:
+        evaluate = self.wrap_to_skip_obligations(self.evaluate_operand)
+        return self.counts.mark_as_length(as_term(evaluate(values.length(), values.env)))
 
     def _evaluate_length(self, e: n.Expr, env: SymbolicEnvironment) -> Value:
+        values = Multiset(self, e, env)
+        if not any(isinstance(g.domain.sort, SeqSort) for x in values.parts for g in x.generators):
+            return self._evaluate_length_of_parts(values)
         return self.wrap_to_skip_obligations(self.evaluate_operand)(lists.length_of(e), env)
 
     def _evaluate_list_comprehension(self, e: n.Fold, env: SymbolicEnvironment) -> Value:
@@ -742,6 +793,19 @@ class SymbolicEvaluator:
         return element_at
 
     def _evaluate_slice(self, e: n.Slice, env: SymbolicEnvironment) -> Value:
+        listed = self._computed_list(e.of, env) if e.low or e.high else None
+        if (
+            listed
+            and lists.match_sorted(listed[0])
+            and Multiset(self, *listed).list_counted_sorts()
+        ):
+            count = as_term(self.evaluate_operand(n.Size(e.of, span=e.span), env))
+            length = self.counts.to_integer(count)
+            item = self.wrap_to_skip_obligations(partial(self._evaluate_sorted_item, *listed))
+            counted = {length: count} if self.counts.list_usual_lengths(count) else {}
+            return self._slice(
+                SeqValue(length, cache(lambda i: item(t.replace_subterms(i, counted)))), e, env
+            )
         of = self._evaluate_in_any_order(e.of, env)
         if e.low is None and e.high is None:
             return of
@@ -782,8 +846,17 @@ class SymbolicEvaluator:
                 loop = LoopUpdates.of_fold(e)
                 if loop is not None and loop.inserted_elements(0) is not None:
                     self.raise_unsupported(e, POSITIONS)
-                return TupleValue(tuple(encode_loop(self, loop, env)))
+                try:
+                    return TupleValue(tuple(encode_loop(self, loop, env)))
+                except NoFirstOrderEncodingError as error:
+                    is_loop = self.is_node_code and error.args == (REFUSAL,)
+                    self.raise_unsupported(e, NODE_LOOPS if is_loop else str(error))
             case n.FoldOp.SUM:
+                terms = replace(e, op=n.FoldOp.SEQ, sort=SeqSort(INT))
+                if self._has_several_parts(e.generators[0].domain, env):
+                    self._list_elements(terms, env)  # to collect definedness obligations
+                    values = Multiset(self, terms, env)
+                    return self.evaluate_operand(values.total(), values.env)
                 return self.counts.evaluate(e, env)
             case n.FoldOp.MIN | n.FoldOp.MAX:
                 return self._evaluate_extremum(e, env)
@@ -791,6 +864,11 @@ class SymbolicEvaluator:
                 return self._evaluate_list_comprehension(e, env)
             case _:
                 assert_never(e.op)
+
+    def _has_several_parts(self, e: n.Expr, env: SymbolicEnvironment) -> bool:
+        """Return whether a list is put together from others, and has no terms for its items."""
+        has_items = isinstance(e.sort, SeqSort) and self._computed_list(e, env) is None
+        return not has_items and len(Multiset(self, e, env).parts) > 1
 
     @cached_property
     def extremum_encoder(self) -> ExtremumEncoder:
@@ -973,6 +1051,7 @@ class SymbolicEvaluator:
         other = "`prove --bounded` supports it, for the instances of the proof"
         if self.is_node_code:
             other = "`check`, `sweep` and `run` support it"
+            what = what.replace(PARAMETER_ADVICE, "let each message or timeout handle one element")
             if is_in_cluster_model(node.span) and any(
                 f.name == "returns" for f in self.spec.fields
             ):

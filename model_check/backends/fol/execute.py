@@ -8,7 +8,6 @@ one, its weakest precondition, and no frame conditions are needed.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from typing import assert_never
 
@@ -16,13 +15,18 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BagSort, OptionSort, SeqSort, SetSort, Sort
+from ...ir.blame import blame_for_loop
+from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
+from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
+from .lists import match_list_of_order
 from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
-from .loops import REFUSAL, encode_loop
+from .loop_variables import Block
+from .loops import NODE_LOOPS, REFUSAL, encode_loop
 from .merge_loops import key_of_round
+from .random_choices import is_ascending
 from .search_loops import rewrite_search_loop
 from .signature import NoFirstOrderEncodingError
 from .terms import Term
@@ -50,11 +54,8 @@ from .values import (
 __all__ = ["SymbolicActionResult", "execute_symbolically"]
 
 BEFOREHAND = "compute the new value by a comprehension or `max`, and assign it once"
-NODE_LOOPS = (
-    "a loop whose rounds depend on each other. The prover reads loops that send, output, count, "
-    "append to a log, or set one entry of a dict for each key; otherwise handle one element in "
-    "each message or timeout, or use a slice or a comprehension"
-)
+MOST_REWRITES = 200
+"""A loop is refused after this many forms of it and of its parts have been tried."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +95,11 @@ def execute_symbolically(
         SymbolicEnvironment(names, fields), (), tuple(facts), (), (), tuple(constants)
     )
     found = []
-    for done in _SymbolicExecutor(evaluator).execute_body(action.body, start):
+    executor = _SymbolicExecutor(evaluator)
+    ends = list(executor.execute_body(action.body, start))
+    if executor.refusals:
+        raise Unsupported("\n".join(executor.refusals))
+    for done in ends:
         tests = dict.fromkeys(x for x in done.tests if x not in (t.TRUE, t.FALSE))
         found.append(
             SymbolicActionResult(
@@ -168,6 +173,10 @@ _Step = n.Loop | _BranchTakenInLoop | _LocalAssignment | _BranchAssignments
 class _SymbolicExecutor:
     def __init__(self, evaluator: SymbolicEvaluator) -> None:
         self.ev = evaluator
+        self.depth = 0  # of the loops that are being executed
+        self.eager_attempts: int | None = None  # None outside an eager attempt
+        self.refusals: dict[str, None] = {}
+        self.unknown: set[str] = set()  # the locals of refused statements
 
     def execute_body(
         self, body: Sequence[n.Stmt], run: _ExecutionState
@@ -214,7 +223,23 @@ class _SymbolicExecutor:
 
     # --------------------------------------------------------------------------- statements
     def execute_statement(self, s: n.Stmt, run: _ExecutionState, path: Term) -> _ExecutionState:
-        """Execute a statement that is reached only if ``path`` holds."""
+        """Execute a statement that is reached only if ``path`` holds. After a refusal, go on with
+        the next one, so that one run reports all refusals."""
+        try:
+            return self._execute_statement(s, run, path)
+        except Unsupported as refusal:
+            if self.depth or not self.ev.is_node_code:
+                raise
+            if self.unknown.isdisjoint(
+                x for e in walk.direct_expressions(s) for x in walk.variable_names(e)
+            ):
+                self.refusals[str(refusal)] = None
+            for block in (s.then, s.orelse) if isinstance(s, n.Branch) else ():
+                self.execute_branch(n.Branch(n.Literal(True, BOOL), block, ()), run, path)
+            self.unknown.update(walk.bound_names((s,)))
+            return run
+
+    def _execute_statement(self, s: n.Stmt, run: _ExecutionState, path: Term) -> _ExecutionState:
         env = run.env
         match s:
             case n.Require():
@@ -261,22 +286,76 @@ class _SymbolicExecutor:
     # ------------------------------------------------------------------------------- loops
     def execute_loop(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute a loop as it is, or else the simpler statements to which it can be rewritten."""
-        collected, conditions = len(self.ev.obligations), len(self.ev.context)
+        self.depth += 1
         try:
-            return self.execute_iterations(s, run, path)
+            return self.execute_first_form(s, run, path)
         except Unsupported:
-            del self.ev.obligations[collected:], self.ev.context[conditions:]
-            if (block := rewrite_loop(s, run.env.names)) is not None:
-                with suppress(Unsupported):
-                    after = run
-                    for x in block:
-                        after = self.execute_statement(x, after, path)
-                    fields = {f: after.env.fields[f] for f in run.env.fields}
-                    names = {x: after.env.names[x] for x in run.env.names}
-                    return replace(after, env=replace(after.env, names=names, fields=fields))
             if self.ev.is_node_code:
-                self.ev.raise_unsupported(s, NODE_LOOPS)
+                self.ev.raise_unsupported(blame_for_loop(s), NODE_LOOPS)
             raise
+        finally:
+            self.depth -= 1
+
+    def execute_first_form(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
+        """An action is executed twice: for its effect, and to collect its obligations. Both must
+        take the same form, although only the latter evaluates everything. So a form that fails only
+        while collecting is final, unless it is tried *eagerly*, which collects both times."""
+        ev, refusals = self.ev, list[Unsupported]()
+        collected, conditions = len(ev.obligations), len(ev.context)
+
+        def attempt(block: Block | None, *, collecting: bool) -> _ExecutionState | None:
+            del ev.obligations[collected:], ev.context[conditions:]
+            before, ev.collecting = ev.collecting, collecting
+            try:
+                if block is None:
+                    return self.execute_iterations(s, run, path)
+                return self.execute_rewritten(block, run, path)
+            except Unsupported as refusal:
+                refusals.append(refusal)
+                return None
+            finally:
+                ev.collecting = before
+                if not before:
+                    del ev.obligations[collected:]
+
+        for block, is_eager in self.list_forms(s, run.env):
+            if self.eager_attempts is not None:
+                self.eager_attempts += 1
+                if refusals and self.eager_attempts > MOST_REWRITES:
+                    break
+                after = attempt(block, collecting=True)
+            elif is_eager:
+                self.eager_attempts = 0
+                after = attempt(block, collecting=True)
+                self.eager_attempts = None
+            else:
+                after = attempt(block, collecting=ev.collecting)
+                if after is None and ev.collecting and attempt(block, collecting=False):
+                    break
+            if after is not None:
+                return after
+        raise refusals[0]
+
+    def list_forms(
+        self, s: n.Loop, env: SymbolicEnvironment
+    ) -> Iterator[tuple[Block | None, bool]]:
+        """Yield the rewritings, each with whether to try it eagerly. None is the loop as it is."""
+        yield None, False
+        is_sorted = isinstance(s.domain.sort, SeqSort) and is_ascending(self.ev, s.domain, env)
+        if not is_sorted or match_list_of_order(self.ev.definition_of(s.domain, env)[0]):
+            if (block := rewrite_loop(s, env.names)) is not None:
+                yield block, False
+        others = [rewrite_sorted_loop(s)] if is_sorted else rewrite_dependent_loop(s, env.names)
+        yield from ((x, True) for x in others)
+
+    def execute_rewritten(self, block: Block, run: _ExecutionState, path: Term) -> _ExecutionState:
+        """Execute a block, and forget the fields and locals that it has introduced."""
+        after = run
+        for x in block:
+            after = self.execute_statement(x, after, path)
+        fields = {f: after.env.fields[f] for f in run.env.fields}
+        names = {x: v for x, v in after.env.names.items() if x in run.env.names}
+        return replace(after, env=replace(after.env, names=names, fields=fields))
 
     def execute_iterations(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute all iterations at once: each field gets their combined effect.

@@ -12,7 +12,7 @@ the solver another Skolem term.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import field
+from dataclasses import field, replace
 from functools import cache
 
 from ....spec.lang.classes import dataclass
@@ -95,6 +95,59 @@ class ExtremumEncoder:
             tuple(variables.values()), lifted, sort, default, greatest=greatest
         )
         return _encode_nonempty(families), t.apply_function(function, tuple(variables))
+
+    def encode_described(
+        self,
+        families: Sequence[ElementFamily],
+        sort: Sort,
+        unfold: Callable[[Term], Term],
+        result: Term,
+        law: Term,
+        fact: Term,
+    ) -> Term:
+        """Return an element ``result`` of the families that satisfies ``law``, as one of them must.
+        The solver is only given ``fact``, which has to follow from that, or from their being empty.
+        """
+        signature = self.signature
+        families = [
+            replace(f, guard=unfold(f.guard), value=unfold(as_term(f.value))) for f in families
+        ]
+        is_member = t.disjunction(
+            t.exists(f.binders, f.guard, t.equal(result, as_term(f.value)), f.patterns)
+            for f in families
+        )
+        tags = (
+            ()
+            if signature.is_embedded_in_integers(sort)
+            else signature.trigger_tag_facts([(result, sort)])
+        )
+        law, some = t.conjunction((is_member, unfold(law))), _encode_nonempty(families)
+        fact = t.conjunction((t.implies(some, t.conjunction((is_member, *tags))), unfold(fact)))
+        found = (x for part in (law, fact) for x in _free_variables_and_parameters(part))
+        inputs = tuple(dict.fromkeys(x for x in found if x is not result))
+        variables = tuple(t.variable(f"{RESULT}{i}", x.sort) for i, x in enumerate(inputs))
+        own = t.variable(RESULT, result.sort)
+
+        def lift(x: Term) -> Term:
+            return t.replace_subterms(x, {**dict(zip(inputs, variables, strict=True)), result: own})
+
+        key = t.alpha_normalise(t.conjunction((lift(law), *map(_variable_marker_atom, variables))))
+        if key not in self._known:
+            name = f"kth.{digest(lift(law))[:8]}"
+            while any(f.name == name for f in self.meanings):
+                name += "+"
+            function = self._known[key] = Function(name, tuple(x.sort for x in inputs), own.sort)
+            lifted = (
+                ElementFamily(f.binders, lift(f.guard), lift(as_term(f.value))) for f in families
+            )
+            self.meanings[function] = ExtremumDefinition(
+                variables, (*lifted,), own, lift(law), None
+            )
+            value = t.apply_function(function, variables)
+            axiom = t.substitute(lift(fact), {own: value})
+            signature.axioms[function] = [t.forall(variables, t.TRUE, axiom, [(value,)])]
+            signature.approximated[function] = "an item of a sorted list"
+        return t.apply_function(self._known[key], inputs)
 
     def _declare_extremum_function(
         self,

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...ir import nodes as n
 from ...ir import walk
-from ...ir.sorts import BOOL, INT, ElementSort, SeqSort, SetSort
+from ...ir.sorts import INT, ElementSort, SeqSort, SetSort
 from .loop_updates import LoopUpdates
 
 __all__ = [
@@ -22,7 +22,7 @@ __all__ = [
     "item_at_end",
     "length_of",
     "match_list_of_order",
-    "order_statistic",
+    "match_sorted",
     "without_order",
 ]
 
@@ -92,7 +92,7 @@ def length_of(e: n.Expr) -> n.Expr:
             return n.Size(e, span=e.span)
 
 
-def _match_sorted(e: n.Expr) -> tuple[n.Fold, bool] | None:
+def match_sorted(e: n.Expr) -> tuple[n.Fold, bool] | None:
     """Recognise ``sorted`` of a comprehension with one generator, without a key. Return the
     comprehension, and whether the order is descending."""
     while isinstance(e, n.Slice) and e.low is None and e.high is None:
@@ -112,7 +112,7 @@ def _match_sorted(e: n.Expr) -> tuple[n.Fold, bool] | None:
 def match_list_of_order(e: n.Expr) -> tuple[n.Fold, bool] | None:
     """Recognise a list that has one item for each element of a total order, as ``sorted(Node)`` and
     ``list(Node)`` do. Return it as a comprehension, and whether it starts at the greatest."""
-    found = _match_sorted(e)
+    found = match_sorted(e)
     match without_order(e) if found is None else found[0]:
         case n.Fold(n.FoldOp.SEQ, value, (n.Generator(_, ElementSort(ordered=True)) as g,)) as each:
             if not isinstance(g.domain, n.WholeSort) or g.where is not None:
@@ -124,25 +124,6 @@ def match_list_of_order(e: n.Expr) -> tuple[n.Fold, bool] | None:
             return (each, False) if e is each and not g.domain.as_set else None
         case _:
             return None
-
-
-def order_statistic(e: n.Expr, index: n.Var) -> n.Expr | None:
-    """Rewrite ``sorted(values)[index]``, such as a median, for an index in range: the greatest
-    value that enough of the values reach. Return None for any other list."""
-    if (found := _match_sorted(e)) is None:
-        return None
-    values, is_descending = found
-    value, (g,) = values.body, values.generators
-
-    def where(test: n.Expr) -> tuple[n.Generator]:
-        return (replace(g, where=test if g.where is None else n.And((g.where, test))),)
-
-    level, at = n.Var("order statistic", value.sort), e.span
-    count = n.Fold(n.FoldOp.SUM, ONE, where(n.Le(level, value)), INT, span=at)
-    needed = n.Add(index, ONE) if is_descending else n.Sub(length_of(values), index)
-    is_reached = n.LetIn(level.name, value, n.Le(needed, count, span=at), BOOL)
-    least = n.Fold(n.FoldOp.MIN, value, (g,), value.sort, span=at)
-    return n.Fold(n.FoldOp.MAX, value, where(is_reached), value.sort, least, span=at)
 
 
 def item_at_end(e: n.Expr, *, is_last: bool) -> n.Expr | None:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import BOOL, Sort
+from .cardinality import rename_bound_variables
 
 __all__ = ["LoopUpdates", "Path", "simplify"]
 
@@ -83,13 +84,13 @@ class LoopUpdates:
         """If a local is the list of an insertion sort, return the unsorted list."""
         match self.first[i], list(self.changes(i)):
             case n.Seq(()), [(path, n.Concat(n.Concat(n.Fold() as a, n.Seq((x,))), n.Fold() as b))]:
-                g, h = a.generators[0], b.generators[0]
+                h = b.generators[0]
                 if h.where is None or any(map(self.is_carried, (x, *path))):
                     return None
                 later = n.Generator(h.name, h.sort, self.carried[i], h.where)
                 whole = n.Fold(n.FoldOp.SEQ, n.Var(h.name, h.sort), (later,), b.sort)
                 rest = replace(whole, generators=(replace(later, where=n.Not(h.where)),))
-                if b != whole or walk.rename_variables(a, {g.name: h.name}) != rest:
+                if b != whole or rename_bound_variables(a) != rename_bound_variables(rest):
                     return None
                 found: n.Expr = n.Fold(
                     n.FoldOp.SEQ, x, (self.rounds_where(path),), b.sort, span=b.span

@@ -30,12 +30,17 @@ from .loop_updates import LoopUpdates, Path, simplify
 from .selection import choose_element, select_element
 from .signature import NoFirstOrderEncodingError
 
-__all__ = ["REFUSAL", "encode_loop", "is_lookup"]
+__all__ = ["NODE_LOOPS", "REFUSAL", "as_comprehensions", "encode_loop", "is_lookup"]
 
 REFUSAL = (
     "a local that is carried from one iteration to the next; compute it with `any`, `all`, "
     "`max`, `min` or a set comprehension, or make it a parameter of the action and `require` what "
     "it must be"
+)
+NODE_LOOPS = (
+    "a loop whose rounds depend on each other. The prover reads loops that send, output, count, "
+    "search, append to a log, or merge entries into a dict; otherwise handle one element in each "
+    "message or timeout, or use a slice or a comprehension"
 )
 
 Key = tuple[n.Expr, bool]
@@ -69,7 +74,7 @@ def is_lookup(g: n.Generator) -> bool:
 def _encode_local(
     evaluator: Evaluator, loop: LoopUpdates, i: int, env: SymbolicEnvironment
 ) -> v.Value:
-    if (summary := _as_comprehensions(loop, i)) is not None:
+    if (summary := as_comprehensions(loop, i)) is not None:
         return evaluator.evaluate_operand(summary, env)
     changes, first = list(loop.changes(i)), evaluator.evaluate(loop.first[i], env)
     path, new = changes[0]
@@ -90,7 +95,7 @@ def _encode_local(
     return first if best.value is None else v.ite_value(best.some, best.value, first)
 
 
-def _as_comprehensions(loop: LoopUpdates, i: int) -> n.Expr | None:
+def as_comprehensions(loop: LoopUpdates, i: int) -> n.Expr | None:
     """Rewrite a local to which every change applies the same commutative operation."""
     old, result, kinds = loop.carried[i], loop.first[i], set[type[n.Expr]]()
     for path, new in loop.changes(i):

@@ -15,7 +15,7 @@ from ...ir.sorts import OptionSort, SetSort, TupleSort
 from .loop_updates import LoopUpdates
 from .loop_variables import Block, Variable, substitute_in_block, target_of
 
-__all__ = ["key_of_round", "read_entries_before_loop"]
+__all__ = ["key_of_round", "read_entries_before_loop", "selects_entry"]
 
 
 class _OtherLoopError(Exception):
@@ -51,7 +51,7 @@ def read_entries_before_loop(s: n.Loop, entries: Variable) -> Block | None:
     def read(e: n.Expr, *, is_written: bool) -> n.Expr:
         if e == entries:
             raise _OtherLoopError
-        if isinstance(e, n.Fold) and not is_written and _selects_entry(e, entries, key):
+        if isinstance(e, n.Fold) and not is_written and selects_entry(e, entries, key):
             each = replace(e.generators[-1], domain=old)
             e = replace(e, generators=(*e.generators[:-1], each))
         return walk.map_children(lambda x: read(x, is_written=is_written), e)
@@ -90,7 +90,7 @@ def _has_key(g: n.Generator, key: n.Expr) -> n.Expr:
     return n.Eq(n.TupleItem(n.Var(g.name, g.sort), 0, key.sort), key)
 
 
-def _selects_entry(e: n.Fold, entries: n.Expr, key: n.Expr) -> bool:
+def selects_entry(e: n.Fold, entries: n.Expr, key: n.Expr) -> bool:
     """Return whether a fold over the pairs of the dict ignores all but the one with this key."""
     g = e.generators[-1]
     if g.domain != entries or g.name in walk.variable_names(key):

@@ -30,6 +30,7 @@ from . import terms as t
 from .terms import Term
 
 __all__ = [
+    "PARAMETER_ADVICE",
     "POSITIONS",
     "ElementFamily",
     "MapValue",
@@ -64,9 +65,10 @@ __all__ = [
     "values_equal",
 ]  # fmt: skip
 
+PARAMETER_ADVICE = "make the element a parameter of the action and `require` what it must be"
 POSITIONS = (
-    "the order of a filtered or sorted list; use its `len`, `max`, `min`, `any` or `all`, or make "
-    "the element a parameter of the action and `require` what it must be"
+    "the order of a filtered or sorted list; use its `len`, `max`, `min`, `any` or `all`, or "
+    + PARAMETER_ADVICE
 )
 
 

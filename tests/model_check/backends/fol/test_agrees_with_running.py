@@ -395,7 +395,7 @@ def test_formulas_agree_with_the_interpreter_on_random_specifications(monkeypatc
         assert min(compared[x] for x in ("claims", "actions", "steps")) >= 5, compared
         return
     refused = [compared[f"refused {x}"] for x in ("specifications", "claims", "actions")]
-    assert refused == [32, 36, 189]
+    assert refused == [32, 36, 186]
     assert compared["claims"] >= 40, compared
     assert compared["actions"] >= 80, compared
     assert compared["steps"] >= 80, compared

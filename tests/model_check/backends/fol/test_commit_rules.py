@@ -1,0 +1,90 @@
+"""Each spelling of Raft's commit rule is proved to commit only what a majority has.
+
+The frame is a leader alone, which asserts that of each index that it commits. A rule that is off by
+one must not be proved.
+"""
+
+# ruff: noqa: E501  # a text stays on one line
+
+from textwrap import indent
+
+import pytest
+
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.prover import Prover, ProverSettings
+
+from ....agree.two_engines import loaded
+
+FRAME = """
+import heapq, statistics
+from ballotproof import *
+from ballotproof import Cluster, Node
+class Id(Sort): pass
+class Leader(Node[Id, int, int]):
+    size: int = 0
+    done: int = 0
+    match: dict[Id, int] = dict()
+    def has(self, s: Id, n: int) -> bool:
+        return self.size >= n if s == self.me else self.match[s] >= n
+    def commit(self, n: int) -> None:
+        for i in range(self.done, n):
+            self.output(i)
+        self.done = max(self.done, n)
+    def on_request(self, request: bool) -> None:
+        if not all((s in self.match) == (s != self.me) for s in Id):
+            return
+        old, k = self.done, len(Id) // 2 + 1
+RULE
+        for q in subsets(Id):
+            assert self.done == old or 2 * len(q) <= len(Id) or any(self.has(s, self.done) for s in q)
+class C(Cluster[Leader]):
+    @invariant
+    def idle(self) -> bool:
+        return not self.sent
+MODELS = [Model(name="m", protocol=C, sizes={Id: 2})]
+"""
+ALL = "[*self.match.values(), self.size]"
+STORED = "1 + sum(m >= n for m in self.match.values()) >= k"
+RULES = {
+    "star": f"xs = sorted({ALL})\nself.commit(xs[(len(xs) - 1) // 2])",
+    "plus": "xs = sorted([self.size] + list(self.match.values()), reverse=True)\nself.commit(xs[len(Id) // 2])",
+    "append and sort": "xs = [m for p, m in self.match.items() if p != self.me]\nxs.append(self.size)\nxs.sort(reverse=True)\nself.commit(xs[len(xs) // 2])",
+    "from the end": "xs = [self.size]\nfor p in Id:\n if p != self.me:\n  xs.append(self.match[p])\nself.commit(sorted(xs)[-k])",
+    "own entry": "d = dict(self.match)\nd[self.me] = self.size\nxs = sorted(d.values())\nself.commit(xs[len(xs) - k])",
+    "largest": f"self.commit(heapq.nlargest(k, {ALL})[-1])",
+    "median": f"self.commit(statistics.median_low({ALL}))",
+    "greatest on a majority": f"xs = {ALL}\nself.commit(max((n for n in xs if sum(m >= n for m in xs) >= k), default=old))",
+    "local function": "def agree(n):\n return {self.me} | {s for s in self.match if self.match[s] >= n}\nns = {n for n in range(self.size + 1) if len(agree(n)) >= k}\nif ns:\n self.commit(max(ns))",
+    "each index": f"for n in range(self.done + 1, self.size + 1):\n if {STORED}:\n  self.commit(n)",
+    "scan down": "for n in range(self.size, self.done, -1):\n count = 1\n for m in self.match.values():\n  if m >= n:\n   count += 1\n if count >= k:\n  self.commit(n)\n  break",
+    "while": f"n = self.size\nwhile n > self.done:\n if {STORED}:\n  self.commit(n)\n  break\n n -= 1",
+}  # fmt: skip
+WRONG = {
+    "upper median": RULES["star"].replace("(len(xs) - 1)", "len(xs)"),
+    "the leader twice": RULES["plus"].replace("[self.size]", "[self.size, self.size]"),
+    "one too few": RULES["each index"].replace(">= k", ">= k - 1"),
+}
+
+
+def is_proved(rule, *, thorough):
+    with loaded(FRAME.replace("RULE", indent(rule, " " * 8))) as (model,):
+        conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
+        own = [x for x in conditions.obligations if x.action_name == "request"]
+        results = Prover(conditions, ProverSettings(resources=500_000, thorough=thorough)).prove(
+            own
+        )
+    return all(x.status.holds for x in results.values())
+
+
+@pytest.mark.sampled(1, "append and sort")
+@pytest.mark.parametrize("name", RULES)
+def test_a_rule_is_proved(name):
+    assert is_proved(RULES[name], thorough=True)
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("name", WRONG)
+def test_a_rule_that_commits_too_much_is_not(name):
+    assert not is_proved(WRONG[name], thorough=False)
