@@ -158,8 +158,10 @@ def test_the_advice_on_a_loop_that_fills_a_dict_is_read():
 
 
 def test_the_advice_on_a_loop_that_merges_records_is_read():
-    body = "    if r.value not in self.best or abs(self.best[r.value].value) < abs(r.value):\n        self.best[r.value] = r"
+    """Without the call in its key, the loop is read as it stands."""
+    body = "    if r.value not in self.best or self.best[r.value].value < r.value:\n        self.best[r.value] = r"
     field = "best: dict[int, Reply] = {}"
+    body = body.replace("[r.value]", "[abs(r.value)]").replace("if r.value", "if abs(r.value)")
     first = "own = frozenset({Reply(None, self.n, frozenset()), Reply(None, 0, frozenset())})\n"
     error = refusal_of(write(f"{first}for r in own:\n{body}", field))
     head, best, new, old = error.advice.split("`")[1::2]

@@ -1,0 +1,208 @@
+"""Random programs in the style of papers: lists without an order, reused names, and loops.
+
+``python -m tests.agree.paper_programs FIRST END [ENGINE ...]`` compares them with plain Python, in
+the frame of :mod:`.operand_programs`. With the one engine ``handlers``, it generates handlers of a
+node instead, whose loops have effects and ties. ``<X>`` stands for any production of ``X``.
+"""
+
+# ruff: noqa: E501  # a production stays on one line
+
+from __future__ import annotations
+
+import random
+import re
+import sys
+from collections import Counter
+from textwrap import indent
+
+from ballotproof.model_check.backends.codec import Codec
+from ballotproof.model_check.backends.fol.signature import EncodingOptions
+from ballotproof.model_check.frontend.read import read
+from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.queries import QueryEncoder
+from ballotproof.model_check.induction.validation.formulas import FormulaValidator
+from ballotproof.model_check.validation.reference import PythonReference
+from ballotproof.spec.lang.errors import SpecError, Unsupported
+from ballotproof.spec.lang.execute import Execution
+from ballotproof.spec.lang.reflection_cache import caching_reflection
+
+from .operand_engines import ENGINES
+from .operand_programs import check_programs
+from .two_engines import compare, loaded
+
+GRAMMAR = {
+    "PROGRAM": [
+        "xs = <LIST>;<USE>",
+        "xs = <LIST>;<CHANGE>;<USE>",
+        "xs = <LIST>;<CHANGE>;<CHANGE>;<USE>",
+        "xs = [];<APPENDING>;<CHANGE>;<USE>",
+        "xs: list[int] = <LIST>;n += 1;xs = [y + n for y in xs];<USE>",
+        "xs = <LAZY>;m = max(xs, default=3);d = {1: m};d |= self.lookup;<SMALL>",
+        "x = <ANY>;<REUSE>;<REUSE>;x",
+        "x = <INT>;<REUSE>;y = x;x = <ANY>;<REUSE>;y",
+        "x = <INT>;<FUNCTION>;x = <INT>;<CALL>",
+        "a = <INT>;b = 0;for i in <RANGE>:;\t<ROUND>;\t<ROUND>;a + 2 * b",
+        "a = <INT>;b = 0;i = n;while <WHILE>:;\t<ROUND>;\ti -= 1;a + 2 * b + i",
+    ],
+    "INT": ["n", "1", "0", "2 - n", "len(self.log)"],
+    "SOURCE": ["self.table.values()", "self.lookup.values()", "self.numbers", "self.log", "self.lookup"],
+    "PART": ["[<INT>]", "list(<SOURCE>)", "[self.table[p] for p in Node if p != self.node]", "[y % 2 for y in <SOURCE>]", "[y for p in Node for y in self.log[:1]]"],
+    "LIST": ["<PART>", "<PART> + <PART>", "[*<SOURCE>, <INT>]", "[<INT>, *<SOURCE>]", "list((*<SOURCE>, n))", "list(map(lambda y: y + 1, <SOURCE>))", "list(filter(None, <SOURCE>))"],
+    "APPENDING": [
+        "for y in <SOURCE>:;\txs.append(y)",
+        "for p in Node:;\tif p == self.node:;\t\txs.append(<INT>);\telse:;\t\txs.append(self.table[p])",
+        "for y in <SOURCE>:;\tz = 2 // (y + n);\tif y == 0:;\t\tcontinue;\txs.append(z)",
+    ],
+    "CHANGE": ["xs.append(<INT>)", "xs.sort()", "xs.sort(reverse=True)", "xs += [n]", "if n:;\txs.append(0)", "ys = xs;xs.append(1);xs = ys", "xs = sorted(xs)"],
+    "USE": [
+        "len(xs) > 2", "sum(y >= 1 for y in xs) >= 2", "max(xs)", "min(xs, default=3)", "xs.count(1) > 1", "n in xs", "n in {*xs, 2}",
+        "sorted(xs)[<INDEX>]", "sorted(xs, reverse=True)[<INDEX>]", "xs[<INDEX>]", "sorted(xs)[-n:]", "heapq.nlargest(n, xs)[-1]",
+        "heapq.nsmallest(n - 1, xs)", "statistics.median_low(xs)", "statistics.median_high(xs)", "sum(xs, n)",
+        "sorted(self.lookup.items(), key=operator.itemgetter(0))[-1][1]", "sorted(xs, key=lambda y: -y)",
+    ],
+    "LAZY": ["range(n)", "(y + 1 for y in <SOURCE>)", "self.lookup.values()"],
+    "SMALL": ["d[1]", "divmod(m, n)", "max(m, *<SOURCE>)", "d.keys() >= self.numbers", "len(self.numbers - d.keys())", "(y,) = set(<SOURCE>);y"],
+    "INDEX": ["0", "-1", "len(xs) // 2", "len(Node) // 2", "-n", "-(len(Node) // 2) - 1"],
+    "ANY": ["<INT>", "<INT>", "self.maybe", "None", "Ping(n)", "self.reply", "Pong(1)", "n > 0"],
+    "REUSE": [
+        "x = <ANY>", "if n == 1:;\tx = <ANY>", "if x is None:;\tx = <INT>", "x = x is None",
+        "if n:;\tx = <ANY>;else:;\tx = <ANY>", "for x in self.log:;\tpass", "for x in range(3):;\tif x == n:;\t\tbreak",
+        "for k in self.log:;\tk += 1;\tx = None if x == k else k", "match self.message:;\tcase Ping(x):;\t\tpass",
+        "for k in range(n):;\tif k:;\t\tcontinue;\tx = <ANY>", "x = [x for x in [x]][0]",
+    ],
+    "FUNCTION": ["f = lambda y: x + y", "def f(y):;\treturn sum(x >= y for x in self.log) + x", "def f(x):;\tz = 1 // x;\tif n:;\t\treturn 0;\treturn z", "def f(y):;\treturn len({y} | {x})"],
+    "CALL": ["f(<INT>)", "f(f(n))", "f(1 // n)", "max(f(x) for x in (1, 2))", "max((1, 2), key=f)"],
+    "RANGE": ["range(n + 1)", "range(n, 3)", "range(2, n - 1, -1)", "self.log", "sorted(self.numbers)"],
+    "WHILE": ["i > 0", "i >= a", "i >= 0 and b < 1"],
+    "TEST": ["i == 1", "i > a", "b > 0", "i in self.numbers", "i != n"],
+    "ROUND": [
+        "a = max(a, i)", "if <TEST>:;\t\tb = i", "if <TEST>:;\t\ta = i;\t\tbreak", "if <TEST>:;\t\tbreak", "b = max(b, a)",
+        "if <TEST>:;\t\ta = max(a, i);\telse:;\t\tb = 1;\t\tbreak",
+        "c = 0;\tfor p in Node:;\t\tif self.table[p] >= i:;\t\t\tc += 1;\tif c > 1:;\t\tb = i;\t\tbreak",
+    ],
+    # ---------------------------------------------------------------------------------- handlers
+    "HANDLER": [
+        "for i in <POSITIONS>:;\t<EFFECT>;\t<EFFECT>",
+        "i = len(r.votes);while i > self.done:;\tif <GUARD>:;\t\tself.commit(i);\t\tbreak;\ti -= 1;self.last = i",
+        "<VOTES>if <NEWER>:;\t\t\tself.best[v.slot] = v",
+        "best = {};<VOTES>old = best.get(v.slot);\t\tif old is None or v.ballot <SIGN> old.ballot:;\t\t\tbest[v.slot] = v;self.best = best",
+        "best = None;<VOTES>if best is None or <RANKS>:;\t\t\tbest = v;self.last = best.value if best else 5",
+        "top, value = 1, 0;<VOTES>if v.ballot <SIGN> top:;\t\t\ttop, value = v.ballot, v.value;self.last = value",
+        "for v in r.votes:;\tself.done += 1;\tself.best[<KEY>] = v",
+        "for p in sorted(self.match):;\tif self.last == 0:;\t\tself.acks.add(p);\t\tif len(self.acks) > r.start:;\t\t\tself.last = 1;\t\t\tself.acks.clear();\t\t\tself.output(7)",
+        "for p in self.match:;\tself.send(p, 1);\tif self.last < r.start:;\t\tself.last += 1",
+        "xs = [*self.match.values(), r.start];self.last = sorted(xs)[<MIDDLE>]",
+        "for p in list(self.match):;\tif self.match[p] <SIGN> r.start:;\t\tdel self.match[p]",
+        "for k, v in sorted(self.best.items()):;\tself.output(k + v.ballot)",
+        "for v in r.votes:;\tif v.ballot <SIGN> self.last:;\t\tself.last = v.ballot;\t\tself.best[v.slot] = v;\t\tself.broadcast(v.slot)",
+        "self.last = Counter(self.match.values()).most_common(1)[0][0]",
+        "self.send(random.choice([p for p in sorted(Id) if self.match.get(p, 0) <= r.start]), 1)",
+    ],
+    "POSITIONS": ["range(self.done + 1, 4)", "range(3, self.done, -1)", "sorted({v.ballot for v in r.votes})"],
+    "GUARD": ["i != r.start + 1", "i > self.done + 1", "sum(m >= i for m in self.match.values()) > 0", "i <= len(r.votes)"],
+    "EFFECT": ["if <GUARD>:;\t\tself.commit(i)", "if <GUARD>:;\t\tself.commit(i);\t\tbreak", "if not <GUARD>:;\t\tbreak", "if <GUARD>:;\t\tcontinue", "self.last = self.done"],
+    "VOTES": ["for v in r.votes:;\tif v.value:;\t\t", "for v in self.heard:;\tif v.value:;\t\t", "for reply in self.replies.values():;\tfor v in reply.values():;\t\t"],
+    "NEWER": ["v.slot not in self.best or v.ballot <SIGN> self.best[v.slot].ballot", "v.slot not in self.best", "v.slot not in self.best or v.value > self.best[v.slot].ballot"],
+    "RANKS": ["v.ballot <SIGN> best.ballot", "(best.ballot, best.slot) <SIGN> (v.ballot, v.slot)"],
+    "SIGN": [">", ">=", "<"],
+    "KEY": ["v.slot", "self.done"],
+    "MIDDLE": ["len(xs) // 2", "-(len(xs) // 2 + 1)", "len(Id) // 2"],
+}  # fmt: skip
+
+NODE = """
+import random
+from collections import Counter
+from ballotproof import *
+from ballotproof import Cluster, Node
+class Id(TotalOrder): pass
+@record
+class Vote:
+    slot: int
+    ballot: int
+    value: int
+@record
+class Case:
+    start: int
+    votes: tuple[Vote, ...]
+class N(Node[Id, int, int]):
+    case: Case | None = None
+    done: int = 0
+    last: int = 0
+    acks: set[Id] = set()
+    match: dict[Id, int] = dict()
+    heard: frozenset[Vote] = frozenset()
+    best: dict[int, Vote] = dict()
+    replies: dict[int, dict[int, Vote]] = dict()
+    def commit(self, index: int) -> None:
+        for k in range(self.done, index):
+            self.output(k)
+        self.done = max(self.done, index)
+    def on_request(self, r: Case) -> None:
+        self.case, self.done = r, r.start
+        self.heard = frozenset(r.votes)
+        self.match = {p: 0 if p == self.me else len(r.votes) for p in Id if r.start or p != self.me}
+        self.best = {0: Vote(0, r.start, 3)}
+        self.replies = {k: {0: r.votes[k]} for k in range(len(r.votes))}
+        self.set_timer("run")
+    def on_timeout(self, timer: str) -> None:
+        if self.case is not None:
+            self.run(self.case)
+    def run(self, r: Case) -> None:
+BODY
+class C(Cluster[N]):
+    restart = None
+    def requests(self, node: Id) -> frozenset[Case]:
+        a, b, c = Vote(0, 1, 1), Vote(0, 2, 2), Vote(1, 2, 1)
+        cases = frozenset({Case(0, ()), Case(0, (a, b)), Case(2, (b, a)), Case(1, (c, a, b)), Case(1, (a, Vote(0, 1, 2)))})
+        return cases if node == Id.first() and self.nodes[node].case is None else frozenset()
+    @invariant
+    def counts_up(self) -> bool:
+        return all(self.nodes[s].done >= 0 for s in Id)
+MODELS = [Model(name="m", protocol=C, sizes={Id: 3})]
+"""
+
+
+def generate(seed: int, text: str = "<PROGRAM>") -> str:
+    rng, count = random.Random(seed), 1
+    while count:
+        text, count = re.subn(r"<([A-Z]+)>", lambda x: rng.choice(GRAMMAR[x[1]]), text)
+    return text
+
+
+def check_handler(program: str) -> str:
+    """Compare the interpreter and the formulas with plain Python, in five states. Return how far
+    the handler is read. **Errors** AssertionError or InternalError for a difference."""
+    body = indent(program.replace(";", "\n").replace("\t", "    "), " " * 8)
+    with loaded(NODE.replace("BODY", body)) as (model,), caching_reflection():
+        try:
+            read(model.protocol, model)
+        except SpecError:
+            return "refused"
+        compare(model)
+        conditions = generate_obligations(build_starting_proof(model.protocol, [model]).proof)
+        (action,) = (x for x in conditions.spec.actions if x.name == "timeout")
+        reference = PythonReference(model, Codec(conditions.spec, model))
+        encoder, execution = QueryEncoder(conditions, EncodingOptions()), Execution(model)
+        validator, defined = FormulaValidator(encoder, reference, random.Random(0)), 0
+        try:
+            encoder.action_cases(action)
+            for step in [*execution.steps_of("request", next(iter(execution.initial())))]:
+                validator.load_state(tuple(reference.codec.encode_state(step.state)))
+                validator.check_defining_axioms()
+                if validator.compare_action(action) is not None:
+                    defined += validator._definedness_obligation_holds(action, None)
+        except Unsupported:
+            return "no formula"
+        return f"agrees in {defined} states"
+
+
+if __name__ == "__main__":
+    first, end, *engines = sys.argv[1:]
+    seeds = range(int(first), int(end))
+    if engines == ["handlers"]:
+        counts = Counter(map(check_handler, dict.fromkeys(generate(x, "<HANDLER>") for x in seeds)))
+    else:
+        counts = check_programs(dict.fromkeys(map(generate, seeds)), engines or list(ENGINES))
+    sys.stdout.writelines(f"{times} {outcome}\n" for outcome, times in sorted(counts.items()))
+    sys.exit(any("DIFFERS" in outcome for outcome in counts))

@@ -1,0 +1,87 @@
+"""Lists without an order, reused names and loops mean in each backend what they mean in Python."""
+
+from pathlib import Path
+
+import pytest
+
+from benchmarks.checking.census import list_refusals
+
+from .operand_programs import check_programs
+from .paper_programs import GRAMMAR, NODE, check_handler, generate
+
+DATA = Path(__file__).parents[1] / "data" / "as_python"
+ENGINES = ["interpreter", "inlined", "native", "step", "circuit", "first-order"]
+
+
+@pytest.mark.costly
+def test_a_sample_of_programs_agrees():
+    expected = {"refused": 2} | {f"{x}: agrees": 18 for x in ENGINES}
+    for engine, count in (("circuit", 1), ("first-order", 6)):
+        expected |= {f"{engine}: agrees": 18 - count, f"{engine}: unsupported": count}
+    assert check_programs(map(generate, range(20)), ENGINES) == expected
+
+
+@pytest.mark.critical
+def test_a_local_may_become_none_or_get_another_type():
+    programs = ["x = 1;x = self.maybe;x", "x = n;if n:;\tx = None;x", "x = n;x = Ping(x);x"]
+    assert check_programs(programs, ["interpreter"]) == {"interpreter: agrees": 3}
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize("number", range(len(GRAMMAR["HANDLER"])))
+def test_each_kind_of_handler_agrees(number):
+    """The states that are left out have a tie."""
+    tied = {2: 4, 4: 3, 5: 3}
+    expected = "no formula" if number == 8 else f"agrees in {tied.get(number, 5)} states"
+    assert check_handler(generate(40 + number, GRAMMAR["HANDLER"][number])) == expected
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize(
+    "program",
+    [
+        "for v in self.heard:;\tif v.ballot > self.last:;\t\tself.last = v.value",
+        "for v in self.heard:;\tif v.slot or v.ballot > self.last:;\t\tself.last = v.ballot",
+        "d = self.best;for v in self.heard:;\tif len(d) < 2:;\t\t"
+        "if v.slot not in self.best or v.ballot > self.best[v.slot].ballot:;\t\t\t"
+        "self.best[v.slot] = v",
+        "for p in self.match:;\tself.last += 1;\tself.send(p, self.last)",
+        "for p in self.match:;\tdel self.match[p]",
+        "for p in list(self.match):;\tif len(self.match) > 1:;\t\tdel self.match[p]",
+        "xs = [*self.match.values(), 1];self.last = xs[0]",
+        "xs = list(self.match.values());ys = xs;xs.append(1);self.last = len(ys)",
+    ],
+    ids=["rank", "or", "alias", "counter", "live keys", "size", "position", "second name"],
+)
+def test_a_near_miss_is_not_translated(program):
+    assert check_handler(program) == "refused"
+
+
+@pytest.mark.critical
+def test_a_batch_that_triggers_twice_leaves_an_obligation_open():
+    loop = "for p in sorted(Id):;\tif self.last < 2:;\t\tself.acks.add(p);\t\tif self.acks:;\t\t\t"
+    assert check_handler(f"{loop}self.last = 1;\t\t\tself.acks.clear()") == "agrees in 0 states"
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("name", ["fast_paxos_bug", "pig_paxos", "starred_median"])
+def test_a_protocol_is_compiled_and_read_as_it_stands(name):
+    assert list_refusals(DATA / f"{name}.py") == []
+
+
+@pytest.mark.costly
+def test_a_loop_of_the_base_is_refused_at_the_line_of_the_variant():
+    (refusal,) = list_refusals(DATA / "restarted_snapshot.py")
+    assert refusal.tools == ("prove",)
+    assert refusal.place.endswith("restarted_snapshot.py:27:13")
+
+
+def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path):
+    lines = ["x = [v for v in r.votes if v.slot][1]", "self.last = x.slot", "while self.done < 2:"]
+    body = "".join(f"        {x}\n" for x in (*lines, "    self.done += 2"))
+    (file := tmp_path / "two_refusals.py").write_text(NODE.replace("BODY", body), encoding="utf-8")
+    (refusal,) = list_refusals(file)
+    assert [x in refusal.cause for x in lines] == [True, False, True]
+    assert "parameter of the action" not in refusal.cause
