@@ -341,7 +341,25 @@ def _refuse_uncalled_handlers(cls: type[Any]) -> None:
         if name.startswith("on_") and name not in (*HANDLERS, *called):
             if callable(getattr(cls, name)) and not may_be_called_back(cls, name, called):
                 advice = f"rename it to {_guess_handler(cls, name)}, or call it from a handler"
+                for record in _list_unreceived_records(cls, name)[:1]:
+                    advice = (
+                        f"call it from on_message(), with `| {record.__name__}` in the type of the "
+                        "message, and pass the other messages to `super().on_message(...)`"
+                    )
                 raise _error(cls, f"has {name}(), which nothing calls", advice, name)
+
+
+def _list_unreceived_records(cls: type[Any], name: str) -> list[Any]:
+    """Return the records that a variant's method takes after a sender, and no other method does."""
+
+    def list_hints(method: Any) -> list[Any]:
+        hints = valid_hints_and_errors(method)[0] if isinstance(method, FunctionType) else {}
+        return [x for hint in hints.values() for x in alternatives(hint)]
+
+    others = (getattr(cls, x) for x in dir(cls) if x.startswith("on_") and x != name)
+    known = [x for method in others for x in list_hints(method)]
+    taken = list_hints(getattr(cls, name))[1:2] if _variants_in(cls) else []
+    return [x for x in taken if dataclasses.is_dataclass(x) and x not in known]
 
 
 def _guess_handler(cls: type[Any], name: str) -> str:

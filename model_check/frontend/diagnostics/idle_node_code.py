@@ -155,6 +155,10 @@ def _guess_method(mine: ast.FunctionDef, inherited: dict[str, Any]) -> str | Non
 def _warn_of_statements(role: type[Any], file: str, method: ast.FunctionDef) -> Warnings:
     nodes = [x for statement in method.body for x in ast.walk(statement)]
     read = {x.id for x in nodes if isinstance(x, ast.Name) and type(x.ctx) is ast.Load}
+    last, is_test = method.body[-1], getattr(method.returns, "id", "") == "bool"
+    is_stub = isinstance(getattr(last, "value", None), ast.Constant)
+    has_return = any(isinstance(x, ast.Return) for x in nodes)
+    lost_result = last if is_test and not (is_stub or has_return) else None
 
     def is_method(e: ast.expr) -> bool:
         is_own = isinstance(e, ast.Attribute) and ast.unparse(e.value) in ("self", "super()")
@@ -170,9 +174,11 @@ def _warn_of_statements(role: type[Any], file: str, method: ast.FunctionDef) -> 
             case ast.FunctionDef(name) if name not in read and not node.decorator_list:
                 message = f"{name}() is inside {method.name}(), and is never called"
                 yield _warning(message, name_span(file, node), "indent it like the other methods")
-            case ast.Expr(ast.Compare(_, [ast.Eq()])):
-                advice = "write `=` to assign, or `return` before it"
-                yield _warning("this comparison has no effect", span_in(file, node), advice)
+            case ast.Expr(value) if isinstance(value, ast.Compare) or node is lost_result:
+                advice = "write `return` before it" + ", or `=` to assign" * (
+                    node is not lost_result
+                )
+                yield _warning("this value is not used", span_in(file, node), advice)
             case ast.Expr(test) | ast.If(test) | ast.UnaryOp(ast.Not(), test):
                 conditions = [test]
             case ast.BoolOp(ast.And(), values):

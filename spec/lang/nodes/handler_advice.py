@@ -105,6 +105,8 @@ def _advise(
             return f"a record cannot change; make another, with `{copy}`"
         case AttributeError(name=str(name), obj=owner), _:
             return _advise_on_attribute(name, owner, cls)
+        case RuntimeError(), _ if "during iteration" in str(raised):
+            return "loop over a copy, as in `for key in list(self.table):`"
         case RecursionError(), ast.Call(ast.Attribute(ast.Name("self"), name)):
             return f"to call the method of the base, write `super().{name}(...)`"
         case TypeError(), ast.Call() as call if error.code == Diagnostic.PYTHON_ERROR.code:

@@ -32,6 +32,7 @@ IDLE = {
     f"{STANDS}super().start_election": "super().start_election(...)",
     f"{STANDS}def may_commit(self, index): return True": "indent it",
     f"{CLUSTER}def may_commit(self, index): return True": "move it to Mine",
+    "def may_commit(self, index) -> bool: index > 0 and self.log": "write `return` before it",
 }
 ERRORS = {
     f"{CLUSTER}max_faulty_nodes = 1": "move that line to the node class Mine",
@@ -48,6 +49,8 @@ ERRORS = {
     f"{STANDS}self.broadcast(Vote())": "Vote(term)",
     f"{STANDS}self.send(Vote(1), self.me)": "self.send(to, message)",
     f"{STANDS}self.start_election()": "super().start_election(",
+    "def on_hello(self, sender: Id, m: Hello) -> None: pass": "call it from on_message()",
+    f"{STANDS}for x in (table := {{1: 1, 2: 2}}): del table[x]": "loop over a copy",
 }
 numbers = itertools.count()
 
