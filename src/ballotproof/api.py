@@ -128,7 +128,7 @@ def check(
         **_parse_thread_and_memory_options(threads, memory),
         **SearchOptions(forget_outside=forget_outside, **search_options).search_options(),
     )
-    results = []
+    results: list[Result] = []
     for model in models:
         is_alone = bool(given) or not results  # otherwise the first has had the stages of all
         results.append(_check_model(model, options, is_alone and bool(grow or is_node_class(what))))
