@@ -10,6 +10,8 @@ from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Tu
 from ..settings import effort_from_options
 from ..variant_checks.subject import Subject
 
+TO_ACCEPT = 'to accept that, declare the contract `.without("{}")`'
+
 
 def run(subject: Subject, turn: Turn) -> Outcome:
     if subject.contract is None:
@@ -31,16 +33,16 @@ def run(subject: Subject, turn: Turn) -> Outcome:
             found = [replace(x, model=monitor_model(x.model, plan.monitored)) for x in models]
             outcome = _sample(subject, turn, [replace(x, module=x.source) for x in found])
         except SpecError as error:  # the earlier stages have accepted the user's own cluster
-            advice = f'to accept that, declare the contract `.without("{plan.monitored[0]}")`'
+            advice = TO_ACCEPT.format(plan.monitored[0])
             return CannotRun(f"the monitor of {clauses} does not fit: {error.message}", advice)
         if not isinstance(outcome, Passed):
             return outcome
         said.insert(0, f"no sampled run breaks {clauses}")
-    elif not said:
-        return NotApplicable(next(iter(plan.left_out.values()), "its clauses are dropped"))
-    said += [f"{x} was not checked, since {reason}" for x, reason in plan.left_out.items()]
-    turn.covered.append(f"contract: {'; '.join(said)}")
-    return Passed()
+    if said:
+        turn.covered.append(f"contract: {'; '.join(said)}")
+    for clause, reason in plan.left_out.items():
+        return CannotRun(f"no monitor of {clause} fits: {reason}", TO_ACCEPT.format(clause))
+    return Passed() if said else NotApplicable("its clauses are dropped")
 
 
 def _sample(subject: Subject, turn: Turn, models: list[FoundModel]) -> Outcome:
