@@ -12,7 +12,8 @@ the core's ``step``, and treats its messages to each peer as follows:
 
 **Safety** To the proof of the core, this layer is a part of the network, which may lose and delay
 messages. It changes only two: it cuts batches from the entries that the core has executed, and it
-leaves out of a promise the votes that the leader would ignore. The layer is tested, not proved.
+leaves out of a promise the votes that the leader would ignore. It may also send the heartbeat that
+the core's timer would send. The layer is tested, not proved.
 
 **Book** ``docs/book/14_multi_paxos.md``.
 """
@@ -120,6 +121,7 @@ class FlowControl:
             return
         if isinstance(m, wire.Accepted):
             link.release(("accept", m.ballot, m.slot))
+            link.votes.append(m)
         elif isinstance(m, wire.Missing):
             if m.start >= link.batch_end:
                 link.release(CATCH_UP)
@@ -180,6 +182,14 @@ class FlowControl:
     def _send_batch(
         self, s: core.Server, link: Link, start: wire.Slot, entries: tuple[wire.Entry, ...]
     ) -> list[Message]:
+        """A batch ends before a slot in which the peer has voted for this leader, because a
+        heartbeat tells it that entry. Sent twice, the entries could fill the link for ever."""
+        if s.leading is not None and s.is_leader:
+            ballot = s.leading.ballot
+            voted = [x.slot for x in link.votes if x.ballot == ballot and x.slot >= start]
+            if start in voted:
+                return [wire.Heartbeat(ballot, s.last_executed_slot)]
+            entries = entries[: min(voted) - start] if voted else entries
         if not link.admit(CATCH_UP):
             return self._probe(s, link)
         count = max(1, sum(n <= self.window_bytes for n in accumulate(map(size_of, entries))))

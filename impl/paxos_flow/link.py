@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from collections import deque
 from dataclasses import dataclass, field
 
-from ..paxos.multi.messages import Accept, Entry, Execute, Slot, Snapshot
+from ..paxos.multi.messages import Accept, Accepted, Entry, Execute, Slot, Snapshot
 from .messages import Probe
 
 __all__: list[str] = []
 
 ENTRY_BYTES = 64
 """What an entry counts beside its command, so that empty ones fill a window too."""
+
+MOST_VOTES = 1024
+"""How many votes of a peer are remembered. The entry of an older one may be sent twice."""
 
 Key = tuple[object, ...]
 """Two messages have the same key if the later one repeats the earlier."""
@@ -34,6 +38,8 @@ class Link:
     """The sum of those bytes."""
     held: dict[Slot, Accept] = field(default_factory=dict)
     """The open proposals that wait for room in the window."""
+    votes: deque[Accepted] = field(default_factory=lambda: deque(maxlen=MOST_VOTES))
+    """The peer's latest votes. It needs no batch for their entries."""
     is_probed: bool = False
     is_offered: bool = False
     """Whether a probe for a repetition, or an offer, was sent since this server's last timer."""

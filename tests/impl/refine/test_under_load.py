@@ -21,6 +21,11 @@ def test_a_laggard_catches_up(core, sample):
     assert 1 < found.copies < 2
 
 
+@pytest.mark.parametrize("seed", [160, 381, 739])
+def test_proposals_do_not_compete_with_the_batches_of_a_laggard(seed):
+    assert check_recovery("impl.paxos.multi", load=True, seed=seed, recoveries=1).stall is None
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("core", CORES)
