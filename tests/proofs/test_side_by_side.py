@@ -131,7 +131,11 @@ WRONG = {
     "step": (step, without_last(step.step), "effects"),
     "recovered": (restart, lambda *x, f=restart.recovered: (f(*x)[0], ()), "effects"),
     "reached_by_quorum": (Configuration, outgoing_ignored, "the proved model"),
-    "compacted": (log.Log, lambda x, n, term: log.Log(n, term, (), (log.GONE,) * (n % 32)), "log"),
+    "compacted": (
+        log.Log,
+        lambda x, n, term: log.Log(n, term, (), (log.GONE,) * (n % 32)),
+        "after Compact",
+    ),
     "rebased": (snapshots, lambda _, first, end: placed.only(first), "configuration"),
     "join_chunks": (snapshots, lambda x: b"".join(x.parts[:3]), "joined|effects"),
     "configurations_with": (server, lambda x, n, entries: x, "configurations"),

@@ -23,7 +23,7 @@ from ....spec.lang.node import Node, durable_fields, node_types, operation_types
 from ....spec.lang.nodes.description import roles_of
 from ....spec.lang.nodes.extensions import find_extensions
 from ....spec.lang.nodes.roles import describe_roles, node_fields
-from ....spec.lang.nodes.variants import cluster_for, variants_in
+from ....spec.lang.nodes.variants import cluster_for, implying_node, variants_in
 from ....spec.lang.source import class_span
 from ....spec.lang.values import Map, Sort, SubsetOf, Universe
 from ...address import format_server_name
@@ -74,7 +74,11 @@ class NodeClass:
         clusters = [k for k, x in vars(module).items() if roles_of(x) == classes]
         self.cluster = f"{place}::{name if name in clusters else clusters[0]}" if clusters else ""
         self.cluster_class: Any = vars(module).get(self.cluster.partition("::")[2])
-        for node in (x for x in variants_in(module) if x in classes and not clusters):
+        # As for `check`: in a file whose models are all of other clusters, a variant has none.
+        listed = [getattr(x, "protocol", object) for x in getattr(module, "MODELS", ())]
+        own = {implying_node(x) for x in listed if x.__module__ == module.__name__}
+        variants = () if clusters or own == {None} else variants_in(module)
+        for node in (x for x in variants if x in classes):
             with suppress(SpecError):  # a host runs more code than a cluster can model
                 self.cluster_class, self.cluster = cluster_for(node), f"{place}::{node.__name__}"
                 self.classes = classes = roles_of(self.cluster_class)

@@ -116,7 +116,7 @@ OUTSIDE = [
 MISTAKES = [
     case(15, "true whenever it is not empty", "pass", X, "[a == b for a in Id for b in Id]"),
     case(65, "BP214", "pass", X, "not any(isinstance(m, str) for m in self.sent)"),
-    case(15, "`@invariant` has no effect", "pass", "@invariant\n    def safe(self) -> bool: return False"),
+    case(65, "only those of a cluster", "pass", "@invariant\n    def safe(self) -> bool: return False"),
     case(15, "could not store x: expected int", "self.x /= 2", "x: Durable[int] = 1"),
     case(65, "BP324", "pass", X, "(a == b for a in Id for b in Id)"),
     case(65, "BP327", "pass", HELPER, "n.is_ready"),

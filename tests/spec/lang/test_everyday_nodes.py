@@ -128,7 +128,7 @@ def test_a_cluster_can_allow_more_draws():
     ("body", "message"),
     [
         (PUTS + "self.output(max(self.puts, key=lambda k: self.puts[k].n))", "1 and 2 equally"),
-        ("log.info('%s', self.puts[0])", "key"),
+        ("log.info('%s', self.puts[0])", "BP503"),
         (TWICE, "max_outcomes = 4"),
         ("self.output(random.randrange(self.LIMIT))", "7 options"),
     ],
