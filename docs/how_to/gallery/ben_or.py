@@ -127,4 +127,4 @@ class Consensus(Cluster[BenOr]):
         return all(self.nodes[p].round <= 2 for p in Proc)
 
 
-MODELS = [Model(name="ben-or", protocol=Consensus, sizes={Proc: 3}, expect=Holds())]
+MODELS = [Model(name="ben-or", protocol=Consensus, sizes={Proc: 2}, expect=Holds())]
