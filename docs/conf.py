@@ -49,14 +49,17 @@ nitpicky = True
 
 # The addresses of removed pages, each with its target relative to that address.
 redirects = {
-    "how_to/auto": "prove.html#infer-the-lemmas",
     "explanation/comparison": "../theory/comparison.html",
+    "how_to/argument": "prove.html#write-the-argument",
     "how_to/ask": "explore.html#find-an-example-behaviour",
+    "how_to/auto": "prove.html#infer-the-lemmas",
     "how_to/export": "import.html#export-a-specification",
     "how_to/index": "../index.html",
-    "how_to/invariant": "prove.html#find-an-inductive-invariant",
+    "how_to/invariant": "../reference/proving.html#find-an-inductive-invariant",
     "how_to/large": "slow.html#search-a-large-model",
+    "how_to/lemmas": "prove.html#patterns-of-lemmas",
     "how_to/live": "cluster.html#the-minimal-servers",
+    "how_to/logs": "prove.html#prove-a-replicated-log",
     "how_to/machine_code": "../reference/cli.html#show",
     "how_to/smaller": "slow.html#make-the-model-smaller",
     "reference/benchmarks": "evidence.html",

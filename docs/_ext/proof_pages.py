@@ -237,7 +237,7 @@ class ProofPage:
             return
         yield "## Ghosts"
         yield (
-            "The proof adds these [ghost fields](/how_to/prove.md#ghosts) to record the past. "
+            "The proof adds these [ghost fields](/reference/proving.md#ghosts) to record the past. "
             "They have no effect on what the protocol does."
         )
         yield table(

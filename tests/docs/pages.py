@@ -137,9 +137,18 @@ def agrees_but_for_numbers(shown: str, real: str) -> bool:
     return agrees(*(re.sub(r" *\d+", "0", text) for text in (shown, real)))
 
 
-def texts(page: Path, language: str) -> list[str]:
-    """The text of each block of a page in that language."""
-    return [block.text for block in blocks(page) if block.language == language]
+def texts(page: Path, language: str, heading: str | None = None) -> list[str]:
+    """The text of each block in that language, in a page or in its section with that heading."""
+    lines = section_lines(page, heading) if heading else None
+    found = (x for x in blocks(page) if lines is None or x.line in lines)
+    return [block.text for block in found if block.language == language]
+
+
+def section_lines(page: Path, heading: str) -> range:
+    """The numbers of the lines from a second-level heading to the next."""
+    lines = [*page.read_text(encoding="utf-8").splitlines(), "## "]
+    start = lines.index(f"## {heading}") + 1
+    return range(start, next(n for n in range(start, len(lines)) if lines[n].startswith("## ")))
 
 
 def apply_diff(diff: str, text: str) -> str:

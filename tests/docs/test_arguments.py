@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from .command import run_here
-from .pages import DOCS, blocks
+from .pages import DOCS, texts
 
 HOW_TO = DOCS / "how_to"
 
@@ -32,7 +32,7 @@ def test_each_draft_gets_the_answer_that_the_guide_shows(tmp_path):
     head, *lemmas = whole.replace("a in self.nodes[r].seen", "r in self.nodes[a].seen").split(
         "    @lemma\n"
     )
-    shown = [x.text for x in blocks(HOW_TO / "argument.md") if x.language == "text"]
+    shown = texts(HOW_TO / "prove.md", "text", "Write the argument")
     for count, code, text in zip((1, 3, 4), (14, 14, 12), shown, strict=True):
         draft = "    @lemma\n".join([head, *lemmas[:count]])
         (tmp_path / "dependencies_proof.py").write_text(draft, "utf-8")

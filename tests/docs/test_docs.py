@@ -154,7 +154,7 @@ def test_python_runs(page: Path, written: Path, tmp_path: Path, monkeypatch) -> 
 
 
 # ------------------------------------------------------------------------------------ console
-@pytest.mark.sampled(5, "how_to/prove", "tutorial/9_proof")
+@pytest.mark.sampled(5, "reference/proving", "tutorial/9_proof")
 @pytest.mark.parametrize("page", WITH_SESSIONS)
 def test_console(page: Path, tmp_path: Path) -> None:
     """Each command prints what the page shows; files that one writes are there for the next."""

@@ -24,8 +24,8 @@ def test_the_table_of_progress_models_has_every_base():
 
 
 def test_no_method_that_corrects_a_guess_is_reported_as_unused(tmp_path):
-    page = (DOCS / "how_to" / "logs.md").read_text(encoding="utf-8")
-    section = page.partition("## Correct a guess")[2].partition("\n## ")[0]
+    page = (DOCS / "reference" / "proving.md").read_text(encoding="utf-8")
+    section = page.partition("### Correct a guess")[2].partition("\n##")[0]
     names = set(re.findall(r"`(\w+)\(", "".join(re.findall(r"(?m)^\| `[^|]*", section))))
     assert names == LOG_METHODS
     first = next(x.text for x in blocks(DOCS / "how_to" / "nodes.md") if x.language == "python")

@@ -118,7 +118,7 @@ def explain_other_argument(start: StartingProof) -> tuple[str, bool]:
     said = (
         f"The protocol is read, but it needs another argument: the theorem of replicated logs "
         f"{why}. General inference looks for one, and finishes mostly for small protocols. "
-        'The manual\'s page "Write the argument" shows how to state it as lemmas.'
+        '"Write the argument" in the manual (docs/how_to/prove.md) shows how to state it as lemmas.'
     )
     return said, len(alternatives(description_of(start.proof.of).types.message)) > FEW_MESSAGES
 

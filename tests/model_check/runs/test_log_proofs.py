@@ -113,8 +113,7 @@ def test_a_lemma_is_missing_as_the_guide_shows(tmp_path):
     ahead = "theirs.term > after.term"
     made = attempt(file := copy("mongodb", tmp_path, f"{ahead}:", f"({ahead} or self.term > 99):"))
     said = " ".join((*made.report.failure, *made.report.state)).replace(str(file), "my_log.py")
-    page = (ROOT / "docs/how_to/logs.md").read_text("utf-8")
-    shown = re.findall(r"(?s)```text\n(.*?)```", page)[-1]
+    (shown,) = texts(ROOT / "docs/reference/proving.md", "text", "Replicated logs")
     assert re.sub(r"\d+", "1", said).split() == re.sub(r"\d+", "1", shown).split()
 
 
@@ -333,7 +332,8 @@ def test_a_proof_is_inferred_saved_and_certified(name, tmp_path):
     assert "next:" not in run.stdout
     if name == "viewstamped":
         said = re.sub(r"\S*viewstamped_\d+\.py", "viewstamped.py", run.stdout)
-        assert agrees(texts(ROOT / "docs/how_to/logs.md", "text")[0], said), said
+        (shown,) = texts(ROOT / "docs/how_to/prove.md", "text", "Prove a replicated log")
+        assert agrees(shown, said), said
     run = command("prove", saved, "--jobs=1", "--certify", tmp_path / "certificate")
     assert run.exit_code == 0, run.output
     assert "proved for every size" in run.stdout
