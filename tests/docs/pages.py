@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -13,6 +14,7 @@ GENERATED = {DOCS / "protocols": ROOT / "spec", DOCS / "proofs": ROOT / "proofs"
 """Folders of pages that the build writes, and what it makes them of."""
 
 FENCE = re.compile(r"^(?P<ticks>`{3,}|:{3,})(?P<info>.*)$")
+SAVE = re.compile(r"Save [\w ]+ as `(\w+\.py)`")
 TIME = re.compile(
     r"(?:\b\d+ h \d+ min\b|\b\d+ min \d+ s\b|\b\d+(?:\.\d+)? s\b)"
     r"(?: +\([\d,]+ (?:states|orbits|steps)/s\)|, [\d,]+ events/s)?"
@@ -149,6 +151,21 @@ def section_lines(page: Path, heading: str) -> range:
     lines = [*page.read_text(encoding="utf-8").splitlines(), "## "]
     start = lines.index(f"## {heading}") + 1
     return range(start, next(n for n in range(start, len(lines)) if lines[n].startswith("## ")))
+
+
+def saved_files(page: Path, before_line: float = math.inf) -> dict[str, str]:
+    """The files that a page tells the reader to save, from the Python above that line.
+
+    The first file begins with the page. Each further one begins where the page names it.
+    """
+    lines = enumerate(page.read_text(encoding="utf-8").splitlines(), 1)
+    named = [(n, found[1]) for n, line in lines if (found := SAVE.search(line))]
+    parts: dict[str, list[str]] = {}
+    for block in blocks(page):
+        if named and block.language == "python" and block.line < before_line:
+            _, name = max((x for x in named if x[0] < block.line), default=named[0])
+            parts.setdefault(name, []).append(block.text)
+    return {name: "\n\n".join(texts) for name, texts in parts.items()}
 
 
 def apply_diff(diff: str, text: str) -> str:

@@ -47,6 +47,7 @@ from .pages import (
     included,
     links,
     pages,
+    saved_files,
     sessions,
     texts,
 )
@@ -62,7 +63,7 @@ def name_of(page: Path) -> str:
 
 
 PAGES = [pytest.param(page, id=name_of(page)) for page in pages()]
-AS_NEW_WRITES = {"how_to/variant", "how_to/bases"}
+AS_NEW_WRITES = {"how_to/check", "how_to/variant", "reference/bases"}
 """Their files expect no verdict. test_node_pages.py and test_feature_bases.py check each one."""
 WITH_PYTHON = [
     pytest.param(page, id=name_of(page))
@@ -71,19 +72,18 @@ WITH_PYTHON = [
     if name_of(page) not in AS_NEW_WRITES
 ]
 WORKED_EXAMPLES = {
-    "how_to/bases": pytest.mark.costly,
+    "how_to/check": pytest.mark.costly,
     "how_to/ci": pytest.mark.costly,
     "how_to/explore": pytest.mark.costly,
-    "how_to/extend": pytest.mark.slow,
     "how_to/faults": pytest.mark.costly,
     "how_to/library": pytest.mark.costly,
     "how_to/nodes": pytest.mark.costly,
     "how_to/patterns": pytest.mark.costly,
     "how_to/progress": pytest.mark.costly,
     "how_to/scenarios": pytest.mark.costly,
-    "how_to/search_nodes": pytest.mark.costly,
     "how_to/simulate": pytest.mark.costly,
     "how_to/slow": pytest.mark.costly,
+    "how_to/variant": pytest.mark.slow,
 }
 WITH_SESSIONS = [
     pytest.param(page, id=name_of(page))
@@ -205,11 +205,9 @@ def test_worked_example(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPat
 
 
 def save_python_above(session: Session, folder: Path) -> None:
-    """Write the Python above the command into the file that the page tells the reader to save."""
-    if named := re.search(r"Save [\w ]+ as `(\w+\.py)`", session.page.read_text(encoding="utf-8")):
-        above = [x for x in blocks(session.page) if x.line < session.line]
-        text = "\n\n".join(x.text for x in above if x.language == "python")
-        (folder / named[1]).write_text(text, encoding="utf-8")
+    """Write the Python above the command into the files that the page tells the reader to save."""
+    for name, text in saved_files(session.page, session.line).items():
+        (folder / name).write_text(text, encoding="utf-8")
 
 
 @contextmanager

@@ -12,11 +12,11 @@ from ballotproof.running import LocalCluster
 from ballotproof.spec.lang.nodes.description import LOG_METHODS
 
 from .command import run, run_here
-from .pages import DOCS, blocks
+from .pages import DOCS, blocks, saved_files, texts
 
 
 def test_the_table_of_progress_models_has_every_base():
-    page = (DOCS / "how_to" / "progress.md").read_text(encoding="utf-8")
+    page = (DOCS / "reference" / "checking.md").read_text(encoding="utf-8")
     table = page.partition("| base | goals |\n")[2].partition("\n\n")[0]
     models = shipped_models(x for x in shipped_modules() if not x.startswith("broken."))
     bases = {x.module for x in models if companions_of(x.model.protocol).progress}
@@ -140,16 +140,18 @@ def test_a_refusal_of_asyncio_leads_to_the_recipe(line, tmp_path):
     assert f"## {title}\n" in (DOCS / "how_to" / "library.md").read_text(encoding="utf-8")
 
 
-def save_page(name, file):
-    found = [*blocks(DOCS / "how_to" / f"{name}.md")]
-    file.write_text("\n".join(x.text for x in found if x.language == "python"), encoding="utf-8")
-    return [x.text for x in found if x.language == "text"]
+def save_example(name, heading, file):
+    """Save a file of a guide, and return the output that its section shows."""
+    page = DOCS / "how_to" / f"{name}.md"
+    file.write_text(saved_files(page)[file.name], encoding="utf-8")
+    (shown,) = texts(page, "text", heading)
+    return shown
 
 
 @pytest.mark.slow
 def test_the_report_of_the_stages_has_the_lines_that_the_guide_shows(tmp_path):
     """The numbers depend on the effort."""
-    (shown,) = save_page("deep_bugs", tmp_path / "noop.py")
+    shown = save_example("check", "An example", tmp_path / "noop.py")
     code, said = run_here(["check", "noop.py", "--effort", "0.2"], tmp_path)
     assert code == 0, said
     for line in shown.splitlines():
@@ -157,10 +159,15 @@ def test_the_report_of_the_stages_has_the_lines_that_the_guide_shows(tmp_path):
 
 
 @pytest.mark.costly
-def test_the_first_variant_is_refuted_as_its_guide_shows(tmp_path):
+@pytest.mark.parametrize(
+    ("file", "heading"),
+    [("my_raft.py", "Change one rule"), ("thesis.py", "Change the rules of membership")],
+    ids=["figure 8", "bug of 2015"],
+)
+def test_a_variant_is_refuted_as_its_guide_shows(file, heading, tmp_path):
     """The numbers are times, counts and lines of the file."""
-    shown, _ = save_page("variant", tmp_path / "my_raft.py")
-    code, said = run_here(["check", "my_raft.py", "--effort", "1", "--jobs", "1"], tmp_path)
+    shown = save_example("variant", heading, tmp_path / file)
+    code, said = run_here(["check", file, "--effort", "1", "--jobs", "1"], tmp_path)
     assert code == 12, said
     assert_has_lines(said, shown)
 

@@ -10,19 +10,14 @@ from ballotproof.running import LocalCluster
 from ballotproof.spec.nodes import multi_paxos, raft, raft_members
 
 from ...docs.command import run_here
+from ...docs.pages import DOCS, saved_files, texts
 from .test_bases import assert_conforms, first_answer
 
-GUIDES = Path(__file__).parents[3] / "docs" / "how_to"
+GUIDE = DOCS / "how_to" / "variant.md"
 BASES = ["multi_paxos", "raft_members", "raft_snapshots", "raft_members_snapshots"]
-
-
-def blocks(page, language="python"):
-    return re.findall(rf"```{language}\n(.*?)```", (GUIDES / page).read_text("utf-8"), re.DOTALL)
-
-
-THESIS, JOINT = blocks("bases.md")
-PRE_VOTE = blocks("extend.md")[0]
-ADDED = re.sub(r"(?m)^\+", "", blocks("bases.md", "diff")[0])
+THESIS, PRE_VOTE = (saved_files(GUIDE)[name] for name in ("thesis.py", "pre_vote.py"))
+(JOINT,) = texts(DOCS / "reference" / "bases.md", "python")
+ADDED = re.sub(r"(?m)^\+", "", texts(GUIDE, "diff")[0])
 WITH_PRE_VOTE = PRE_VOTE + ADDED
 
 
