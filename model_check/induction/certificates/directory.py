@@ -30,7 +30,7 @@ class CertificateDirectory:
     """
 
     def __init__(self, path: Path, stems: Mapping[str, str]) -> None:
-        self.path, self._stems = path, stems
+        self.path, self._stems = path, dict(stems)
         self._verified: dict[str, checker.System] = {}
         self._entries = {
             name: {"proof": name, "failure": "the run did not finish"} for name in stems
@@ -52,6 +52,12 @@ class CertificateDirectory:
     def proof_name_and_hash(self, name: str) -> dict[str, str]:
         """Identify a certified proof by its name and the SHA-256 of its system."""
         return {"proof": name, "system": self._entries[name]["system"]}
+
+    def write_part(self, name: str, part: str, certificate: Certificate) -> None:
+        """Add a further proof to the one of this name, before that one is written."""
+        own = certificate.system["proof"]
+        self._stems[own] = f"{self._stems[name]}.{part}"
+        self.write_and_check_certificate(own, certificate)
 
     def write_and_check_certificate(self, name: str, certificate: Certificate) -> None:
         """Write the files of a proof and, if no obligation is missing, run the checker on them.

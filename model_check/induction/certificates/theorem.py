@@ -20,6 +20,8 @@ from ..proof_scope import ProofScope
 __all__ = ["describe_theorem"]
 
 LANGUAGE = Path(lang.__file__).resolve().parent
+GENERATED = ("<inferred", "<contract")
+"""The names of generated texts, which are no sources of a protocol."""
 
 
 def describe_theorem(conditions: VerificationConditions, scope: ProofScope) -> dict[str, Any]:
@@ -43,7 +45,7 @@ def describe_theorem(conditions: VerificationConditions, scope: ProofScope) -> d
     contracts = (f"{name} ({statement})" for name, statement in scope.contracts.items())
     return {
         "class": proof.of.__name__,
-        "sources": {x: sources[x] for x in sorted(sources) if not x.startswith("<inferred")},
+        "sources": {x: sources[x] for x in sorted(sources) if not x.startswith(GENERATED)},
         "assumptions": [*scope.assumptions, *scope.restrictions, *contracts],
         "not_proved": [f"{name} ({kind})" for name, kind in scope.left_out.items()],
     }

@@ -171,7 +171,7 @@ def hash_encoder_inputs(
     """Hash all that the formulas of these actions and properties depend on, except the style."""
     spec, known = conditions.spec, conditions.ir_serialisation_cache
     if id(spec) not in known:
-        shared = [encoder_source_hash(), z3_version()]
+        shared = [encoder_source_hash(), z3_version(), str(conditions.excludes_errors)]
         shared += [
             *map(_serialise_node, spec.fields),
             *map(_serialise_node, conditions.assumptions),

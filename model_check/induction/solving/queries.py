@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from copy import copy
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, TypeVar
 
 from ....spec.lang.classes import dataclass
@@ -112,6 +112,19 @@ class _RecordingEvaluator(SymbolicEvaluator):
         return formula
 
 
+def _require_definedness(
+    cases: list[SymbolicActionResult], conditions: list[Term]
+) -> list[SymbolicActionResult]:
+    """Add to the guard of each case the definedness conditions that are not about another case."""
+    drawn = [{f for x in case.constants for f in t.function_symbols_in(x)} for case in cases]
+    made = []
+    for case, own in zip(cases, drawn, strict=True):
+        others = set[t.Function]().union(*drawn) - own
+        required = (x for x in conditions if others.isdisjoint(t.function_symbols_in(x)))
+        made.append(replace(case, guard=t.conjunction((case.guard, *required))))
+    return made
+
+
 class QueryEncoder:
     """Encodes the obligations of one proof in one encoding style, sharing common subformulas."""
 
@@ -209,7 +222,11 @@ class QueryEncoder:
         Actions are cached by identity, because one may be called ``init`` like the initial states.
         """
         if id(action) not in self._cases:
-            found = execute_symbolically(self.evaluator, self.seal(action), self.before)
+            execute = partial(execute_symbolically, self.evaluator, self.seal(action), self.before)
+            if self.conditions.excludes_errors:
+                found = _require_definedness(*self._collect_definedness_conditions(execute))
+            else:
+                found = execute()
             self._cases[id(action)] = action, found
         return self._cases[id(action)][1]
 

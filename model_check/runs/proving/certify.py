@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import msgspec
 
@@ -14,10 +15,15 @@ from ...answers.phrases import pluralise
 from ...answers.verdict import ExitCode
 from ...discovery.discover import FoundProof, slug_of
 from ...induction.file_names import unique_file_names
+from ...induction.proof_scope import ProofScope, compute_proof_scope
 from ...induction.solving.prover import ProverSettings
 from ...induction.validation.instances import validate_proof
 from ...support.shell import quote_word
+from .clause_proofs import prove_clause
 from .prove import ProofResult, Report
+
+if TYPE_CHECKING:
+    from ...induction.certificates.produce import Certificate
 
 __all__ = ["CertificateJson", "Certifier", "prepend_inherited_proofs"]
 
@@ -28,7 +34,8 @@ LONGEST_STEM = 120
 class CertificateJson(msgspec.Struct, frozen=True, kw_only=True):
     """The certificate of one proof. It is ``verified`` if the checker has accepted it; if not,
     ``reason`` says why, and ``missing`` names the proof obligations that have no refutation.
-    ``unlinked`` names the weakest preconditions that the checker has to trust."""
+    ``unlinked`` names the weakest preconditions that the checker has to trust. ``clauses`` are
+    those of order and validity, in a contract of consensus, that are certified too."""
 
     directory: str
     verified: bool
@@ -36,6 +43,7 @@ class CertificateJson(msgspec.Struct, frozen=True, kw_only=True):
     missing: tuple[str, ...] = ()
     reason: str = ""
     unlinked: tuple[str, ...] = ()
+    clauses: tuple[str, ...] = ()
 
 
 def prepend_inherited_proofs(found: Sequence[FoundProof]) -> list[FoundProof]:
@@ -74,13 +82,12 @@ class Certifier:
         )
         self.directory = CertificateDirectory(path, stems)
         self.answers: dict[str, CertificateJson] = {}
+        self._uncertified: dict[str, list[str]] = {}  # the proved clauses without a certificate
         self._names = {id(f.proof): f.identity for f in found}
 
     def certify(self, name: str, p: ProofResult, settings: ProverSettings, report: Report) -> None:
         """**Errors** InternalError when the statement disagrees with plain Python, or the checker
         rejects a complete certificate."""
-        from ...induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
-
         if p.code is not ExitCode.HOLDS or p.scope is None:
             self.record_certification_failure(
                 name, f"the verdict is not `proved` (`prove` exits with {int(p.code)})"
@@ -95,23 +102,30 @@ class Certifier:
                 )
                 return
             parent = self.directory.proof_name_and_hash(earlier)
+        clauses = {
+            x: made
+            for x in p.proved_clauses
+            if (made := _certify_clause(name, p, x, settings, report)) is not None
+        }
+        self._uncertified[name] = [x for x in p.proved_clauses if x not in clauses]
+        left_out = dict.fromkeys(self._uncertified[name], "contract") | p.scope.left_out
         try:
-            made = produce_certificate(
-                name, p.conditions, p.results, p.scope, settings, report, parent=parent
-            )
+            made = _produce(name, p, replace(p.scope, left_out=left_out), settings, report, parent)
         except Unsupported as error:
             self.record_certification_failure(name, str(error))
             return
-        # The statement has its own formulas, so they are compared with plain Python as well.
-        validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
+        for clause, certificate in clauses.items():
+            self.directory.write_part(name, clause, certificate)
         self.directory.write_and_check_certificate(name, made)
+        parts = (made, *clauses.values())
         lacking = f"no refutation was found for {pluralise(len(made.missing), 'proof obligation')}"
         self.answers[name] = CertificateJson(
             directory=str(self.directory.path),
             verified=not made.missing,
-            obligations=made.obligations,
+            obligations=sum(x.obligations for x in parts),
             missing=made.missing,
-            unlinked=tuple(made.system["unlinked"]),
+            unlinked=tuple(x for part in parts for x in part.system["unlinked"]),
+            clauses=tuple(clauses),
             reason=lacking if made.missing else "",
         )
 
@@ -126,7 +140,10 @@ class Certifier:
         if answer.verified:
             command = f"python -I -S {quote_word(str(self.directory.path / 'check.py'))}"
             done = pluralise(answer.obligations, "proof obligation")
+            done += f", with {' and '.join(answer.clauses)}" if answer.clauses else ""
             yield f"  {paint('good', 'certified')}: {done}; to check again: {command}"
+            if left_out := self._uncertified[name]:
+                yield f"  proved, but left out of the certificate: {', '.join(left_out)} (contract)"
             if answer.unlinked:
                 trusted = pluralise(len(answer.unlinked), "weakest precondition")
                 yield f"  trusted, not derived from the transitions: {trusted}; check.py names them"
@@ -135,3 +152,38 @@ class Certifier:
         yield from (f"    {obligation}" for obligation in answer.missing)
         if answer.missing:
             yield "  A larger --resources may help; certificates have no nonlinear arithmetic."
+
+
+def _produce(
+    name: str,
+    p: ProofResult,
+    scope: ProofScope,
+    settings: ProverSettings,
+    report: Report,
+    parent: dict[str, str] | None = None,
+) -> Certificate:
+    from ...induction.certificates.produce import produce_certificate  # noqa: PLC0415  # slow to load
+
+    made = produce_certificate(
+        name, p.conditions, p.results, scope, settings, report, parent=parent
+    )
+    # The statement has its own formulas, so they are compared with plain Python as well.
+    validate_proof(p.conditions, lambda _: made.lowering, [made.lowering.style], p.witnesses, 0)
+    return made
+
+
+def _certify_clause(
+    name: str, finished: ProofResult, clause: str, settings: ProverSettings, report: Report
+) -> Certificate | None:
+    """Return the complete certificate of order or validity, or None."""
+    proof, cache = finished.conditions.proof, finished.uses_cache
+    if (p := prove_clause(proof, clause, settings, cache=cache, whole=True)) is None:
+        return None
+    scope = compute_proof_scope(p.conditions, cache=cache)
+    restrictions = (*scope.restrictions, f"no step raises an error, as {name} shows")
+    scope = replace(scope, restrictions=restrictions, left_out={})
+    try:
+        made = _produce(f"{name}: {clause}", p, scope, settings, report)
+    except Unsupported:
+        return None
+    return None if made.missing else made

@@ -17,7 +17,7 @@ from ...induction.obligations.proof_obligations import model_without_sort_sizes
 from ...induction.vacuity_witnesses import InvariantViolation
 from ..plans.prove import GRACE_S
 from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn
-from ..proving.order_proof import prove_order
+from ..proving.clause_proofs import prove_clause
 from ..proving.proofs import Proving
 from ..proving.refutation import refute_written_proof
 
@@ -34,8 +34,8 @@ def run(subject: Proving, turn: Turn) -> Outcome:
     plan = plan_clauses(model_without_sort_sizes(proof, proof.of))
     proved = plan.evident
     with subject.run.progress.during("proving the contract"), turn.deadline.enforce(GRACE_S):
-        if "order" in plan.monitored and prove_order(
-            proof, subject.run.settings, cache=options.cache
+        if "order" in plan.monitored and prove_clause(
+            proof, "order", subject.run.settings, cache=options.cache
         ):
             proved = ("order", *proved)
         result = replace(answer.result, proved_clauses=proved)

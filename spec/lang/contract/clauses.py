@@ -137,9 +137,10 @@ class Validity(Protocol):
 
     def _is_submitted(self, applied: Applied) -> bool:
         command = command_of(applied)
-        return not isinstance(command, Command) or any(
-            command in self.nodes[n].commands_submitted for n in Id
-        )
+        return not isinstance(command, Command) or self._was_submitted(command)
+
+    def _was_submitted(self, command: Command) -> bool:
+        return any(command in self.nodes[n].commands_submitted for n in Id)
 
 
 class ValidityMonitor(Server):

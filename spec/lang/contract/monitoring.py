@@ -25,11 +25,13 @@ from ..nodes.life_cycle import field_hints, nested_hints
 from ..nodes.options import with_faults
 from ..nodes.overrides import list_restricting_overrides
 from ..nodes.roles import accepted_by, cluster_types, names_used_by
+from ..property import invariant
 from ..protocol import methods_of
 from ..source import method_ast, place_class_at
 from ..stored_types import alternatives, union_of
 from . import clauses
 from .binding import Binding, bind_contract
+from .validity_lemmas import write_validity_lemmas
 
 __all__ = [
     "INVARIANTS",
@@ -38,6 +40,7 @@ __all__ = [
     "guess_applied_counts",
     "monitored",
     "with_order_lemmas",
+    "with_validity_lemmas",
     "why_not_monitored",
 ]
 
@@ -122,6 +125,15 @@ def with_order_lemmas(cluster: type[Any], field: str) -> type[Any]:
     if binding.snapshot_index and description_of(cluster).has_start:
         lemmas.append(made.StartLemma)
     return _combine(cluster, "OrderProof", monitors, lemmas)
+
+
+def with_validity_lemmas(cluster: type[Any]) -> type[Any]:
+    """Return a cluster whose invariants imply validity, and are inductive if its nodes get their
+    commands only from requests."""
+    made = _instantiate_clauses(roles_of(cluster), None)
+    text, classes = write_validity_lemmas(cluster, _binding_of(roles_of(cluster)).command_type)
+    module = _load_text(text, {**classes, "Validity": made.Validity, "invariant": invariant})
+    return _combine(cluster, "ValidityProof", [made.ValidityMonitor], [module.ValidityLemmas])
 
 
 def guess_applied_counts(binding: Binding) -> list[str]:
@@ -239,10 +251,16 @@ def _define_accessors(binding: Binding, field: str | None, types: dict[str, Any]
         f"def {name}(x: {given}) -> {result}:\n    return {body}\n"
         for name, (given, result, body) in accessors.items()
     )
-    module = ModuleType(f"contract_accessors_{next(_numbers)}")
+    module = _load_text(text, {**types, "Carried": carried})
+    return {name: getattr(module, name) for name in accessors}
+
+
+def _load_text(text: str, names: dict[str, Any]) -> ModuleType:
+    """Run generated code as a module whose source the front end can read."""
+    module = ModuleType(f"contract_{next(_numbers)}")
     module.__file__ = file = f"<{module.__name__}>"
     sys.modules[module.__name__] = module
     linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)
-    vars(module).update(types, Carried=carried)
-    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # paths are names of fields
-    return {name: getattr(module, name) for name in accessors}
+    vars(module).update(names)
+    exec(compile(text, file, "exec", dont_inherit=True), vars(module))  # its names are of fields
+    return module

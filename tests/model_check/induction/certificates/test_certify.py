@@ -174,6 +174,9 @@ def test_every_obligation_of_a_shipped_proof_is_certified(name: str, tmp_path: P
     shipped = {f.proof.name: f.proof for f in shipped_proofs([name])}
     certified: dict[str, set[str]] = {}  # the invariants of each proof, its own and inherited ones
     entries = json.loads((tmp_path / "manifest.json").read_bytes())["proofs"]
+    clauses = [x for proof in json.loads(text)["proofs"] for x in proof["certificate"]["clauses"]]
+    entries, parts = entries[: len(shipped)], entries[len(shipped) :]
+    assert [x["proof"].rpartition(": ")[2] for x in parts] == clauses
     for proof, entry in zip(json.loads(text)["proofs"], entries, strict=True):
         inherited = [c["name"] for c in proof["conditions"] if c["status"] == "inherited"]
         assert proof["certificate"]["verified"]

@@ -11,7 +11,7 @@ from ballotproof.model_check.checking.clause_plan import monitor_model, plan_cla
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
 from ballotproof.model_check.induction.solving.prover import ProverSettings
 from ballotproof.model_check.rounds.campaign import search_by_rounds
-from ballotproof.model_check.runs.proving.order_proof import prove_order
+from ballotproof.model_check.runs.proving.clause_proofs import prove_clause
 from ballotproof.spec.lang.contract.binding import find_declaration
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
@@ -27,9 +27,13 @@ def model_of(node, number=0):
     return own_or_inherited_models(cluster_for(node), "")[number].model
 
 
-def is_order_proved(model):
+def is_proved(model, clause):
     proof = Proof(name="any", protocol=model.protocol, of=model.protocol, instances=[model])
-    return prove_order(proof, ProverSettings(), cache=False)
+    return prove_clause(proof, clause, ProverSettings(), cache=False) is not None
+
+
+def is_order_proved(model):
+    return is_proved(model, "order")
 
 
 def sample_order(model):
@@ -49,13 +53,14 @@ def test_a_wrong_order_is_refuted_and_not_proved(node):
 def test_the_bases_have_order_and_validity_for_every_size(base):
     assert plan_clauses(base.MODELS[0]) == (("validity",), ORDER, {})
     assert is_order_proved(base.MODELS[0])
+    assert is_proved(base.MODELS[0], "validity")
 
 
 @pytest.mark.costly
-@pytest.mark.parametrize(("node", "is_proved"), [(v.Resumes, True), (v.OwnSnapshots, False)])
-def test_a_state_machine_may_resume_or_be_transferred(node, is_proved):
+@pytest.mark.parametrize(("node", "expected"), [(v.Resumes, True), (v.OwnSnapshots, False)])
+def test_a_state_machine_may_resume_or_be_transferred(node, expected):
     assert sample_order(model_of(node)) is None
-    assert is_order_proved(model_of(node)) is is_proved
+    assert is_order_proved(model_of(node)) is expected
 
 
 @pytest.mark.costly
@@ -72,6 +77,18 @@ def test_code_that_can_make_a_command_gets_a_monitor():
     assert plan_clauses(paxos.MODELS[0]) == (("validity",), (), {})
     assert plan_clauses(model_of(v.Invents)).monitored == ("order", "validity")
     assert plan_clauses(model_of(v.HasFavourite)).monitored == ("validity",)
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1, "HasFavourite")
+@pytest.mark.parametrize(
+    ("node", "constants"),
+    [(v.HasFavourite, {"favourite": 1}), (v.Invents, {})],
+    ids=["HasFavourite", "Invents"],
+)
+def test_induction_proves_no_validity_for_a_command_that_nobody_submitted(node, constants):
+    model = model_of(node)
+    assert not is_proved(replace(model, constants={**model.constants, **constants}), "validity")
 
 
 @pytest.mark.costly

@@ -5,6 +5,8 @@ import shlex
 
 import pytest
 
+from ballotproof.model_check.induction.certificates import checker
+
 from ....docs.command import run_here
 from ....docs.pages import DOCS, blocks
 
@@ -25,13 +27,13 @@ COUNTS_FROM_ONE = (
 )
 
 
-def run_on(folder, command, *edits):
+def run_on(folder, command, *edits, options=()):
     text = SEQUENCER
     for old, new in edits:
         assert old in text
         text = text.replace(old, new)
     (folder / "sequencer.py").write_text(text, "utf-8")
-    return run_here([command, "sequencer.py", "--jobs", "1"], folder)
+    return run_here([command, "sequencer.py", "--jobs", "1", *options], folder)
 
 
 CHECKS = {
@@ -73,3 +75,27 @@ PROOFS = {
 def test_prove_proves_refutes_or_names_each_clause(edits, code, text, tmp_path):
     found, said = run_on(tmp_path, "prove", *edits)
     assert (found, text in said) == (code, True), said
+
+
+OTHER_REQUEST = (
+    ("class Done:", "class Hint:\n    command: Command\n\n\n@record\nclass Done:"),
+    ("request: Put)", "request: Put | Hint)"),
+)
+CERTIFICATES = {
+    "correct": ([], ["order", "validity"], "no other property is declared"),
+    "not proved": (COUNTS_FROM_ONE, ["validity"], "order (contract)"),
+    "no monitor": (OTHER_REQUEST, ["order"], "validity (contract)"),
+}
+
+
+@pytest.mark.critical
+@pytest.mark.sampled(1, "correct")
+@pytest.mark.parametrize(("edits", "clauses", "left_out"), CERTIFICATES.values(), ids=CERTIFICATES)
+def test_a_certificate_covers_each_clause_or_names_it(edits, clauses, left_out, tmp_path, capsys):
+    code, said = run_on(tmp_path, "prove", *edits, options=["--certify", "made"])
+    assert (code, f"with {' and '.join(clauses)};" in said) == (0, True), said
+    assert checker.main([str(tmp_path / "made")]) == 0
+    report = capsys.readouterr().out
+    assert re.findall(r": (order|validity): verified", report) == clauses
+    assert re.findall("not proved: (.*)", report)[0] == left_out
+    assert ("applies_only_submitted" in report) == ("validity" in clauses)
