@@ -4,7 +4,8 @@
 
 Each mutant is a copy of a base's file with one mechanical change, and is written to FOLDER. It gets
 the random stages of ``check`` at a low effort: recovery, sampling, and the monitors of the
-contract. Give a survivor to ``ballotproof check``, and read it if it passes that too.
+contract. A survivor is printed with its label from ``base_mutants.toml``, or as UNREAD: read it,
+give it to ``ballotproof check`` if it is a fault, and add its label.
 """
 
 from __future__ import annotations
@@ -14,12 +15,14 @@ import ast
 import inspect
 import multiprocessing
 import re
+import tomllib
 from collections.abc import Iterator
 from copy import copy
 from importlib import import_module
 from pathlib import Path
 from random import Random
 
+from ballotproof.impl.refine.recovery.stability import describe_needless_elections
 from ballotproof.impl.refine.recovery.variant_cluster import HandlerFailed
 from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
 from ballotproof.model_check.checking.clause_plan import monitor_model, plan_clauses
@@ -103,9 +106,12 @@ def find_fault(file: Path) -> str:
     declared = find_declaration(roles_of(cluster))
     assert declared is not None
     request = declared.contract.request
+    instance = instance_for_recovery(large)
     try:
-        if find_stall(instance_for_recovery(large), goal, request, RECOVERIES, 0, lambda _: None):
+        if find_stall(instance, goal, request, RECOVERIES, 0, lambda _: None):
             return "recovery"
+        if describe_needless_elections(instance, goal, request, ()):
+            return "elections"
     except HandlerFailed:
         return "crash"
     if fails_in_samples(small):
@@ -128,6 +134,7 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=100)
     options = parser.parse_args()
     options.folder.mkdir(parents=True, exist_ok=True)
+    labels = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     for number in range(options.first, options.first + options.count):
         text, description = make_mutant(number)
         (file := options.folder / f"mutant_{number}.py").write_text(text, "utf-8")
@@ -136,6 +143,8 @@ def main() -> None:
                 outcome = pool.apply_async(judge, [file]).get(MOST_S)
             except multiprocessing.TimeoutError:
                 outcome = "TIME"
+        if outcome == "SURVIVES":
+            outcome = next((k for k, x in labels.items() if description in x), "UNREAD")
         print(f"{number:3} {outcome:10} {description}", flush=True)
 
 

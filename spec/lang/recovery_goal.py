@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any, Literal, NamedTuple
 
 __all__ = ["RecoveryGoal"]
@@ -15,9 +15,16 @@ class RecoveryGoal(NamedTuple):
     some nodes may decide in one node's view, and so also who its members are; by default a majority
     of each role may. ``is_behind(node, other)`` says whether a node must still catch up with
     another although no client asks for anything.
+
+    ``list_due_requests(node)`` gives further requests, such as changes of membership, that a node
+    should carry out now, or None if it is not the one to decide. While all nodes are up, a client
+    repeats such a request until it is no longer due, and then another. ``term_of(node)`` is a
+    number that grows with each election, and so should not grow without faults.
     """
 
     goal: Literal["apply", "reply", "output"]
     timeout_ms: int = 200
     is_quorum: Callable[[Any, frozenset[Any]], bool] | None = None
     is_behind: Callable[[Any, Any], bool] | None = None
+    list_due_requests: Callable[[Any], Collection[Any] | None] | None = None
+    term_of: Callable[[Any], int] | None = None

@@ -65,8 +65,14 @@ def _lags_behind_leader(node: MultiPaxos, other: MultiPaxos) -> bool:
     return other.role == Role.LEADER and node.applied < other.applied
 
 
+def _round_of(node: MultiPaxos) -> int:
+    return node.round
+
+
 RECOVERY = {
-    MultiPaxosCluster: RecoveryGoal("apply", ELECTION_TIMEOUT_MS, _may_lead, _lags_behind_leader)
+    MultiPaxosCluster: RecoveryGoal(
+        "apply", ELECTION_TIMEOUT_MS, _may_lead, _lags_behind_leader, term_of=_round_of
+    )
 }
 
 MODELS = [

@@ -163,13 +163,17 @@ def _lags_behind_leader(node: raft.Raft, other: raft.Raft) -> bool:
     return other.role == raft.Role.LEADER and node.commit_index < other.commit_index
 
 
+def _term_of(node: raft.Raft) -> int:
+    return node.current_term
+
+
 def _may_choose(node: paxos.Paxos, nodes: frozenset[paxos.Id]) -> bool:
     return node.is_phase_1_quorum(nodes) and node.is_phase_2_quorum(nodes)
 
 
 RECOVERY = {
     raft.RaftCluster: RecoveryGoal(
-        "apply", raft.ELECTION_TIMEOUT_MS, _may_lead, _lags_behind_leader
+        "apply", raft.ELECTION_TIMEOUT_MS, _may_lead, _lags_behind_leader, term_of=_term_of
     ),
     paxos.PaxosCluster: RecoveryGoal("output", is_quorum=_may_choose),
 }

@@ -21,8 +21,8 @@ from __future__ import annotations
 from ..lang import Holds, Model, always_eventually, constraint, faults_end, random_timing
 from . import progress
 from .progress import UNBOUNDED, RaftProgress
-from .raft import Applied, Command, Id, RaftCluster
-from .raft_members import Configuration, MembersCluster
+from .raft import Applied, Command, Id, RaftCluster, Role
+from .raft_members import AddServer, Configuration, MembersCluster, RaftMembers, RemoveServer
 from .raft_members_snapshots import MembersSnapshotsCluster
 from .raft_snapshots import Restored, SnapshotsCluster
 
@@ -64,9 +64,21 @@ class MembersSnapshotsProgress(MembersSnapshotsCluster, SnapshotsProgress, Membe
     """Servers with both features, and the goals of both."""
 
 
-RECOVERY = dict.fromkeys(
-    (SnapshotsCluster, MembersCluster, MembersSnapshotsCluster), progress.RECOVERY[RaftCluster]
-)
+def _list_allowed_changes(node: RaftMembers) -> list[AddServer | RemoveServer] | None:
+    """A leader must make each change that it allows, with no further election or command."""
+    if node.role != Role.LEADER:
+        return None
+    voters = node.voters()
+    return [
+        *(AddServer(s) for s in Id if s not in voters and node.may_add(s)),
+        *(RemoveServer(s) for s in Id if s in voters and node.may_remove(s)),
+    ]
+
+
+_COMMITS = progress.RECOVERY[RaftCluster]
+_CHANGES = _COMMITS._replace(list_due_requests=_list_allowed_changes)
+
+RECOVERY = {SnapshotsCluster: _COMMITS, MembersCluster: _CHANGES, MembersSnapshotsCluster: _CHANGES}
 
 TIMING = random_timing(within=RaftProgress.room_to_recover)
 

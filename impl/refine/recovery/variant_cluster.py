@@ -14,7 +14,7 @@ from operator import itemgetter
 from random import Random
 from typing import Any, NamedTuple, Self, TypeVar
 
-from ....model_check.answers.value_formatting import sort_key
+from ....model_check.answers.value_formatting import render, sort_key
 from ....model_check.rounds.scripts import PlainStep
 from ....spec.lang.errors import BallotproofError, SpecError, UsageError
 from ....spec.lang.mistakes import explained
@@ -39,6 +39,8 @@ VALUES = 4
 """The elements of a sort such as ``Command``. Only the request after the faults has the last."""
 IDLE_TIMEOUTS = 4
 """An idle cluster first gets this long, in which it has usually elected a leader."""
+DUE_REQUESTS = 2
+"""So many are made in turn, since a request can leave the cluster unable to take the next."""
 
 
 class Role:
@@ -262,6 +264,26 @@ class VariantCluster(NodeCluster):
                 self.reach(f"reply to a retried {kind.__name__}", lambda: self.served, self.retry)
         self.client_request = given
 
+    def _list_due_requests(self) -> dict[int, list[Any]]:
+        """Return those that the cluster allows, for each node that decides on them."""
+        list_due = self.goal.list_due_requests
+        due = {n: list_due(self.servers[n]) for n in sorted(self.of_base)} if list_due else {}
+        return {n: [r for r in self._allowed(n) if r in x] for n, x in due.items() if x is not None}
+
+    def _carry_out_due_request(self) -> None:
+        if not (due := [x for each in self._list_due_requests().values() for x in each]):
+            return
+        request = self.rng.choice(due)
+
+        def is_settled() -> bool:
+            return any(request not in x for x in self._list_due_requests().values())
+
+        def retry() -> None:
+            for n in (n for n in self.askable if request in self._allowed(n)):
+                self.give(n, request)
+
+        self.reach(f"carry out a retried {render(request)}", is_settled, retry)
+
     def recover_after_faults(self, recovery: Aftermath) -> str | None:
         """End the faults, and return the goal that a quorum then misses, if any."""
         self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
@@ -273,6 +295,8 @@ class VariantCluster(NodeCluster):
             if recovery.is_idle:
                 self.run(IDLE_TIMEOUTS * self.timeout)
                 self.reach("catch up while no client asks for anything", self._has_caught_up)
+                for _ in range(DUE_REQUESTS if len(self.healthy) == len(self.nodes) else 0):
+                    self._carry_out_due_request()
             elif self.goal.goal == "apply":
                 self.reach("output a new command", lambda: self.served, self.retry)
                 self.reach("all output a new command", self._is_applied_everywhere, self.retry)

@@ -27,7 +27,7 @@ from .compiled_cluster import CompiledCluster, CompiledHandlers
 from .trials import list_futures
 from .variant_cluster import VALUES, Aftermath, VariantCluster
 
-__all__ = ["Stall", "find_stall", "instance_for_recovery"]
+__all__ = ["Stall", "find_stall", "instance_for_recovery", "keeping_random_state"]
 
 C = TypeVar("C", bound=VariantCluster)
 
@@ -55,7 +55,7 @@ def instance_for_recovery(model: Model) -> Model:
 
 
 @contextmanager
-def _keeping_random_state() -> Iterator[None]:
+def keeping_random_state() -> Iterator[None]:
     """A cluster seeds the module ``random`` for its handlers."""
     state = random.getstate()
     try:
@@ -96,7 +96,7 @@ def find_stall(
     """
     make = partial(VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
-    with model.universe() as universe, _keeping_random_state(), as_in_host():
+    with model.universe() as universe, keeping_random_state(), as_in_host():
         succeeded = 0
         if is_compiled:
             with suppress(SpecError, Unsupported):

@@ -11,6 +11,7 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
+from ....impl.refine.recovery.stability import describe_needless_elections
 from ....impl.refine.recovery.variant_cluster import HandlerFailed
 from ....impl.refine.recovery.variants import Stall, find_stall, instance_for_recovery
 from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
@@ -28,6 +29,7 @@ from ...answers.verdict import ExitCode, Violated, Violation
 from ...checking.check import RuntimeErrorWithTrace
 from ...discovery.discover import FoundModel
 from ...explore.property_checks import PropertyKind
+from ...explore.system import UnusedCodeWarning
 from ...nodes.history_fields import only_adds_history
 from ...rounds.instances import Growth, assumed_constraints, is_admissible, needs_whole_states
 from ...rounds.scenario import Scenario
@@ -127,6 +129,9 @@ def _test_instance(
     )
     try:
         stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
+        if stall is None and getattr(subject.contract, "stable_leader", False):
+            if elections := describe_needless_elections(model, goal, request, roles):
+                turn.warnings.append(_warn_of_elections(elections))
     except HandlerFailed as failure:
         turn.refute(refuted_by(ModelResult(found, None, _explain_crash(model, failure))))
         return
@@ -136,6 +141,16 @@ def _test_instance(
         keep(stall)
     elif line not in turn.covered:
         turn.covered.append(line)
+
+
+def _warn_of_elections(elections: str) -> UnusedCodeWarning:
+    advice = (
+        "a leader must send heartbeats in time, and they must restart each follower's timer; if it "
+        "is meant to change, write `contract = dataclasses.replace(BASE.contract, "
+        "stable_leader=False)`"
+    )
+    message = f"no leader lasts, although nothing fails: {elections}"
+    return UnusedCodeWarning(message, advice=advice, urgent=True)
 
 
 def _explain_crash(model: Model, failure: HandlerFailed) -> RuntimeErrorWithTrace:

@@ -66,12 +66,14 @@ class ReplicatedLog(Contract):
     ``index`` names the output's position in the log, if it has several ints, and ``first_index`` is
     that of the first entry. ``snapshot`` is the class of the output by which a node says that its
     state machine has jumped to an index. ``applied_count`` names the node's field with the number
-    of applied entries, which ``prove`` guesses otherwise.
+    of applied entries, which ``prove`` guesses otherwise. ``stable_leader=False`` says that a
+    variant changes its leader on purpose, although nothing has failed.
     """
 
     index: str | None = None
     first_index: int = 1
     snapshot: type[Any] | None = None
     applied_count: str | None = None
+    stable_leader: bool = True
 
     CLAUSES: ClassVar[tuple[str, ...]] = ("agreement", "order", "validity", "progress")

@@ -6,6 +6,7 @@ import pytest
 
 from ballotproof import Proof, check
 from ballotproof.impl.refine.recovery.costs import measure_costs
+from ballotproof.impl.refine.recovery.stability import describe_needless_elections
 from ballotproof.impl.refine.recovery.variants import find_stall, instance_for_recovery
 from ballotproof.model_check.checking.clause_plan import monitor_model, plan_clauses
 from ballotproof.model_check.discovery.discover import own_or_inherited_models
@@ -16,7 +17,16 @@ from ballotproof.spec.lang.contract.binding import find_declaration
 from ballotproof.spec.lang.nodes.variants import cluster_for
 from ballotproof.spec.lang.recovery_goal import RecoveryGoal
 from ballotproof.spec.lang.restriction import restrictions_of
-from ballotproof.spec.nodes import multi_paxos, paxos, raft, raft_members_snapshots
+from ballotproof.spec.nodes import (
+    multi_paxos,
+    paxos,
+    progress,
+    raft,
+    raft_members,
+    raft_members_snapshots,
+    raft_progress,
+    raft_snapshots,
+)
 
 from . import variants as v
 
@@ -122,6 +132,33 @@ def test_each_kind_of_call_needs_an_answer(node, missed):
 
     assert search(raft.MODELS[3]) is None
     assert missed in search(model_of(node, 1)).lines[1]
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize("node", [v.ChangesOnce, v.WaitsForCommand])
+def test_a_change_of_membership_needs_no_further_command(node):
+    def search(model):
+        goal = raft_progress.RECOVERY[raft_members.MembersCluster]
+        return find_stall(instance_for_recovery(model), goal, raft.Submit, 60, 0, id)
+
+    assert search(raft_members.MODELS[1]) is None
+    assert "fail to carry out a retried" in search(model_of(node, 1)).lines[1]
+
+
+@pytest.mark.parametrize(
+    ("node", "base", "goals"),
+    [
+        (v.OneHeartbeat, raft, progress),
+        (v.SilentSnapshots, raft_snapshots, raft_progress),
+    ],
+)
+def test_elections_without_a_fault_are_found(node, base, goals):
+    def describe(model):
+        goal = goals.RECOVERY[base.MODELS[1].protocol]
+        return describe_needless_elections(instance_for_recovery(model), goal, None, ())
+
+    assert describe(base.MODELS[1]) is None
+    assert "elections in 12 timeouts" in describe(model_of(node, 1))
 
 
 @pytest.mark.critical

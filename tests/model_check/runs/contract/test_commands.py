@@ -99,3 +99,23 @@ def test_a_certificate_covers_each_clause_or_names_it(edits, clauses, left_out, 
     assert re.findall(r": (order|validity): verified", report) == clauses
     assert re.findall("not proved: (.*)", report)[0] == left_out
     assert ("applies_only_submitted" in report) == ("validity" in clauses)
+
+
+ROTATES = """\
+from dataclasses import replace
+from ballotproof.spec.nodes.raft import Raft
+
+class Rotates(Raft):
+    def replicate(self) -> None:
+        super().replicate()
+        self.set_timer("timer", 500)
+"""
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize("is_meant", [False, True])
+def test_elections_without_a_fault_warn_unless_they_are_declared(is_meant, tmp_path):
+    declared = "    contract = replace(Raft.contract, stable_leader=False)\n" * is_meant
+    (tmp_path / "rotates.py").write_text(ROTATES + declared, "utf-8")
+    code, said = run_here(["check", "rotates.py", "--jobs", "1", "--effort", "0.02"], tmp_path)
+    assert (code, "no leader lasts" in said) == (0, not is_meant), said

@@ -16,7 +16,8 @@ from ballotproof.spec.nodes.raft import (
     Role,
     Submit,
 )
-from ballotproof.spec.nodes.raft_snapshots import RaftSnapshots, Snapshot
+from ballotproof.spec.nodes.raft_members import RaftMembers
+from ballotproof.spec.nodes.raft_snapshots import InstallSnapshot, RaftSnapshots, Snapshot
 
 
 class Skips(Raft):
@@ -123,6 +124,30 @@ class Bypasses(Raft):
         super().become_leader()
         if self.commit_index > 0:
             super().output(Applied(1, self.log[0]))
+
+
+class ChangesOnce(RaftMembers):
+    def is_change_pending(self) -> bool:
+        return self.last_change(len(self.log)) >= self.commit_index
+
+
+class WaitsForCommand(RaftMembers):
+    def change_voters(self, voters: frozenset[Id]) -> None:
+        if self.has_committed_in_term():
+            super().change_voters(voters)
+
+
+class OneHeartbeat(Raft):
+    def replicate(self) -> None:
+        super().replicate()
+        self.cancel_timer("timer")
+
+
+class SilentSnapshots(RaftSnapshots):
+    def on_install_snapshot(self, sender: Id, m: InstallSnapshot) -> None:
+        if self.is_news(m.snapshot):
+            self.compact(m.snapshot, self.entries_after(m.snapshot))
+            self.restore()
 
 
 class Stalls(Raft):
