@@ -19,6 +19,7 @@ from __future__ import annotations
 import random
 from collections import deque
 from collections.abc import Callable, Container, Iterator
+from contextlib import suppress
 from functools import cache, partial
 from itertools import pairwise
 from operator import itemgetter
@@ -49,6 +50,8 @@ STATES_BEYOND = 3_000
 STATES_ASIDE = 1_000
 """The recoveries of one property are searched for dead ends in this many further states."""
 WALKS, WALK_STEPS = 40, 200
+WALKS_BEYOND = 24
+"""A cluster's terms and logs have no end, so it also gets this many walks without the bound."""
 POLL_EVERY_STATES = 256
 TARGET = itemgetter(2)
 BOUNDS_OF_MODEL = (Diagnostic.SEQUENCE_BOUND.code, Diagnostic.INTEGER_BOUND.code)
@@ -328,7 +331,7 @@ class _Recovery:
             path = path.extended_by(step)
         return path
 
-    def _walk(self, start: State, *, is_orderly: bool) -> bool:
+    def _walk(self, start: State, *, is_orderly: bool, is_bounded: bool = True) -> bool:
         """Walk without repeating a state, and return whether that has marked the start. Actions get
         very unequal weights, since one that undoes progress must be rare (swarm testing).
         Walks that deliver messages in order meet each other sooner."""
@@ -339,7 +342,7 @@ class _Recovery:
                 return True
             takes_first = is_orderly and state in self._busy
             for step in targets.items():
-                if step[0] not in seen and self._is_within(step[0]):
+                if step[0] not in seen and (not is_bounded or self._is_within(step[0])):
                     steps.append(step)
                     if takes_first:
                         break
@@ -376,7 +379,20 @@ class _Recovery:
             new = [x for x in self._expand(state) if x not in seen]
             seen.update(new)
             beyond += new
+        if beyond and self._environment.is_cluster:
+            self._walk_beyond(start, poll)
         return region
+
+    def _walk_beyond(self, start: State, poll: Callable[[], None]) -> None:
+        """Look for a recovery that needs much more room than the bound leaves. Most walks prefer
+        a request to a timeout, which would depose the leader that can serve it."""
+        for attempt in range(WALKS_BEYOND):
+            if start in self._recovers:
+                return
+            poll()
+            self._weights = {"request": 1000.0, "timeout": 1.0} if attempt % 3 else {}
+            with suppress(LimitReached, SpecError):  # the model was not written for such states
+                self._walk(start, is_orderly=attempt % 2 == 0, is_bounded=False)
 
     def _expand(self, state: State) -> dict[State, str]:
         if (targets := self._successors.get(state)) is None:

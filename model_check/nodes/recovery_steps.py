@@ -27,7 +27,8 @@ _make_state = partial(tuple.__new__, ClusterState)
 class TabulatedRecoverySteps:
     """For a cluster without time, whose messages may be lost. **Errors** SpecError, NotLocal."""
 
-    def __init__(self, system: TabulatedSystem, down: Nodes) -> None:
+    def __init__(self, system: TabulatedSystem, environment: Environment, down: Nodes) -> None:
+        self._faults = {"restart", *environment.given(Kind.FAULTS_END).methods}
         self._graph = graph = system.graph
         self._up = [node for node, me in enumerate(graph.ids) if me not in down]
         self._receipts: dict[tuple[int, int], list[Outcome]] = {}
@@ -36,7 +37,7 @@ class TabulatedRecoverySteps:
     @staticmethod
     def fits(system: TabulatedSystem, environment: Environment) -> bool:
         is_default = environment.may_lose and environment.keeps_messages
-        has_own_faults = bool(environment.given(Kind.FAULTS_END).methods)
+        has_own_faults = bool({*environment.given(Kind.FAULTS_END).methods} - {"request"})
         return is_default and not (has_own_faults or system.graph.ticks_ms)
 
     def _prepare(self, action: str, edge: Edge) -> Outcome:
@@ -46,7 +47,7 @@ class TabulatedRecoverySteps:
 
     def _list_other_steps(self, local: int) -> list[Outcome]:
         graph = self._graph
-        labels = [x for x in graph.list_stimuli(local) if x.action != "restart"]
+        labels = [x for x in graph.list_stimuli(local) if x.action not in self._faults]
         found = [
             self._prepare(x.action, edge) for x in labels for edge in graph.stimulate(local, x)
         ]

@@ -26,6 +26,7 @@ from ..lang import (
     always_eventually,
     constraint,
     eventually,
+    faults_end,
     leads_to,
     random_timing,
 )
@@ -129,6 +130,27 @@ class RaftProgress(raft.RaftCluster):
         )
         is_applied = len(self.have_applied(self.past_log)) == len(raft.Id)
         return has_proposed, (is_applied or not has_proposed) and self.before_faults_end()
+
+
+class StableLeaderProgress(RaftProgress):
+    """The same, for a recovery without clients. The log may then grow, since a leader may hold a
+    command that it has yet to append."""
+
+    @constraint
+    def same_term(self) -> bool:
+        return self.is_below(self.past_term, self.past_log + 2)
+
+    @leads_to
+    def leader_finishes(self) -> tuple[bool, bool]:
+        """All apply the last leader's log, with no further election or command."""
+        has_proposed = any(
+            self.nodes[s].role == raft.Role.LEADER
+            and self.nodes[s].term_at(self.past_log) == self.past_term
+            for s in raft.Id
+        )
+        is_applied = len(self.have_applied(self.past_log)) == len(raft.Id)
+        is_stable = all(self.nodes[s].current_term <= self.past_term for s in raft.Id)
+        return has_proposed, (is_applied or not has_proposed) and is_stable
 
 
 class RaftRivalsProgress(RaftProgress):
@@ -249,11 +271,14 @@ MODELS = [
     ),
     Model(
         name="a stable leader commits",
-        protocol=RaftProgress,
+        protocol=StableLeaderProgress,
         sizes={raft.Id: 2, raft.Command: 1},
         constants={**UNBOUNDED, "past_term": 2, "past_log": 1, "absent": set()},
         properties=["leader_finishes"],
-        fairness=[random_timing(within=RaftProgress.before_faults_end)],
+        fairness=[
+            random_timing(within=StableLeaderProgress.same_term),
+            faults_end(raft.Id, StableLeaderProgress.request),
+        ],
         expect=Holds(states=1_296, depth=19),
     ),
 ]

@@ -59,6 +59,14 @@ class MembersProgress(MembersCluster, RaftProgress):
             for _, x in self.outputs
         )
 
+    @always_eventually
+    def commits_change_if_any_is_left(self) -> bool:
+        """The same, unless a server that applies new entries may remove no voter any more."""
+        return self.commits_new_change() or any(
+            not any(self.nodes[s].may_remove(x) for x in Id)
+            for s in self.have_applied(self.past_log + 1)
+        )
+
 
 class MembersSnapshotsProgress(MembersSnapshotsCluster, SnapshotsProgress, MembersProgress):
     """Servers with both features, and the goals of both."""
@@ -79,6 +87,15 @@ _COMMITS = progress.RECOVERY[RaftCluster]
 _CHANGES = _COMMITS._replace(list_due_requests=_list_allowed_changes)
 
 RECOVERY = {SnapshotsCluster: _COMMITS, MembersCluster: _CHANGES, MembersSnapshotsCluster: _CHANGES}
+
+WEAKER_GOALS = {
+    "commits_new_change": (
+        "commits_change_if_any_is_left",
+        "the cluster runs out of voters to remove, and adds none, although it applies commands",
+    )
+}
+"""A goal that may be missed only because the model has few servers, with what must hold instead,
+and the warning that a variant then gets."""
 
 TIMING = random_timing(within=RaftProgress.room_to_recover)
 

@@ -233,11 +233,20 @@ class VariantCluster(NodeCluster):
             members = {n for n in members if any(x - {n} not in quorums for x in quorums)}
         return members
 
-    def _has_caught_up(self) -> bool:
+    def _list_behind(self) -> set[int]:
         is_behind, servers = self.goal.is_behind, self.servers
-        assert is_behind is not None
         pairs = product(self.healthy & self.of_base, repeat=2)
-        behind = {a for a, b in pairs if is_behind(servers[a], servers[b])}
+        return {a for a, b in pairs if is_behind and is_behind(servers[a], servers[b])}
+
+    def list_laggards(self) -> list[int]:
+        """After a stall, return the nodes that miss what others have reached."""
+        if not self.asked:
+            return sorted(self._list_behind())
+        is_partial = self.goal.goal == "apply" and self.served
+        return sorted(self.healthy - self.served) if is_partial else []
+
+    def _has_caught_up(self) -> bool:
+        behind = self._list_behind()
         return not behind or behind.isdisjoint(self.list_members())
 
     def _is_applied_everywhere(self) -> bool:

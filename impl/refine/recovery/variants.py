@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -12,8 +11,6 @@ from itertools import count, islice
 from random import Random
 from typing import Any, NamedTuple, TypeVar
 
-from ....model_check.answers.node_steps import render_abridged
-from ....model_check.answers.value_formatting import render
 from ....model_check.native.step.compiled_node import CompiledNode, compile_steps
 from ....model_check.rounds.scripts import PlainStep
 from ....spec.lang.errors import SpecError, Unsupported
@@ -24,6 +21,7 @@ from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.values import SubsetOf
 from .compiled_cluster import CompiledCluster, CompiledHandlers
+from .stall_report import ObservedCluster, describe_stall
 from .trials import list_futures
 from .variant_cluster import VALUES, Aftermath, VariantCluster
 
@@ -31,8 +29,6 @@ __all__ = ["Stall", "find_stall", "instance_for_recovery", "keeping_random_state
 
 C = TypeVar("C", bound=VariantCluster)
 
-OBSERVED_TIMEOUTS = 5
-"""The number of further timeouts that the report of a stall describes."""
 COMPARED_RECOVERIES = 3
 """Those of the first moment of a past of three nodes: a few hundred steps."""
 FURTHER_RECOVERIES, MOST_ATTEMPTS = 60, 300
@@ -116,7 +112,7 @@ def find_stall(
                 continue
             if missed := cluster.recover_after_faults(recovery):
                 recoveries = recoveries if stalls else done + FURTHER_RECOVERIES
-                stalls.append((past, recovery, _describe(cluster, missed)))
+                stalls.append((past, recovery, describe_stall(cluster, missed, len(past))))
                 keep(Stall(past, stalls[-1][2]))
         if not stalls:
             return None
@@ -124,9 +120,12 @@ def find_stall(
         if not make(Random(0)).replay(past).recover_after_faults(recovery):  # as with a clock
             return Stall([], lines)
         past = _shorten(past, lambda x: make(Random(0)).replay(x), recovery)
-        cluster = make(Random(0)).replay(past)
-        missed = cluster.recover_after_faults(recovery)
-        return Stall(past, _describe(cluster, missed)) if missed else Stall([], lines)
+        cluster = ObservedCluster(*make.args, Random(0)).replay(past)
+        before = make(Random(0)).replay(past[:-1])
+        is_critical = len(before.steps) < len(past) and not before.recover_after_faults(recovery)
+        if not (missed := cluster.recover_after_faults(recovery)):
+            return Stall([], lines)
+        return Stall(past, describe_stall(cluster, missed, len(past), is_critical=is_critical))
 
 
 def _count_compiled_successes(
@@ -169,29 +168,3 @@ def _shorten(
         if size > 1 or len(past) == length:
             size = min(size, len(past)) // 2
     return past
-
-
-def _describe(cluster: VariantCluster, missed: str) -> list[str]:
-    """Say who misses which goal, what repeats meanwhile, and in which states the nodes wait."""
-    ids, first, kinds = cluster.code.ids, len(cluster.steps), Counter[str]()
-    # These come first, since a stall that needs load ends once the clients are silent.
-    states = [f"  {render_abridged(cluster.servers[n])}" for n in sorted(cluster.healthy)]
-    behind = ", ".join(str(ids[n]) for n in sorted(cluster.healthy - cluster.served))
-    is_partial = cluster.goal.goal == "apply" and cluster.served and behind
-    cluster.run(OBSERVED_TIMEOUTS * cluster.timeout)
-    for action, (me, *rest) in cluster.steps[first:]:
-        if action == "receive":
-            kinds[f"{rest[0]} -> {me}: {type(rest[1]).__name__}"] += 1
-        else:
-            kinds[f"{me}: timer {render(rest[0])} expires"] += 1
-    healthy = ", ".join(str(ids[n]) for n in sorted(cluster.healthy))
-    down = ", ".join(str(x) for n, x in enumerate(ids) if n not in cluster.healthy)
-    return [
-        "Then the faults end, and the messages in flight are lost."
-        + f" {down} stays down." * bool(down),
-        f"{healthy} {missed}." + (f" It is missing at {behind}." if is_partial else ""),
-        "Only these steps repeat:" if kinds else "No timer is set, so nothing happens any more.",
-        *(f"  {x}" for x in kinds),
-        "The nodes wait in these states:",
-        *states,
-    ]

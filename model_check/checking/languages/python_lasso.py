@@ -232,8 +232,23 @@ class _Explainer:
         if idle := [x for x in stuck if x in enabled]:
             yield f"without effect at the nodes that are up: {', '.join(idle)}"
         if self.environment.is_cluster and "nodes" in self.system.show(region[0]):
+            of_those_up = [x for x, _ in offered if x.node not in down and not x.is_fault]
+            yield from self._describe_waiting(of_those_up, down)
             yield from self._describe_nodes(states, [x for x, _ in offered if x.node not in down])
+            if self.path.steps and not steps:
+                yield f"no shorter run stalls, so step {len(self.path.steps)} is the cause"
         yield from self._explain_full_network(states, stuck)
+
+    def _describe_waiting(self, events: Sequence[Event], down: Nodes) -> Iterator[str]:
+        """Name the nodes that send messages to a node from which they never hear."""
+        sent = {m for x in events for m in x.sent if m[1] not in down}
+        links = {m[:2] for m in sent}
+        unanswered = [m for m in sent if (m[1], m[0]) not in links]
+        for node in sorted({render(m[0]) for m in unanswered}):
+            own = [m for m in unanswered if render(m[0]) == node]
+            kinds = _join_some(sorted(type(m[2]).__name__ for m in own))
+            silent = _join_some(sorted(render(m[1]) for m in own))
+            yield f"{node} is stuck: it waits for an answer to {kinds} from {silent}"
 
     def _describe_nodes(self, states: Sequence[State], events: Sequence[Event]) -> Iterator[str]:
         """Name the classes of messages that never arrive, and the fields that never change."""

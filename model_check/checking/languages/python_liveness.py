@@ -216,7 +216,7 @@ class PythonLiveness:
             make_steps = None
             if isinstance(system, TabulatedSystem):
                 if TabulatedRecoverySteps.fits(system, self.environment):
-                    make_steps = partial(TabulatedRecoverySteps, system)
+                    make_steps = partial(TabulatedRecoverySteps, system, self.environment)
             self._dead_ends[claim] = DeadEndSearch(system, self.events, claim, make_steps)
         return self._dead_ends[claim].run(set(states), poll, self._is_used_up if is_final else None)
 

@@ -6,6 +6,7 @@ any variant. A variant's file opts out with ``PROGRESS = False``.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import is_dataclass, replace
@@ -179,12 +180,11 @@ def _adapt(known: Model, own: Model, base: type[Any]) -> Model | None:
 
 def _keep_all_up(model: Model, nodes: Any) -> list[Any]:
     """Return a model's assumptions, changed so that no node stays down."""
-    kept = (
-        x
-        for x in model.fairness
-        if not isinstance(x, FaultAssumption) or x.kind is not Kind.FAULTS_END
-    )
-    return [faults_end(nodes, down=0), *kept]
+    ends = [
+        x for x in model.fairness if isinstance(x, FaultAssumption) and x.kind is Kind.FAULTS_END
+    ]
+    faults = (name for x in ends for name in x.methods)
+    return [faults_end(nodes, *faults, down=0), *(x for x in model.fairness if x not in ends)]
 
 
 def _find_added_request(verdict: Verdict, base: type[Any]) -> str | None:
@@ -289,6 +289,9 @@ class ProgressCheck:
                             f"all nodes, and was checked with all of them up ({name})"
                         )
                         continue
+                if excuse := self._excuse(model, verdict):
+                    self._skip(f"{excuse} ({name})")
+                    continue
             except RuntimeErrorWithTrace as error:
                 error.instance = f"the model of progress `{name}`"
                 return ModelResult(replace(self._found[0], model=model), None, error)
@@ -314,6 +317,17 @@ class ProgressCheck:
                 f"progress holds once faults end: {', '.join(dict.fromkeys(held))}"
             )
         return None
+
+    def _excuse(self, model: Model, verdict: Verdict) -> str:
+        """Return a warning if a goal is missed only because the model is small. The module of the
+        model says in ``WEAKER_GOALS`` what has to hold then."""
+        module = sys.modules[model.protocol.__bases__[0].__module__]
+        goals: dict[str, tuple[str, str]] = getattr(module, "WEAKER_GOALS", {})
+        if not isinstance(verdict, Violated) or verdict.property not in goals:
+            return ""
+        goal, warning = goals[verdict.property]
+        is_missed = isinstance(self._check(replace(model, properties=[goal])), Violated)
+        return "" if is_missed else warning
 
     def _note_unknown(self, name: str, said: str, why: StopReason | None) -> None:
         if why is StopReason.STATES and isinstance(self._turn.earlier.get(RECOVERY), Passed):

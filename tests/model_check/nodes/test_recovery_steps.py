@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from ballotproof import Cluster, random_timing
+from ballotproof import Cluster, faults_end, random_timing
 from ballotproof.model_check.answers import verdict
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.checking.recovery_on_tables import NoStall, look_for_stall_on_tables
@@ -24,19 +24,28 @@ WALKS, STEPS = 4, 25
 
 @pytest.mark.critical
 @pytest.mark.parametrize(
-    "written",
-    [raft.MODELS[1], raft.MODELS[3], paxos.MODELS[1], abd.MODELS[0]],
-    ids=lambda x: x.name,
+    ("written", "faults"),
+    [
+        *(
+            pytest.param(x, (), id=x.name)
+            for x in (raft.MODELS[1], raft.MODELS[3], paxos.MODELS[1], abd.MODELS[0])
+        ),
+        pytest.param(raft.MODELS[1], ("request",), id="without clients"),
+    ],
 )
-def test_prepared_steps_are_those_that_are_selected_from_all_events(written):
-    model, rng = replace(written, fairness=[random_timing()], symmetry=None), Random(0)
+def test_prepared_steps_are_those_that_are_selected_from_all_events(written, faults):
+    fairness = [random_timing(), faults_end(*faults)]
+    model, rng = replace(written, fairness=fairness, symmetry=None), Random(0)
     with model.universe() as universe:
         tables, environment = tabulate(model, universe, is_translated=True), Environment(model)
         assert TabulatedRecoverySteps.fits(tables, environment)
         sorts = [*universe.elements.values()]
         events, busy = Events(tables, TabulatedTraffic(tables), environment, sorts), 0
         for down in events.all_choices_of_down() * WALKS:
-            fast, slow = TabulatedRecoverySteps(tables, down), SelectedSteps(events, down)
+            fast, slow = (
+                TabulatedRecoverySteps(tables, events.environment, down),
+                SelectedSteps(events, down),
+            )
             (state,) = tables.initial()
             for _ in range(STEPS):
                 timers_wait = rng.random() < 0.8
