@@ -32,6 +32,7 @@ from ballotproof.impl.host.live.core_host import CoreHost
 from ballotproof.impl.host.live.host import Host
 from ballotproof.impl.host.live.multi_paxos_host import MultiPaxosHost
 from ballotproof.impl.host.live.register_calls import SessionGate, make_answer
+from ballotproof.impl.paxos_flow.control import FlowControl
 from ballotproof.impl.raft import server, sessions
 from ballotproof.impl.register_sessions import RegisterSessions
 from ballotproof.model_check.answers.verdict import ExitCode
@@ -235,6 +236,12 @@ EDITS = {
     "a leader's snapshot is acknowledged before it is written": (
         persist_records, "if enough is None", "if False", SYNC
     ),
+    "flow control moves a batch to other slots": (
+        FlowControl._send_batch, "Chosen(start,", "Chosen(start + 1,", REGISTERS
+    ),
+    "flow control reports no vote": (
+        FlowControl._pace, "x[1].ballot != m.ballot", "False", REGISTERS
+    ),
     "a timer is early": (CoreHost.set_timer, "ticks * self", "0.9 * ticks * self", REGISTERS),
     "a caller that gave up shifts the results": (
         Replica._answer_batch, "flight.tasks, results, strict=True",
@@ -245,6 +252,12 @@ EDITS = {
         StateMachine._apply_register_command, "number > state", "number >= state", TABLES
     ),
 }  # fmt: skip
+
+
+@pytest.mark.critical
+def test_the_hosts_of_run_pass_their_contract_test():
+    """If they did not, `prove` would fail, and the test below would pass for any edit."""
+    REGISTERS(Random(0))
 
 
 @pytest.mark.slow

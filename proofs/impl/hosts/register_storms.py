@@ -34,7 +34,7 @@ from ....impl.host.transport.frames import encode_frame
 from ....impl.host.transport.security import TlsContexts
 from ....impl.raft.sessions import Sessions
 from .disks import fail_syncs, reopen_after_crash
-from .run_monitor import RunMonitor
+from .run_monitor import PacedRunMonitor, RunMonitor
 from .virtual_time import run_in_virtual_time
 
 SERVERS, CLIENTS, CALLS = 3, 4, 10
@@ -121,7 +121,7 @@ class RegisterStorm:
                 self.chance = storm.chance
                 self.app = self._gate.app = WatchedStore(storm)
                 core, effects = super().recover(durable)
-                self.monitor = RunMonitor(self, core)
+                self.monitor = (RunMonitor if storm.is_raft else PacedRunMonitor)(self, core)
                 return core, effects
 
             def step(self, core: Any, given: Any, /) -> Any:

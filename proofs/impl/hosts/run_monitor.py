@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from typing import Any
 
-from ....impl.core import Deliver, NodeId, Send, SetTimer, TimerExpired
+from msgspec.structs import replace
+
+from ....impl.core import Deliver, NodeId, Receive, Send, SetTimer, TimerExpired
 from ....impl.host.live.core_host import Reply
 from ....impl.host.live.wire import Answer, Call
+from ....impl.paxos.multi import messages as wire
 from ....impl.paxos.multi import server as paxos
 from ....impl.paxos.multi.messages import Execute
 from ....impl.paxos.multi.step import step as paxos_step
+from ....impl.paxos_flow.messages import Control, mark_as_paced
 from ....impl.raft import requests
 from ....impl.raft.configuration import Configuration
 from ....impl.raft.restart import recovered
@@ -39,8 +43,10 @@ class RunMonitor:
         assert core == self.core, "a core starts from another state than that of its disk"
 
     def check_step(self, given: Any, result: tuple[Any, Any]) -> None:
-        expected = (raft_step if self.is_raft else paxos_step)(self.core, given)
-        assert result == expected, "a core changes outside `step`"
+        expected = self.predict_step(given)
+        assert self.select_compared(*result) == self.select_compared(*expected), (
+            "a core changes outside `step`"
+        )
         if isinstance(given, TimerExpired):
             now = self.host.loop.time() + ROUNDING_S
             assert now >= self.due.pop(given.timer), "a timer fires early"
@@ -48,7 +54,14 @@ class RunMonitor:
             assert given.name not in self.reads, "a read can use an earlier one's confirmation"
             self.reads.add(given.name)
         self.inputs.append(given)
-        self.note_result(*result)
+        self.note_result(*expected)
+
+    def predict_step(self, given: Any) -> tuple[Any, Any]:
+        return (raft_step if self.is_raft else paxos_step)(self.core, given)
+
+    def select_compared(self, core: Any, effects: Any) -> tuple[Any, Any]:
+        """Return the part of a step's result that the host must leave as it is."""
+        return core, effects
 
     def note_result(self, core: Any, effects: Any) -> None:
         self.core = core
@@ -87,3 +100,48 @@ class RunMonitor:
 
         self.host.handle_client_call(call, check)
         end = len(self.inputs)
+
+
+class PacedRunMonitor(RunMonitor):
+    """The monitor of Multi-Paxos, whose flow control may drop, delay and shorten the core's
+    messages as :mod:`....impl.paxos_flow.control` says. Snapshots must be smaller than a chunk."""
+
+    def __init__(self, host: Any, core: Any) -> None:
+        self.executed: dict[wire.Slot, wire.Entry] = {}
+        super().__init__(host, core)
+
+    def predict_step(self, given: Any) -> tuple[Any, Any]:
+        if isinstance(given, Receive) and isinstance(given.message, Control):
+            return self.core, ()
+        return super().predict_step(given)
+
+    def select_compared(self, core: Any, effects: Any) -> tuple[Any, Any]:
+        return core, [e for e in effects if not isinstance(e, Send)]
+
+    def note_result(self, core: Any, effects: Any) -> None:
+        super().note_result(core, effects)
+        for e in effects:
+            match e:
+                case Deliver(paxos.SlotChosen(slot, entry)):
+                    self.executed[slot] = entry
+                case Send(to, wire.Promise() as m):
+                    shortened = replace(
+                        m, votes=tuple(x for x in m.votes if x[1].ballot != m.ballot)
+                    )
+                    self.sent += [Send(to, mark_as_paced(x)) for x in (m, shortened)]
+                case Send(to, wire.Prepare() | wire.Missing() as m):
+                    self.sent.append(Send(to, mark_as_paced(m)))
+                case Send(to, wire.Chosen() | wire.Install()) if core.is_leader:
+                    beat = wire.Heartbeat(core.leading.ballot, core.last_executed_slot)
+                    self.sent.append(Send(to, beat))
+                case _:
+                    pass
+
+    def check_message(self, to: NodeId, message: object) -> None:
+        if isinstance(message, wire.Chosen) and message.entries:
+            batch = dict(enumerate(message.entries, message.start))
+            is_executed = all(self.executed.get(slot) == x for slot, x in batch.items())
+            assert is_executed, "a batch has an entry that the core has not executed"
+            assert message.through <= self.core.last_executed_slot, "a batch claims too much"
+        elif not isinstance(message, Control):
+            super().check_message(to, message)
