@@ -40,6 +40,7 @@ from .errors import (
 )
 from .recovery import RECOVERY_ADVICE, DivergedState, split_state
 from .replicated_class import LoggedMethodCall, ReplicatedClass, ReplicatedMethod
+from .state_digest import LARGE_BYTES
 from .state_machine import ObjectStateMachine, check_log_is_replayable, encode_as_invoke_command
 from .tickets import Ticket, decode_ticket, encode_ticket
 from .versions import VersionGate
@@ -51,6 +52,8 @@ log = logging.getLogger(__name__)
 COMMAND_BYTES = 2 << 20
 AUDIT_BYTES_PER_MS = 100
 """Audits are spaced so that they encode at most this much state on average."""
+AUDIT_BYTES_PER_COMMAND = 2 << 10
+"""Auditing this much state costs a small part of what a trivial command does."""
 AUDIT_LOG_BYTES = 8 << 20
 """An audit comes earlier if the log has grown by this much, and by the size of the state."""
 RECOVERY_MS = 120_000
@@ -237,6 +240,7 @@ class ObjectService:
         self._recovered_index = self.replica.core.log.last_index
         self._audit: StateAudit | None = None
         self._audited_at, self._audited_index = node.now, -1
+        self._changed_at, self._changed_index = node.now, -1
         self._problem: str | None = None
 
     def _check_stored_log(self) -> None:
@@ -497,6 +501,8 @@ class ObjectService:
         if replica.can_compact:
             # The entries before a recovery cannot be replayed, so no replica may be sent them.
             replica.compact(keeps_entries=machine.adopted_index <= replica.core.log.base)
+        if machine.changed_index != self._changed_index:
+            self._changed_at, self._changed_index = self.node.now, machine.changed_index
         if self._is_audit_due():
             self._reset_audit_interval(machine.index)
             check = StartAudit(replica.core.configuration.voters)
@@ -556,7 +562,18 @@ class ObjectService:
             interval *= AUDIT_PATIENCE
         elif replica.log_bytes > max(AUDIT_LOG_BYTES, machine.size_bytes):
             interval = self.node.tuning.heartbeat_ms
+        elif self._would_audit_slow_commands():
+            return False
         return replica.is_leader and self.node.now >= self._audited_at + interval
+
+    def _would_audit_slow_commands(self) -> bool:
+        """Whether commands are arriving, and the state has grown by more than they and the time
+        since the last audit pay for. The interval alone knows only the size at that audit."""
+        machine, now = self.machine, self.node.now
+        paid_bytes = (now - self._audited_at) * AUDIT_BYTES_PER_MS
+        paid_bytes += (machine.commands - machine.confirmed.commands) * AUDIT_BYTES_PER_COMMAND
+        is_idle = now >= self._changed_at + self.node.tuning.election_ms
+        return not is_idle and machine.estimated_bytes > max(paid_bytes, LARGE_BYTES)
 
     def _report_digests_and_judge_audit(self, audit: StateAudit) -> None:
         machine, me = self.machine, self.node.me

@@ -39,6 +39,7 @@ from .errors import CommandFailed, EncodingError, IncompatibleClass, InvalidClas
 from .receipts import Receipt, ReceiptBook
 from .recovery import AdoptState, Recovery
 from .replicated_class import EncodedState, LoggedMethodCall, ReplicatedClass, ReplicatedMethod
+from .size_estimate import estimate_size_bytes
 from .state_digest import LARGE_BYTES, digest_sample, digest_state
 from .versions import ClusterVersions
 
@@ -214,6 +215,8 @@ class ObjectStateMachine(StateMachine):
         self._since_base: list[LoggedMethodCall] = []
         """The commands that lead from ``_base`` to the current state."""
         self.size_bytes = self._base.size_bytes
+        self.estimated_bytes = 0
+        """A guess of the state's size at the last receipt, or 0 if that covers the whole state."""
         self._logged_bytes = 0
         """The arguments since ``size_bytes`` was measured, as an estimate of the state's growth."""
         self._check: StartAudit | None = None
@@ -285,6 +288,7 @@ class ObjectStateMachine(StateMachine):
                 book.charge(work, finished=bool(digests))
             book.state_digests[index] = digests
             whole = earlier.state if earlier and earlier.state in digests else b"".join(digests[:1])
+        self.estimated_bytes = 0 if whole else estimate_size_bytes(attributes.values())
         receipt = Receipt(index, checksum, self._digest_results(answers, form), sample, whole)
         if earlier is None:
             book.add(receipt, durable=not self.is_in_doubt)
