@@ -391,6 +391,10 @@ MODELS = [
     ),
 ]
 
+# Each heartbeat causes these messages again while they are needed. `run` drops such a copy while an
+# earlier one is in flight, also if the two differ in these fields.
+RETRANSMITTED = {Accept: [], Chosen: [], Heartbeat: ["applied"]}
+
 COMPANIONS = {
     MultiPaxosCluster: {
         "proof": "ballotproof.proofs.nodes.multi_paxos",

@@ -205,6 +205,9 @@ MODELS = [
     ),
 ]
 
+# `run` sends a follower no snapshot, not even a later one, while another is in flight.
+RETRANSMITTED = {InstallSnapshot: ["snapshot"]}
+
 COMPANIONS = {
     SnapshotsCluster: {
         "proof": "ballotproof.proofs.nodes.raft_snapshots",

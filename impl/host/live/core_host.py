@@ -61,6 +61,8 @@ class CoreHost(ABC, Generic[Core]):
         self.me, self.servers, self.tick = given.me, given.servers, given.tick
         self.disk, self.journal, self.belonging = given.disk, given.journal, given.belonging
         self.send, self.failed = given.send, given.failed
+        self.admit: Callable[[NodeId, Hashable], bool] = lambda _to, _key: True
+        """Whether to send a retransmitted message. A server asks its link to that peer."""
         self.loop = asyncio.get_running_loop()
         self.began = self.loop.time()
         self.chance = random.SystemRandom()

@@ -27,11 +27,12 @@ from ..transport.incoming_handshake import (
     echo_heartbeat,
     read_first_frame_payload,
 )
-from ..transport.link import MOST_WAITING, Link, sending_refusal_on_malformed_frame
+from ..transport.link import MOST_WAITING, sending_refusal_on_malformed_frame
 from ..transport.listener import Listener
 from ..transport.security import TlsContexts, get_peer_dns_names
 from ..transport.sockets import compute_connection_limit, listen
 from ..transport.watchdog import IdleWatchdog
+from ..transport.windowed_link import WindowedLink
 from .cluster_naming import Membership
 from .core_host import CoreHost, Environment
 from .host import Host
@@ -81,7 +82,7 @@ class Server:
         self.ready = asyncio.Event()
         self.ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self.links = {
-            n: Link(me, n, address, security, belonging)
+            n: WindowedLink(me, n, address, security, belonging)
             for n, address in enumerate(addresses)
             if n != me
         }
@@ -98,6 +99,7 @@ class Server:
         self.host = make_host(
             Environment(me, count, disk, journal, send, failed, tick, belonging, new)
         )
+        self.host.admit = lambda to, key: self.links[to].admit(key)
 
     def send(self, to: NodeId, packet: Packet | Envelope) -> None:
         self.links[to].send(packet)
@@ -146,7 +148,8 @@ class Server:
                     self.belonging.meet(sender, cluster, roster)
                     self.belonging.heard = self.belonging.heard or cluster
                     self.on_peer_version(sender, version)
-                    mine = Welcome(VERSION, self.belonging.name, roster and self.belonging.roster)
+                    known = roster and self.belonging.roster
+                    mine = Welcome(VERSION, self.belonging.name, known, echoes_marks=bool(roster))
                     writer.write(encode_frame(mine if version > 1 else Welcome()))
                     # The peer's heartbeats may wait behind a burst, and it must not give up.
                     beat = partial(echo_heartbeat, writer.transport, self.belonging)
@@ -188,9 +191,9 @@ class Server:
             match frame:
                 case Packet() | Envelope():
                     self.host.receive(sender, frame)
-                case Beat(cluster, roster):
+                case Beat(cluster, roster, mark):
                     self.belonging.meet(sender, cluster, roster)
-                    echo_heartbeat(writer.transport, self.belonging)
+                    echo_heartbeat(writer.transport, self.belonging, mark)
                 case Refusal(why):
                     raise MalformedFrame(f"it refuses this server: {why}")
                 case None:

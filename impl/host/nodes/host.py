@@ -19,7 +19,7 @@ from ....spec.lang.nodes.roles import has_clock, takes
 from ....spec.lang.protocol import Disabled
 from ....spec.lang.source import member_span
 from ...address import format_server_name
-from ...core import Deliver, Persist, Receive, Send, TimerExpired
+from ...core import Deliver, NodeId, Persist, Receive, Send, TimerExpired
 from ..live.core_host import Environment, Reply
 from ..live.program import HandlerError, HostedProgram
 from ..live.request_host import RequestHost, RequestRefused
@@ -31,6 +31,7 @@ from .clock import Clock
 from .node_class import NodeClass
 from .object_fields import ObjectFields, require_restorable
 from .patches import Differ
+from .retransmission import Retransmitted, tag_if_retransmitted
 from .schema import explain_lost_meaning, has_own_equality, reachable_types
 from .stored_fields import FORM, SettingChanged, read_fields, write_fields
 from .trace import AfterTime, NodeTraceFormat, Replied, Request
@@ -147,11 +148,15 @@ class _Effects:
     def send(self, node: Any, to: Any, message: Any) -> None:
         code = self.host.code
         self.encode(to, code.whole.id)
-        self.effects.append(Send(code.places[to], self.encode(message, code.whole.message)))
+        self._send_to([code.places[to]], message)
 
     def broadcast(self, node: Any, message: Any) -> None:
+        self._send_to(range(self.host.servers), message)
+
+    def _send_to(self, receivers: Iterable[NodeId], message: Any) -> None:
         data = self.encode(message, self.host.code.whole.message)
-        self.effects += [Send(to, data) for to in range(self.host.servers)]
+        tagged = tag_if_retransmitted(message, data)
+        self.effects += [Send(to, data if to == self.host.me else tagged) for to in receivers]
 
     def set_timer(self, node: Any, timer: Any, delay_ms: int) -> None:
         self.encode(timer, self.types.timer or Any)
@@ -335,6 +340,10 @@ class NodeHost(RequestHost[Node[Any, Any]]):
     def decode(self, data: Any, kind: Any) -> Any:
         with self.code.universe:
             return self.code.json.decode(data, kind)
+
+    def send_message(self, to: NodeId, message: Any) -> None:
+        if not isinstance(message, Retransmitted) or self.admit(to, message.key):
+            super().send_message(to, message)
 
     def pack(self, message: Any) -> Envelope:
         data = json.dumps(message).encode()

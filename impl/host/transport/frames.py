@@ -70,6 +70,7 @@ class Welcome(Struct, frozen=True, tag=True, omit_defaults=True):
     version: Natural = 1
     cluster: str | None = None
     roster: tuple[str, ...] = ()
+    echoes_marks: bool = False
 
 
 class Refusal(Struct, frozen=True, tag=True):
@@ -79,10 +80,12 @@ class Refusal(Struct, frozen=True, tag=True):
 
 
 class Beat(Struct, frozen=True, tag=True, omit_defaults=True):
-    """A heartbeat. The side that opened the connection sends it, and the other side echoes it."""
+    """A heartbeat. The side that opened the connection sends it, and the other side echoes it.
+    An echoed ``mark`` confirms the frames before it (:mod:`.windowed_link`)."""
 
     cluster: str | None = None
     roster: tuple[str, ...] = ()
+    mark: Natural = 0
 
 
 ControlFrame = Hello | Welcome | Refusal | Beat

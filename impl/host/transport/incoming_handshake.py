@@ -40,7 +40,7 @@ def authenticate_peer(
     cluster.require_same_cluster(name, hello.cluster, certified)
 
 
-def echo_heartbeat(transport: WriteTransport, cluster: ClusterIdentity) -> None:
+def echo_heartbeat(transport: WriteTransport, cluster: ClusterIdentity, mark: int = 0) -> None:
     """Answer a heartbeat, unless the peer has not yet read what was sent to it before."""
     if not transport.get_write_buffer_size():
-        transport.write(encode_frame(Beat(cluster.name)))
+        transport.write(encode_frame(Beat(cluster.name, mark=mark)))

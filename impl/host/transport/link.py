@@ -99,6 +99,8 @@ class Link:
         self.waiting_bytes, self.has_waiting = 0, asyncio.Event()
         self.losses = RateLimitedLog(log)
         self.connected = False
+        self.welcome = Welcome()
+        """The peer's answer in the latest handshake."""
         self.failure = ""
         """Why the last attempt failed; empty once a handshake has succeeded."""
         self.chance = random.SystemRandom()
@@ -179,8 +181,9 @@ class Link:
         hello = Hello(self.me, self.version, self.belonging.name, self.belonging.roster)
         writer.write(encode_frame(hello))
         match await read_control_frame(reader):
-            case Welcome(version, cluster, roster):
+            case Welcome(version, cluster, roster) as welcome:
                 self.belonging.meet(self.to, cluster, roster)
+                self.welcome = welcome
                 return min(version, self.version)
             case Refusal(why):
                 raise PeerRefused(f"it refuses this server: {why}")
@@ -215,13 +218,17 @@ class Link:
     async def receive_heartbeats(self, reader: StreamReader, watch: IdleWatchdog | None) -> None:
         while (frame := await read_control_frame(reader)) is not None:
             match frame:
-                case Beat(cluster) if watch is not None:
+                case Beat(cluster, mark=mark) if watch is not None:
                     self.belonging.require_same_cluster(format_server_name(self.to), cluster)
                     watch.reset()
+                    self.confirm(mark)
                 case Refusal(why):
                     raise PeerRefused(f"it refuses this server: {why}")
                 case other:
                     raise MalformedFrame(f"{type(other).__name__} instead of a heartbeat")
+
+    def confirm(self, mark: int) -> None:
+        """A hook that is called with the mark of each echoed heartbeat."""
 
     async def send_queued(self, writer: StreamWriter, timeout: float | None = TIMEOUT_S) -> None:
         while True:
