@@ -22,8 +22,9 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import replace
+from functools import reduce
 from pathlib import Path
 from types import ModuleType
 
@@ -63,8 +64,8 @@ def name_of(page: Path) -> str:
 
 
 PAGES = [pytest.param(page, id=name_of(page)) for page in pages()]
-AS_NEW_WRITES = {"how_to/check", "how_to/variant", "reference/bases"}
-"""Their files expect no verdict. test_node_pages.py and test_feature_bases.py check each one."""
+AS_NEW_WRITES = {"how_to/case_study", "how_to/check", "how_to/variant", "reference/bases"}
+"""Their files expect no verdict. Each is a worked example, or test_feature_bases.py checks it."""
 WITH_PYTHON = [
     pytest.param(page, id=name_of(page))
     for page in pages()
@@ -72,6 +73,7 @@ WITH_PYTHON = [
     if name_of(page) not in AS_NEW_WRITES
 ]
 WORKED_EXAMPLES = {
+    "how_to/case_study": pytest.mark.slow,
     "how_to/check": pytest.mark.costly,
     "how_to/ci": pytest.mark.costly,
     "how_to/explore": pytest.mark.costly,
@@ -85,6 +87,8 @@ WORKED_EXAMPLES = {
     "how_to/slow": pytest.mark.costly,
     "how_to/variant": pytest.mark.slow,
 }
+KEEPS_EDITS = {"how_to/case_study"}
+"""The reader of any other guide undoes each edit after the command that follows it."""
 WITH_SESSIONS = [
     pytest.param(page, id=name_of(page))
     for page in pages()
@@ -187,8 +191,8 @@ def test_worked_example(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPat
         monkeypatch.setenv("BALLOTPROOF_CACHE", str(tmp_path / "cache"))  # or it says "cached"
     code = None
     for session in sessions(page):
-        save_python_above(session, tmp_path)
-        with edit_above(session, tmp_path):
+        save_python_above(session, tmp_path, with_edits=name in KEEPS_EDITS)
+        with nullcontext() if name in KEEPS_EDITS else edit_above(session, tmp_path):
             match shlex.split(session.command):
                 case ["ballotproof", *arguments]:
                     code, real = run(arguments, tmp_path)
@@ -202,11 +206,19 @@ def test_worked_example(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPat
         assert code not in (ExitCode.INTERNAL, ExitCode.USAGE, ExitCode.SPEC), real
         assert agrees(session.output, real), f"{session.place}: it prints\n{real}"
     assert code is not None, "the guide shows no command"
+    for figure in (DOCS / name).glob("*.svg"):
+        drawn = (tmp_path / figure.name).read_text(encoding="utf-8")
+        if UPDATE:
+            figure.write_text(drawn, encoding="utf-8")
+        assert figure.read_text(encoding="utf-8") == drawn, "UPDATE_GOLDEN=1 draws it again"
 
 
-def save_python_above(session: Session, folder: Path) -> None:
+def save_python_above(session: Session, folder: Path, *, with_edits: bool) -> None:
     """Write the Python above the command into the files that the page tells the reader to save."""
-    for name, text in saved_files(session.page, session.line).items():
+    above = [x for x in blocks(session.page) if x.line < session.line]
+    edits = [x.text for x in above if x.language == "diff" and with_edits]
+    for name, saved in saved_files(session.page, session.line).items():
+        text = reduce(lambda text, diff: apply_diff(diff, text), edits, saved)
         (folder / name).write_text(text, encoding="utf-8")
 
 
