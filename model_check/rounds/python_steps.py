@@ -14,6 +14,7 @@ from ..nodes.system import ClusterState
 from .boxes import Boxes, fields_of
 from .kernel import containers, tables
 from .kernel import memory as mem
+from .kernel.records import StepOutcome
 from .sampler import MOST_RECORD_FIELDS, Capacity, Column, Event, Sampler, Trail, list_stored_fields
 from .scripts import PlainStep
 from .simulator import ERROR, LocalStep, Simulator, Tick
@@ -200,7 +201,7 @@ class PythonSteps(Sampler):
         """Return one of those outcomes that fit the calls and restarts of the other nodes."""
         locals_, possible = self._locals(), list[int]()
         for outcome in self.machine.items(outcomes):
-            step = self._steps[self.words[outcome + mem.OUTCOME_NUMBER]]
+            step = self._steps[self.words[outcome + StepOutcome.offsets["number"]]]
             locals_[step.node] = step.target
             if self.graph.admits(step.source, step.node, locals_):
                 possible.append(outcome)

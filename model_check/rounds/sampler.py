@@ -84,7 +84,7 @@ class Capacity(NamedTuple):
 
 
 class Column(NamedTuple):
-    """See ``COLUMN_OFFSET`` and what follows it in :mod:`.kernel.memory`."""
+    """See :class:`.kernel.records.Column`."""
 
     offset: int
     item: int

@@ -21,6 +21,7 @@ from ....spec.lang.errors import Unsupported
 from ..kernels import read_kernel_sources
 from ..machine.callbacks import Interruption
 from ..machine.interpreted import InterpretedProgram
+from ..machine.records import Record, lower_records
 from . import heap, host, interpreted_heap, linearization
 from . import layout as at
 
@@ -66,11 +67,15 @@ def _read_functions(code: Sequence[ModuleType], layouts: Sequence[ModuleType]) -
         for name, value in vars(module).items():
             if name.isupper() and type(value) is int:
                 assert values.setdefault(name, value) == value, f"{name} has two values"
+    defined = (x for module in code for x in vars(module).values())
+    records = {x.__name__: x for x in defined if isinstance(x, type) and issubclass(x, Record)}
     functions: dict[str, str] = {}
     for path in (Path(x.__file__ or "") for x in code):
         for name, text in read_kernel_sources(path.stem, path.parent).items():
             assert name not in functions, f"{name} is defined twice"
-            functions[name] = CONSTANT.sub(lambda x: f"({values[x[1]]})", PROSE.sub("", text))
+            bare = PROSE.sub("", text)
+            bare = lower_records(bare, records) if records else bare
+            functions[name] = CONSTANT.sub(lambda x: f"({values[x[1]]})", bare)
     return functions
 
 

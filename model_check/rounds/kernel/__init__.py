@@ -3,7 +3,8 @@
 It knows no protocol. It calls a *step program* (:mod:`...native.step`), which is either the
 compiled handlers, or :mod:`.tables` in front of the Python ones. The modules, from the bottom up:
 
-* :mod:`.memory` maps the words that the search adds to those of the step program.
+* :mod:`.memory` maps the words that the search adds to those of the step program, and
+  :mod:`.records` names the fields of its blocks.
 * :mod:`.containers` and :mod:`.choices` have lists, a hash map, a priority queue and random
   numbers.
 * :mod:`.parts` describes values, and :mod:`.state` keeps those descriptions and snapshots.

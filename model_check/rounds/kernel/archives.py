@@ -23,6 +23,7 @@ from .containers import (
     is_unseen,
     least_priority,
 )
+from .records import Cell, Feature, Items, Vector
 from .state import save, steps_of
 
 LENGTH_WEIGHTS, CHOSEN_LENGTHS = 0x13961, 5
@@ -44,16 +45,13 @@ RUNS_PER_FEATURE, COMMON = 4, 100 * VISIT
 BASE_COST = 5
 """A run costs its steps and this, so that the very shortest are not chosen all the time."""
 
-CELL_SNAPSHOT, CELL_VISITS, CELL_WEIGHT, CELL_WORDS = range(4)
-FEATURE_COUNT, FEATURE_RUNS = range(2)  # the second is a list, with the shortest run first
-
 
 def cost_of(snapshot: int) -> int:
     return steps_of(snapshot) + BASE_COST
 
 
 def cells_of(archive: int, length: int) -> int:
-    return mem.ARCHIVES + archive * mem.ARCHIVE_WORDS + 1 + length * mem.VECTOR_WORDS
+    return mem.ARCHIVES + archive * mem.ARCHIVE_WORDS + 1 + length * Vector.WORDS
 
 
 def add_outline(archive: int, length: int, outline: int, weight: int) -> int:
@@ -61,25 +59,25 @@ def add_outline(archive: int, length: int, outline: int, weight: int) -> int:
     lengths = mem.ARCHIVES + archive * mem.ARCHIVE_WORDS
     length = min(length, mem.LENGTHS - 1)
     code = mix(outline, archive)
-    has_room = M[cells_of(archive, length)] < MOST_CELLS
+    has_room = Vector(cells_of(archive, length)).size < MOST_CELLS
     has_room = has_room and popcount(M[lengths] & (1 << length) - 1) < CHOSEN_LENGTHS
     slot = find_slot(mem.KEY_OF_OUTLINE, code >> 3, has_room)
     cell = M[slot]
     if cell:
-        M[cell + CELL_VISITS] += 1
-        known = steps_of(M[cell + CELL_SNAPSHOT])
+        Cell(cell).visits += 1
+        known = steps_of(Cell(cell).snapshot)
         if M[mem.STEPS] < known or (M[mem.STEPS] == known and not below(REPLACES_EQUAL)):
-            M[cell + CELL_SNAPSHOT] = save()
+            Cell(cell).snapshot = save()
         return 0
     if has_room or is_unseen(code):
         M[mem.LAST_NEW_ROUND] = M[mem.ROUNDS]
-    cell = allocate(CELL_WORDS) if has_room else 0
+    cell = allocate(Cell.WORDS) if has_room else 0
     if not cell or not extend_vector(cells_of(archive, length), cell):
         return 0
     M[slot] = cell
     M[lengths] |= 1 << length
-    M[cell + CELL_SNAPSHOT] = save()
-    M[cell + CELL_WEIGHT] = weight
+    Cell(cell).snapshot = save()
+    Cell(cell).weight = weight
     return 1
 
 
@@ -98,25 +96,25 @@ def choose_length(lengths: int) -> int:
 
 
 def effort_of(cell: int) -> int:
-    return (M[cell + CELL_VISITS] + VISIT) * cost_of(M[cell + CELL_SNAPSHOT])
+    return (Cell(cell).visits + VISIT) * cost_of(Cell(cell).snapshot)
 
 
 def choose_by_outline(archive: int) -> int:
     """Return the snapshot of a cell that has had little effort for its weight, or 0."""
     cells = cells_of(archive, choose_length(M[mem.ARCHIVES + archive * mem.ARCHIVE_WORDS]))
-    best = M[M[cells + 2] + below(M[cells])]
+    best = M[Vector(cells).first + below(Vector(cells).size)]
     for _ in range(RIVALS - 1):
-        cell = M[M[cells + 2] + below(M[cells])]
-        if effort_of(cell) * M[best + CELL_WEIGHT] < effort_of(best) * M[cell + CELL_WEIGHT]:
+        cell = M[Vector(cells).first + below(Vector(cells).size)]
+        if effort_of(cell) * Cell(best).weight < effort_of(best) * Cell(cell).weight:
             best = cell
-    M[best + CELL_VISITS] += VISIT
-    if M[best + CELL_VISITS] < EXHAUSTED or chance(EVEN_IF_EXHAUSTED):
-        return M[best + CELL_SNAPSHOT]
+    Cell(best).visits += VISIT
+    if Cell(best).visits < EXHAUSTED or chance(EVEN_IF_EXHAUSTED):
+        return Cell(best).snapshot
     return 0
 
 
 def occurrences_of(code: int) -> int:
-    return M[M[find_slot(mem.KEY_OF_FEATURE, code >> 3, False)] + FEATURE_COUNT]
+    return Feature(M[find_slot(mem.KEY_OF_FEATURE, code >> 3, False)]).count
 
 
 def keep_run(runs: int) -> int:
@@ -134,14 +132,14 @@ def keep_run(runs: int) -> int:
 def count_feature(code: int) -> int:
     slot = find_slot(mem.KEY_OF_FEATURE, code >> 3, True)
     if not M[slot]:
-        M[slot] = allocate(FEATURE_RUNS + 1 + RUNS_PER_FEATURE)
+        M[slot] = allocate(Feature.WORDS + RUNS_PER_FEATURE)
         if not M[slot]:
             return 0
         enqueue(mem.RARE_FEATURES, 0, M[slot])
     feature = M[slot]
-    M[feature + FEATURE_COUNT] += VISIT
-    if M[feature + FEATURE_COUNT] < COMMON:
-        keep_run(feature + FEATURE_RUNS)
+    Feature(feature).count += VISIT
+    if Feature(feature).count < COMMON:
+        keep_run(Feature(feature).runs)
     return 0
 
 
@@ -151,10 +149,10 @@ def choose_by_feature() -> int:
     while M[mem.RARE_FEATURES]:
         known = least_priority(mem.RARE_FEATURES)
         feature = dequeue(mem.RARE_FEATURES)
-        runs = feature + FEATURE_RUNS
-        priority = min(M[feature + FEATURE_COUNT] * cost_of(M[runs + 1]), MOST_PRIORITY)
+        runs = Feature(feature).runs
+        priority = min(Feature(feature).count * cost_of(Items(runs)[0]), MOST_PRIORITY)
         enqueue(mem.RARE_FEATURES, priority, feature)
         if priority <= known:
-            M[feature + FEATURE_COUNT] += 1
-            return M[runs + 1 + below(M[runs])]
+            Feature(feature).count += 1
+            return Items(runs)[below(Items(runs).size)]
     return 0

@@ -8,6 +8,7 @@ from __future__ import annotations
 from ...native.step import layout as at
 from ...native.step.layout import M
 from . import memory as mem
+from .records import Items
 
 MULTIPLIER, INCREMENT = 6364136223846793005, 1442695040888963407
 RANDOM_BITS = 31
@@ -28,7 +29,7 @@ def chance(percent: int) -> int:
 
 def pick(items: int) -> int:
     """Return an item of a list or sequence that is not empty."""
-    return M[items + 1 + below(M[items])]
+    return Items(items)[below(Items(items).size)]
 
 
 def pick_digit(digits: int, how_many: int) -> int:
@@ -37,9 +38,9 @@ def pick_digit(digits: int, how_many: int) -> int:
 
 
 def shuffle(items: int) -> int:
-    for i in range(1, M[items]):
+    for i in range(1, Items(items).size):
         other = items + 1 + below(i + 1)
         word = M[other]
-        M[other] = M[items + 1 + i]
-        M[items + 1 + i] = word
+        M[other] = Items(items)[i]
+        Items(items)[i] = word
     return 0

@@ -6,6 +6,7 @@ from ...native.step import layout as at
 from ...native.step.heap import allocate, copy, count, fail, mix
 from ...native.step.layout import M
 from . import memory as mem
+from .records import Items, Vector
 
 PRIORITY_SHIFT = 32
 """An entry of a queue is ``priority << PRIORITY_SHIFT | address``."""
@@ -14,9 +15,9 @@ MOST_PRIORITY = (1 << 30) - 1
 
 def append(items: int, word: int) -> int:
     """A full list drops the word. Lists only steer the search, so that loses nothing else."""
-    if M[items] < mem.MOST_LISTED:
-        M[items] += 1
-        M[items + M[items]] = word
+    if Items(items).size < mem.MOST_LISTED:
+        Items(items).size += 1
+        Items(items)[Items(items).size - 1] = word
     return 0
 
 
@@ -27,34 +28,34 @@ def append_once(items: int, word: int) -> int:
 
 
 def reverse(items: int) -> int:
-    size = M[items]
+    size = Items(items).size
     for i in range(size >> 1):
-        word = M[items + 1 + i]
-        M[items + 1 + i] = M[items + size - i]
-        M[items + size - i] = word
+        word = Items(items)[i]
+        Items(items)[i] = Items(items)[size - 1 - i]
+        Items(items)[size - 1 - i] = word
     return 0
 
 
 def extend_vector(vector: int, word: int) -> int:
     """Add a word to a vector, and return whether there was room."""
-    size = M[vector]
-    if size == M[vector + 1]:
+    size = Vector(vector).size
+    if size == Vector(vector).capacity:
         larger = allocate(2 * size + 4)
         if not larger:
             return 0
-        copy(M[vector + 2], larger, size)
-        M[vector + 1] = 2 * size + 4
-        M[vector + 2] = larger
-    M[M[vector + 2] + size] = word
-    M[vector] = size + 1
+        copy(Vector(vector).first, larger, size)
+        Vector(vector).capacity = 2 * size + 4
+        Vector(vector).first = larger
+    M[Vector(vector).first + size] = word
+    Vector(vector).size = size + 1
     return 1
 
 
 def enqueue(queue: int, priority: int, address: int) -> int:
     entry = min(priority, MOST_PRIORITY) << PRIORITY_SHIFT | address
-    place = M[queue]
+    place = Vector(queue).size
     if extend_vector(queue, entry):
-        entries = M[queue + 2]
+        entries = Vector(queue).first
         while place and M[entries + (place - 1 >> 1)] > entry:
             M[entries + place] = M[entries + (place - 1 >> 1)]
             place = place - 1 >> 1
@@ -63,19 +64,19 @@ def enqueue(queue: int, priority: int, address: int) -> int:
 
 
 def least_priority(queue: int) -> int:
-    return M[M[queue + 2]] >> PRIORITY_SHIFT
+    return M[Vector(queue).first] >> PRIORITY_SHIFT
 
 
 def dequeue(queue: int) -> int:
     """Remove the entry with the least priority, and return its address."""
-    entries = M[queue + 2]
+    entries = Vector(queue).first
     first = M[entries]
-    M[queue] -= 1
-    last = M[entries + M[queue]]
+    Vector(queue).size -= 1
+    last = M[entries + Vector(queue).size]
     place = 0
-    while 2 * place + 1 < M[queue]:
+    while 2 * place + 1 < Vector(queue).size:
         child = 2 * place + 1
-        if child + 1 < M[queue] and M[entries + child + 1] < M[entries + child]:
+        if child + 1 < Vector(queue).size and M[entries + child + 1] < M[entries + child]:
             child += 1
         if M[entries + child] >= last:
             break

@@ -9,6 +9,7 @@ from ...native.step.layout import M
 from . import memory as mem
 from .containers import find_slot
 from .parts import collect_items
+from .records import Items, Part
 from .state import parts_of, stored_columns_of
 
 
@@ -17,16 +18,16 @@ def items_of(boxes: int) -> int:
     slot = find_slot(mem.KEY_OF_ITEMS, boxes, 1)
     if not M[slot]:
         base = M[at.TOP]
-        for i in range(M[boxes]):
-            collect_items(base, M[mem.BOX_SORT], M[boxes + 1 + i])
+        for i in range(Items(boxes).size):
+            collect_items(base, M[mem.BOX_SORT], Items(boxes)[i])
         M[slot] = intern(base)
     return M[slot]
 
 
 def stores(node: int, wanted: int) -> int:
     stored = stored_columns_of(node)
-    for i in range(M[stored]):
-        if count(M[M[parts_of(node) + M[stored + 1 + i]] + mem.PART_ITEMS], wanted):
+    for i in range(Items(stored).size):
+        if count(Part(M[parts_of(node) + Items(stored)[i]]).items, wanted):
             return 1
     return 0
 
@@ -36,10 +37,10 @@ def least_copies(boxes: int) -> int:
     stores."""
     items = items_of(boxes)
     least = M[at.NODE_COUNT]
-    for i in range(M[items]):
+    for i in range(Items(items).size):
         copies = 0
         for node in range(M[at.NODE_COUNT]):
-            copies += stores(node, M[items + 1 + i])
+            copies += stores(node, Items(items)[i])
         if copies:
             least = min(least, copies)
     return least

@@ -29,6 +29,7 @@ from .features import OF_COPIES, OF_LEASES, add_features_of_step
 from .instant_replies import count_replies, summarise_calls
 from .late_messages import MOST_RECALLED, list_inbox
 from .outlines import measure_stored_data, outline_leases, outline_state
+from .records import Items
 from .schedule import play_round, resume
 from .state import describe_all_nodes, restore, restore_logs, save
 from .steps import (
@@ -96,9 +97,9 @@ def record(announced: int) -> int:
     """Show the guides the state after a round, before which these outputs had been given."""
     if M[at.ANNOUNCED] != announced:
         count_feature(mix(OF_COPIES, least_copies(select(M[at.ANNOUNCED], announced, 0))))
-    for i in range(M[mem.FEATURES]):
-        count_feature(M[mem.FEATURES + 1 + i])
-    M[mem.FEATURES] = 0
+    for i in range(Items(mem.FEATURES).size):
+        count_feature(Items(mem.FEATURES)[i])
+    Items(mem.FEATURES).size = 0
     if M[mem.HAS_NEW_PATH]:
         M[mem.HAS_NEW_PATH] = False
         extend_vector(mem.NEW_PATHS, save())
@@ -205,9 +206,9 @@ def is_worth_keeping(message: int) -> int:
     describe_step(message & at.NODE_MASK)
     if effects & CHANGES and not is_worth:
         add_features_of_step(message)
-        for i in range(M[mem.FEATURES]):
-            is_worth = is_worth or occurrences_of(M[mem.FEATURES + 1 + i]) < RARE
-        M[mem.FEATURES] = 0
+        for i in range(Items(mem.FEATURES).size):
+            is_worth = is_worth or occurrences_of(Items(mem.FEATURES)[i]) < RARE
+        Items(mem.FEATURES).size = 0
     undo_described(message)
     return is_worth
 
@@ -233,8 +234,8 @@ def probe(snapshot: int) -> int:
         if M[mem.DURATIONS] and announced and act(node, at.RESTART, mem.DELAYED):
             finish_probe(snapshot, announced)
         list_inbox(node, MOST_RECALLED, mem.PROBED)
-        for i in range(M[mem.PROBED]):
-            message = M[mem.PROBED + 1 + i]
+        for i in range(Items(mem.PROBED).size):
+            message = Items(mem.PROBED)[i]
             if is_worth_keeping(message) and deliver(message, mem.DELAYED):
                 finish_probe(snapshot, announced)
     return 0

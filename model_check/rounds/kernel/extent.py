@@ -6,6 +6,7 @@ from ...native.step import layout as at
 from ...native.step.layout import M
 from . import memory as mem
 from .features import class_of
+from .records import Items, Part, Role
 from .state import parts_of, stored_columns_of
 
 MOST_COUNTED = (1 << mem.REQUEST_COUNT_BITS) - 1
@@ -15,14 +16,14 @@ def measure_nodes() -> int:
     """Raise ``DEEPEST`` to the numbers and the lengths that the nodes have stored now."""
     for node in range(M[at.NODE_COUNT]):
         stored = stored_columns_of(node)
-        first = mem.DEEPEST + 2 * mem.MOST_COLUMNS * M[M[mem.ROLE_OF + node] + mem.ROLE_FIRST]
-        for i in range(M[stored]):
-            column = M[stored + 1 + i]
+        first = mem.DEEPEST + 2 * mem.MOST_COLUMNS * Role(M[mem.ROLE_OF + node]).first_node
+        for i in range(Items(stored).size):
+            column = Items(stored)[i]
             part = M[parts_of(node) + column]
             deepest = first + 2 * column
-            if M[part + mem.PART_KIND] in (mem.IS_NUMBER, mem.IS_BALLOT):
-                M[deepest] = max(M[deepest], M[part + mem.PART_LARGEST] >> mem.NUMBER_SHIFT)
-            M[deepest + 1] = max(M[deepest + 1], M[part + mem.PART_LENGTH])
+            if Part(part).kind in (mem.IS_NUMBER, mem.IS_BALLOT):
+                M[deepest] = max(M[deepest], Part(part).largest >> mem.NUMBER_SHIFT)
+            M[deepest + 1] = max(M[deepest + 1], Part(part).length)
     return 0
 
 

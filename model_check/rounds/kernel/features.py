@@ -14,6 +14,7 @@ from ...native.step.layout import M
 from . import memory as mem
 from .containers import append
 from .parts import child_sort, first_child, inner_sort, inner_word, kind_of
+from .records import Descriptor, Items, Part, Tagged
 from .state import columns_of, parts_of, stored_columns_of
 
 MOST_MEASURES = 16
@@ -41,8 +42,8 @@ def add_feature(code: int) -> int:
 def class_of(action: int, payload: int) -> int:
     """Return a number for the Python class of a message, timer or request."""
     sort = inner_sort(M[mem.PAYLOAD_SORTS + action], payload)
-    if M[sort + mem.SORT_KIND] == mem.AS_RECORD:
-        return ~M[inner_word(M[mem.PAYLOAD_SORTS + action], payload) + 1]
+    if Descriptor(sort).kind == mem.AS_RECORD:
+        return ~Tagged(inner_word(M[mem.PAYLOAD_SORTS + action], payload)).tag
     return sort
 
 
@@ -60,44 +61,46 @@ def describe_input(event: int) -> int:
     payload = event >> at.PAYLOAD_SHIFT
     code = mix(action, class_of(action, payload))
     sort = inner_sort(outer, payload)
-    if M[sort + mem.SORT_KIND] != mem.AS_RECORD:
+    if Descriptor(sort).kind != mem.AS_RECORD:
         return mix(code, describe_mode(outer, payload))
     record = inner_word(outer, payload)
-    for i in range(first_child(sort), M[record]):
-        code = mix(code, describe_mode(child_sort(sort, record, i), M[record + 1 + i]))
+    for i in range(first_child(sort), Items(record).size):
+        code = mix(code, describe_mode(child_sort(sort, record, i), Items(record)[i]))
     return code
 
 
 def describe_change(old: int, new: int) -> int:
     """Hash whether each measure of a part rose or fell, or from which mode to which it went."""
-    if M[new + mem.PART_KIND] == mem.IS_MODE:
-        return mix(M[old + mem.PART_SHAPE], M[new + mem.PART_SHAPE])
+    if Part(new).kind == mem.IS_MODE:
+        return mix(Part(old).shape, Part(new).shape)
     code = 0
-    for i in range(1, 1 + min(M[old + mem.PART_MEASURES], M[new + mem.PART_MEASURES])):
-        code = mix(code, sign(M[old + mem.PART_MEASURES + i], M[new + mem.PART_MEASURES + i]))
+    before = Part(old).measures
+    after = Part(new).measures
+    for i in range(min(Items(before).size, Items(after).size)):
+        code = mix(code, sign(Items(before)[i], Items(after)[i]))
     return code
 
 
 def relate(own: int, other: int) -> int:
     """Return 1 or -1 if one list of numbers continues the other, and 2 or -2 if they contradict."""
-    for i in range(1, 1 + min(M[own], M[other])):
-        if M[own + i] != M[other + i]:
-            return 2 * sign(M[own + i], M[other + i])
-    return sign(M[own], M[other])
+    for i in range(min(Items(own).size, Items(other).size)):
+        if Items(own)[i] != Items(other)[i]:
+            return 2 * sign(Items(own)[i], Items(other)[i])
+    return sign(Items(own).size, Items(other).size)
 
 
 def list_measures(parts: int, columns: int, measures: int) -> int:
     """List a name and a value for each measure of a node, and return a hash of its modes."""
     modes = 0
     M[measures] = 0
-    for i in range(M[columns]):
+    for i in range(Items(columns).size):
         part = M[parts + i]
-        if M[part + mem.PART_KIND] == mem.IS_MODE:
-            modes = mix(modes, M[part + mem.PART_SHAPE])
-        for j in range(M[part + mem.PART_MEASURES]):
+        if Part(part).kind == mem.IS_MODE:
+            modes = mix(modes, Part(part).shape)
+        for j in range(Items(Part(part).measures).size):
             if M[measures] < 2 * MOST_MEASURES:
-                append(measures, M[columns + 1 + i] + j)
-                append(measures, M[part + mem.PART_MEASURES + 1 + j])
+                append(measures, Items(columns)[i] + j)
+                append(measures, Items(Part(part).measures)[j])
     return modes
 
 
@@ -105,9 +108,9 @@ def add_new_orders(node: int) -> int:
     """Add how each two measures of a node compare in its modes, unless they did so before."""
     old_modes = list_measures(mem.OLD_PARTS, columns_of(node), mem.OLD_MEASURES)
     modes = list_measures(parts_of(node), columns_of(node), mem.MEASURES)
-    is_comparable = modes == old_modes and M[mem.MEASURES] == M[mem.OLD_MEASURES]
+    is_comparable = modes == old_modes and Items(mem.MEASURES).size == Items(mem.OLD_MEASURES).size
     to_old = mem.OLD_MEASURES - mem.MEASURES
-    for i in range(M[mem.MEASURES] >> 1):
+    for i in range(Items(mem.MEASURES).size >> 1):
         first = mem.MEASURES + 2 + 2 * i
         for j in range(i):
             second = mem.MEASURES + 2 + 2 * j
@@ -125,19 +128,19 @@ def add_features_of_step(event: int) -> int:
     parts = parts_of(node)
     given = describe_input(event)
     has_changed = False
-    for i in range(M[columns]):
+    for i in range(Items(columns).size):
         if M[parts + i] != M[mem.OLD_PARTS + i]:
             has_changed = True
             change = describe_change(M[mem.OLD_PARTS + i], M[parts + i])
-            add_feature(mix(mix(given ^ OF_CHANGE, M[columns + 1 + i]), change))
+            add_feature(mix(mix(given ^ OF_CHANGE, Items(columns)[i]), change))
     if not has_changed:
         return 0
     if action_of(event) == at.RECEIVE and columns_of(sender_of(event)) == columns:
         stored = stored_columns_of(node)
-        for i in range(M[stored]):
-            own = M[parts + M[stored + 1 + i]]
-            other = M[parts_of(sender_of(event)) + M[stored + 1 + i]]
+        for i in range(Items(stored).size):
+            own = M[parts + Items(stored)[i]]
+            other = M[parts_of(sender_of(event)) + Items(stored)[i]]
             if own != other:
-                relation = relate(own + mem.PART_NUMBERS, other + mem.PART_NUMBERS)
+                relation = relate(Part(own).numbers, Part(other).numbers)
                 add_feature(mix(mix(given ^ OF_SENDER, i), relation))
     return add_new_orders(node)

@@ -8,6 +8,7 @@ from ...native.step.layout import M
 from . import memory as mem
 from .choices import below, chance
 from .containers import append
+from .records import Items, Part, Role
 from .state import parts_of, stored_columns_of
 from .steps import SENDS, effects_of
 
@@ -25,8 +26,8 @@ def progress_of(node: int, choice: int) -> int:
     stored = stored_columns_of(node)
     if not stored:
         return 0
-    part = M[parts_of(node) + M[stored + 1 + (choice * M[stored] >> 8)]]
-    return min(M[part + mem.PART_LARGEST], MOST_PROGRESS) << 6 | min(M[part + mem.PART_LENGTH], 63)
+    part = M[parts_of(node) + Items(stored)[(choice * Items(stored).size >> 8)]]
+    return min(Part(part).largest, MOST_PROGRESS) << 6 | min(Part(part).length, 63)
 
 
 def rank_nodes() -> int:
@@ -44,7 +45,7 @@ def rank_nodes() -> int:
         if M[mem.MARKED] >> node & 1 and chance(MARKED_FIRST):
             key = -MOST_PROGRESS << 7
         insert(base, key << KEY_SHIFT | below(TIE_BREAKS) << 6 | node, 0)
-    M[mem.RANKED] = 0
+    Items(mem.RANKED).size = 0
     for i in range(base, M[at.TOP]):
         append(mem.RANKED, M[i] & at.NODE_MASK)
     M[at.TOP] = base
@@ -57,7 +58,7 @@ def choose_actor() -> int:
         return M[mem.RIVAL]
     rank_nodes()
     # A marked node is in most groups, but is no likelier to act.
-    is_skipped = M[mem.MARKED] and M[mem.RANKED] > 1 and below(3)
+    is_skipped = M[mem.MARKED] and Items(mem.RANKED).size > 1 and below(3)
     return M[mem.RANKED + (2 if is_skipped else 1)]
 
 
@@ -86,27 +87,27 @@ def would_stay_silent(node: int, flying: int) -> int:
 def choose_group(flying: int, is_any_size: int) -> int:
     """Choose the actor and some nodes of each role. Nodes that would answer a message of the list
     ``flying`` come first. Return whether all of the group would."""
-    if not M[mem.RANKED]:
+    if not Items(mem.RANKED).size:
         rank_nodes()
     actor = M[mem.ACTOR]
     group = 1 << actor
     all_answer = True
-    for r in range(M[M[mem.ROLES]]):
-        role = M[M[mem.ROLES] + 1 + r]
-        wanted = choose_size(M[role + mem.ROLE_SIZE], is_any_size)
+    for r in range(Items(M[mem.ROLES]).size):
+        role = Items(M[mem.ROLES])[r]
+        wanted = choose_size(Role(role).node_count, is_any_size)
         wanted -= M[mem.ROLE_OF + actor] == role
-        M[mem.OPTIONS] = 0
-        for i in range(M[mem.RANKED]):
-            node = M[mem.RANKED + 1 + i]
+        Items(mem.OPTIONS).size = 0
+        for i in range(Items(mem.RANKED).size):
+            node = Items(mem.RANKED)[i]
             if wanted and node != actor and M[mem.ROLE_OF + node] == role:
                 if would_stay_silent(node, flying):
                     append(mem.OPTIONS, node)
                 else:
                     group |= 1 << node
                     wanted -= 1
-        for i in range(min(wanted, M[mem.OPTIONS])):
-            group |= 1 << M[mem.OPTIONS + 1 + i]
+        for i in range(min(wanted, Items(mem.OPTIONS).size)):
+            group |= 1 << Items(mem.OPTIONS)[i]
             all_answer = False
     M[mem.GROUP] = group
-    M[mem.RANKED] = 0
+    Items(mem.RANKED).size = 0
     return all_answer

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 from ...native.step import layout as at
 from ...native.step.layout import M
 from . import memory as mem
+from .records import Items
 from .steps import attempt, commit, make_event, undo
 
 if TYPE_CHECKING:
@@ -38,8 +39,8 @@ def try_instant_replies() -> int:
     replies = count_replies()
     for node in range(M[at.NODE_COUNT]):
         payloads = 0 if M[at.STATUS] else query(at.REQUEST, node)
-        for i in range(min(M[payloads], MOST_ASKED)):
-            event = make_event(at.REQUEST, node, M[payloads + 1 + i])
+        for i in range(min(Items(payloads).size, MOST_ASKED)):
+            event = make_event(at.REQUEST, node, Items(payloads)[i])
             if attempt(event):
                 if not M[at.STATUS] and not M[at.CHECKS_STEPS] and count_replies() > replies:
                     judge_state()

@@ -9,6 +9,7 @@ from . import memory as mem
 from .choices import below, chance, pick_digit, shuffle
 from .containers import append, reverse
 from .features import sender_of
+from .records import Items
 from .steps import CHANGES, attempt, commit, deliver, describe_step, undo, undo_described
 from .stimuli import hold
 
@@ -46,8 +47,8 @@ def catch_up(node: int) -> int:
     """Give a node the latest message that changes it, but none of its stored data. An old leader
     then learns of the new term, and keeps the log that makes it dangerous."""
     list_inbox(node, MOST_TO_CATCH_UP, mem.INBOX)
-    for i in range(M[mem.INBOX]):
-        message = M[mem.INBOX + 1 + i]
+    for i in range(Items(mem.INBOX).size):
+        message = Items(mem.INBOX)[i]
         effects = attempt(message)
         if effects:
             stores_new_data = describe_step(node)
@@ -73,14 +74,14 @@ def flood(node: int) -> int:
     list_inbox(node, MOST_FLOODED, mem.INBOX)
     reverse(mem.INBOX)
     first = 0
-    end = M[mem.INBOX]
+    end = Items(mem.INBOX).size
     if below(2):
         one = below(end + 1)
         other = below(end + 1)
         first = min(one, other)
         end = min(max(one, other) + 1, end)
     for i in range(first, end):
-        if deliver_if(M[mem.INBOX + 1 + i], CHANGES) and node != M[mem.ACTOR]:
+        if deliver_if(Items(mem.INBOX)[i], CHANGES) and node != M[mem.ACTOR]:
             if chance(END_OF_FLOOD):
                 break
     return 0
@@ -112,8 +113,8 @@ def recall() -> int:
     list_inbox(node, MOST_RECALLED, mem.INBOX)
     shuffle(mem.INBOX)
     wanted = pick_digit(RECALLED_AT_ONCE, 4)
-    for i in range(min(M[mem.INBOX], MOST_TRIED)):
-        wanted -= deliver_if(M[mem.INBOX + 1 + i], -1 if chance(EVEN_IF_UNCHANGED) else CHANGES)
+    for i in range(min(Items(mem.INBOX).size, MOST_TRIED)):
+        wanted -= deliver_if(Items(mem.INBOX)[i], -1 if chance(EVEN_IF_UNCHANGED) else CHANGES)
         if not wanted:
             break
     return 0

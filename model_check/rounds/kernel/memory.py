@@ -1,19 +1,19 @@
 """The words of the search by rounds. They follow those of :mod:`...native.step.layout`.
 
 A *list* has the form of a value, ``size, item, ...``, but a fixed address, and changes in place.
-A *structure* is a block of the heap, whose fields are given here as offsets.
+:mod:`.records` has the layouts of the blocks in the heap.
 """
 
 from __future__ import annotations
 
 from ...native.step import layout as at
+from .records import Vector
 
 allocator = at.Allocator(at.allocator.end)
 reserve = allocator.reserve
 
 # -------------------------------------------------------------------------- descriptors of sorts
 # A descriptor is the value `(kind, ...)`. It tells the guides how to read a word.
-SORT_KIND, SORT_OF = 1, 2
 AS_NUMBER = 1  # an int, or an element of a total order
 AS_MODE = 2  # a bool, a member of an enumeration or a string
 AS_NODE = 3  # (kind, whether the nodes are ordered)
@@ -32,16 +32,9 @@ BOX_SORT = reserve()  # the descriptor `(AS_BOX,)`
 PAYLOAD_SORTS = reserve(at.ACTION_MASK + 1)  # a descriptor for each action, or 0
 
 # ------------------------------------------------------------------------------------ the instance
-ROLES = reserve()  # a sequence of the following structures
-ROLE_FIRST, ROLE_SIZE, ROLE_COLUMNS, ROLE_STORED = 1, 2, 3, 4  # the last lists indices of columns
-ROLE_CLOCK = 5  # the offset of the field `now` in a row, or 0
+ROLES = reserve()  # a sequence of roles
 ROLE_OF = reserve(at.MOST_MEMBERS)
-
-# A column is a field of a node, or a field of a large record in one.
 MOST_COLUMNS = 64
-COLUMN_OFFSET = 1  # in the row
-COLUMN_ITEM = 2  # the offset in the record there, or 0 for the whole field
-COLUMN_SORT, COLUMN_IS_STORED = 3, 4
 
 DURATIONS = reserve()  # a sorted sequence of the ms that matter to the protocol; 0 without time
 DRIFT_PERCENT = reserve()
@@ -99,11 +92,7 @@ MEASURES = reserve(MOST_LISTED + 1)
 OLD_MEASURES = reserve(MOST_LISTED + 1)
 LONGEST_SEQUENCE = reserve()  # in the value that is being described
 
-# The description of the value in a column.
-PART_WORD, PART_SHAPE, PART_KIND, PART_LENGTH, PART_LARGEST, PART_DETAIL, PART_ITEMS = range(7)
-PART_MEASURES = 7  # a list of at most two numbers, which are compared with others
-PART_NUMBERS = 10  # a list
-IS_MODE, IS_NUMBER, IS_BALLOT, IS_NODES, IS_DATA = range(1, 6)  # the kinds
+IS_MODE, IS_NUMBER, IS_BALLOT, IS_NODES, IS_DATA = range(1, 6)  # the kinds of parts
 NUMBER_SHIFT = 6
 """Numbers are shifted by this much, which leaves room for a node that breaks ties in a ballot."""
 
@@ -123,15 +112,13 @@ OUTLINE_LENGTHS = reserve(DETAILS)  # of the longest sequence in each
 HAS_CONFLICT = reserve()  # whether the stored data of two nodes differ before one of them ends
 FIRST_LENGTH = reserve()  # the longest sequence in the stored data of the initial state
 
-# A vector grows in the heap: `size, capacity, address of the items`.
-VECTOR_WORDS = 3
 LENGTHS = 32
-ARCHIVE_WORDS = 1 + LENGTHS * VECTOR_WORDS  # a bit for each length that occurs, and its cells
+ARCHIVE_WORDS = 1 + LENGTHS * Vector.WORDS  # a bit for each length that occurs, and its cells
 ARCHIVES = reserve((DETAILS + at.MOST_MEMBERS + 1) * ARCHIVE_WORDS)  # by detail, then by copies
 COPIES_SEEN = reserve()  # a bit for each number of copies that has an archive
-RARE_FEATURES = reserve(VECTOR_WORDS)  # a priority queue
-UNPROBED = reserve(VECTOR_WORDS)  # a priority queue of snapshots
-NEW_PATHS = reserve(VECTOR_WORDS)  # for each way through the handlers, the first snapshot after it
+RARE_FEATURES = reserve(Vector.WORDS)  # a priority queue
+UNPROBED = reserve(Vector.WORDS)  # a priority queue of snapshots
+NEW_PATHS = reserve(Vector.WORDS)  # for each way through the handlers, the first snapshot after it
 HAS_NEW_PATH = reserve()
 ROOT = reserve()  # the snapshot of the initial state
 OUTSET = reserve()  # that from which all runs continue, which a scenario may have led to
@@ -154,5 +141,3 @@ MOST_REQUESTS = reserve(REQUEST_CLASSES)  # in one run
 IS_ANSWERED = reserve()  # Python sets this as the last thing that it does for a question
 ASK_OUTCOMES, ASK_QUERY, ASK_CHOICE, ASK_TICK, ASK_ADMISSION, ASK_VERDICT = range(6)
 ROW_LOCAL = 1  # in place of a tag, a row has the number of its local state
-OUTCOME_NUMBER, OUTCOME_ROW, OUTCOME_SENDS, OUTCOME_BOXES, OUTCOME_STATUS = 1, 2, 3, 4, 5
-OUTCOME_IS_LOCAL = 6  # whether the step is possible whatever the other nodes have done

@@ -16,6 +16,7 @@ from ...native.step.layout import M
 from . import memory as mem
 from .containers import append
 from .parts import LARGEST_NUMBER
+from .records import Items, Part
 from .state import clock_of, columns_of, parts_of
 
 if TYPE_CHECKING:
@@ -32,22 +33,22 @@ def list_outlined(node: int, detail: int) -> int:
     now = clock_of(node)
     least_time = at.LARGEST
     if now != at.NONE and M[mem.DURATIONS]:
-        least_time = M[M[mem.DURATIONS] + 1] << mem.NUMBER_SHIFT - 1
+        least_time = Items(M[mem.DURATIONS])[0] << mem.NUMBER_SHIFT - 1
         now = max(min(now, LARGEST_NUMBER), 0) << mem.NUMBER_SHIFT
     shape = M[mem.ROLE_OF + node]
     for i in range(M[columns_of(node)]):
         part = M[parts + i]
-        if M[part + mem.PART_DETAIL] > detail:
+        if Part(part).detail > detail:
             continue
-        shape = mix(shape, M[part + mem.PART_SHAPE])
-        numbers = M[part + mem.PART_NUMBERS]
-        if M[part + mem.PART_LENGTH]:
-            longest = max(M[mem.OUTLINE_LENGTHS + detail], M[part + mem.PART_LENGTH])
+        shape = mix(shape, Part(part).shape)
+        numbers = Items(Part(part).numbers).size
+        if Part(part).length:
+            longest = max(M[mem.OUTLINE_LENGTHS + detail], Part(part).length)
             M[mem.OUTLINE_LENGTHS + detail] = longest
-        elif M[part + mem.PART_KIND] != mem.IS_NODES:
+        elif Part(part).kind != mem.IS_NODES:
             numbers = min(numbers, 1)
         for j in range(numbers):
-            number = M[part + mem.PART_NUMBERS + 1 + j]
+            number = Items(Part(part).numbers)[j]
             if number < least_time:
                 append(mem.NUMBERS, number)
             else:
@@ -61,24 +62,24 @@ def measure_stored_data() -> int:
     for node in range(M[at.NODE_COUNT]):
         for i in range(M[columns_of(node)]):
             part = M[parts_of(node) + i]
-            longest = max(longest, 0 if M[part + mem.PART_DETAIL] else M[part + mem.PART_LENGTH])
+            longest = max(longest, 0 if Part(part).detail else Part(part).length)
     return longest
 
 
 def outline_leases(is_detailed: int) -> int:
     """Hash which columns of each node have a time in the future, as a lease or a promise does. The
     details are its modes and whether a timer is due, which show a rival beside a running lease."""
-    least_time = M[M[mem.DURATIONS] + 1] >> 1
+    least_time = Items(M[mem.DURATIONS])[0] >> 1
     outline = 0
     for node in range(M[at.NODE_COUNT]):
         now = clock_of(node)
         code = M[mem.ROLE_OF + node]
         for i in range(0 if now == at.NONE else M[columns_of(node)]):
             part = M[parts_of(node) + i]
-            largest = M[part + mem.PART_LARGEST] >> mem.NUMBER_SHIFT
+            largest = Part(part).largest >> mem.NUMBER_SHIFT
             code = mix(code, largest >= least_time and largest > now)
-            if is_detailed and M[part + mem.PART_KIND] == mem.IS_MODE:
-                code = mix(code, M[part + mem.PART_SHAPE])
+            if is_detailed and Part(part).kind == mem.IS_MODE:
+                code = mix(code, Part(part).shape)
         is_due = is_detailed and query(at.TIMEOUT, node) != 0
         outline = outline + mix(code, is_due) & at.HASH_MASK
     return outline
@@ -90,17 +91,17 @@ def find_conflict(ends: int) -> int:
     longest = 0
     most = 0
     start = 0
-    for node in range(M[ends]):
-        if M[ends + 1 + node] - start > most:
+    for node in range(Items(ends).size):
+        if Items(ends)[node] - start > most:
             longest = start
-            most = M[ends + 1 + node] - start
-        start = M[ends + 1 + node]
+            most = Items(ends)[node] - start
+        start = Items(ends)[node]
     start = 0
-    for node in range(M[ends]):
-        for i in range(M[ends + 1 + node] - start):
-            if M[mem.NUMBERS + 1 + start + i] != M[mem.NUMBERS + 1 + longest + i]:
+    for node in range(Items(ends).size):
+        for i in range(Items(ends)[node] - start):
+            if Items(mem.NUMBERS)[start + i] != Items(mem.NUMBERS)[longest + i]:
                 return 1
-        start = M[ends + 1 + node]
+        start = Items(ends)[node]
     return 0
 
 
@@ -108,7 +109,7 @@ def rank_numbers() -> int:
     """Replace each of ``NUMBERS`` by how many different ones are less. Terms and indices are small,
     so a mask mostly serves as their set."""
     first = mem.NUMBERS + 1
-    end = first + M[mem.NUMBERS]
+    end = first + Items(mem.NUMBERS).size
     bits = 0
     for i in range(first, end):
         bits |= M[i]
@@ -136,23 +137,23 @@ def outline_state(detail: int) -> int:
     ``HAS_CONFLICT``."""
     shapes = mem.MEASURES  # two lists that are not in use now
     ends = mem.OLD_MEASURES
-    M[mem.NUMBERS] = 0
-    M[shapes] = 0
-    M[ends] = 0
+    Items(mem.NUMBERS).size = 0
+    Items(shapes).size = 0
+    Items(ends).size = 0
     M[mem.OUTLINE_LENGTHS + detail] = 0
     for node in range(M[at.NODE_COUNT]):
         append(shapes, list_outlined(node, detail))
-        append(ends, M[mem.NUMBERS])
+        append(ends, Items(mem.NUMBERS).size)
     if detail == 0:
         M[mem.HAS_CONFLICT] = find_conflict(ends)
     rank_numbers()
     outline = 0
     start = 0
     for node in range(M[at.NODE_COUNT]):
-        code = M[shapes + 1 + node]
-        for i in range(start, M[ends + 1 + node]):
-            code = mix(code, M[mem.NUMBERS + 1 + i])
+        code = Items(shapes)[node]
+        for i in range(start, Items(ends)[node]):
+            code = mix(code, Items(mem.NUMBERS)[i])
         outline = outline + mix(code, 0) & at.HASH_MASK  # a sum ignores the order of the nodes
-        start = M[ends + 1 + node]
+        start = Items(ends)[node]
     M[mem.OUTLINES + detail] = outline
     return 0

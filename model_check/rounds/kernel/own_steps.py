@@ -16,6 +16,7 @@ from . import memory as mem
 from .choices import below, chance, pick
 from .containers import append_once
 from .features import sender_of
+from .records import Items
 from .state import row_of
 from .steps import CHANGES, SENDS, attempt, commit, effects_of, is_unchanged, make_event, undo
 
@@ -62,8 +63,8 @@ def tell_lie(event: int, message: int) -> int:
 
 def has_any(step: int, words: int) -> int:
     found = 0
-    for i in range(M[words]):
-        found |= count(step, M[words + 1 + i])
+    for i in range(Items(words).size):
+        found |= count(step, Items(words)[i])
     return found
 
 
@@ -71,13 +72,13 @@ def echo_messages() -> int:
     """Tell each node of the group what it is about to hear from others, in the liars' names. The
     liars then complete any quorum that the group is short of."""
     base = M[at.TOP]
-    for i in range(M[mem.FLYING]):
-        insert(base, M[mem.FLYING + 1 + i] >> at.PAYLOAD_SHIFT, 0)
+    for i in range(Items(mem.FLYING).size):
+        insert(base, Items(mem.FLYING)[i] >> at.PAYLOAD_SHIFT, 0)
     payloads = intern(base)
     for number in range(M[mem.OWN_ACTIONS]):
         steps = list_own(number) if payloads else 0
-        for i in range(M[steps]):
-            step = M[steps + 1 + i]
+        for i in range(Items(steps).size):
+            step = Items(steps)[i]
             if has_any(step, payloads):
                 event = make_event(at.OWN, 0, step)
                 message = message_of_lie(event)
@@ -119,7 +120,7 @@ def perhaps_take_own_step() -> int:
     for i in range(first, first + M[mem.OWN_ACTIONS]):
         if take_own_action(i if i < M[mem.OWN_ACTIONS] else i - M[mem.OWN_ACTIONS]):
             break
-    if M[mem.FLYING]:
-        M[mem.ACTOR] = sender_of(M[mem.FLYING + 1])
+    if Items(mem.FLYING).size:
+        M[mem.ACTOR] = sender_of(Items(mem.FLYING)[0])
         M[mem.WAS_REQUEST] = True
-    return M[mem.FLYING] > 0
+    return Items(mem.FLYING).size > 0

@@ -28,6 +28,7 @@ from .own_steps import (
     prepare_own_actions,
     was_sent_before,
 )
+from .records import Items
 from .state import restore
 from .steps import deliver
 from .stimuli import act, hold, pass_time, stimulate
@@ -46,14 +47,14 @@ def resume(snapshot: int) -> int:
     restore(snapshot)
     profile = pick(M[mem.PROFILES])
     for i in range(mem.SCHEDULE_PARAMETERS):
-        M[mem.SCHEDULE + i] = pick(M[profile + 1 + i])
+        M[mem.SCHEDULE + i] = pick(Items(profile)[i])
     M[mem.HAS_WON] = False
     M[mem.WAS_REQUEST] = False
     M[mem.HAS_ASKED] = False
-    M[mem.RANKED] = 0
-    M[mem.FEATURES] = 0
-    M[mem.FLYING] = 0
-    M[mem.DELAYED] = 0
+    Items(mem.RANKED).size = 0
+    Items(mem.FEATURES).size = 0
+    Items(mem.FLYING).size = 0
+    Items(mem.DELAYED).size = 0
     return 0
 
 
@@ -82,9 +83,9 @@ def perhaps_restart() -> int:
     if node == M[at.NODE_COUNT]:
         node = M[mem.ACTOR]
     act(node, at.RESTART, mem.FLYING)
-    if M[mem.FLYING]:
+    if Items(mem.FLYING).size:
         M[mem.ACTOR] = node
-    return M[mem.FLYING] > 0
+    return Items(mem.FLYING).size > 0
 
 
 def stimulate_actor() -> int:
@@ -124,12 +125,14 @@ def begin_round() -> int:
     is_new_actor = M[mem.ACTOR] != last
     if is_new_actor:
         M[mem.RIVAL] = last
-    is_campaign = M[mem.FLYING] and not M[mem.HAS_WON] and (is_new_actor or not M[mem.WAS_REQUEST])
+    is_campaign = (
+        Items(mem.FLYING).size and not M[mem.HAS_WON] and (is_new_actor or not M[mem.WAS_REQUEST])
+    )
     if is_campaign and chance(M[mem.PERSISTS]):
         insist()
     elif is_new_actor or chance(M[mem.REGROUPS]):
         choose_group(mem.FLYING, not is_new_actor)
-    M[mem.HAS_WON] = M[mem.FLYING] > 0 and not M[mem.WAS_REQUEST] and not M[mem.HAS_WON]
+    M[mem.HAS_WON] = Items(mem.FLYING).size > 0 and not M[mem.WAS_REQUEST] and not M[mem.HAS_WON]
     if not has_acted and M[at.SENT_COUNT]:
         recall()
     return 0
@@ -150,9 +153,10 @@ def disturb() -> int:
 def travel() -> int:
     """Deliver ``FLYING`` and the answers within the group, for some hops, and hold the rest."""
     for hop in range(pick(M[mem.HOPS])):
-        if not M[mem.FLYING]:
+        if not Items(mem.FLYING).size:
             break
-        is_broadcast = (M[mem.FLYING + 1] ^ M[mem.FLYING + M[mem.FLYING]]) & at.NODE_MASK
+        last = Items(mem.FLYING)[Items(mem.FLYING).size - 1]
+        is_broadcast = (Items(mem.FLYING)[0] ^ last) & at.NODE_MASK
         if hop and is_broadcast and chance(M[mem.SHIFTS]):  # a new phase begins
             choose_group(0, True)
         if M[mem.OWN_ACTIONS] and chance(M[mem.ECHOES]):
@@ -161,16 +165,16 @@ def travel() -> int:
             disturb()
         elif below(2):
             reverse(mem.FLYING)
-        M[mem.ANSWERS] = 0
-        for i in range(M[mem.FLYING]):
-            message = M[mem.FLYING + 1 + i]
+        Items(mem.ANSWERS).size = 0
+        for i in range(Items(mem.FLYING).size):
+            message = Items(mem.FLYING)[i]
             is_in_group = M[mem.GROUP] >> (message & at.NODE_MASK) & 1
             if i < MOST_IN_FLIGHT and is_in_group and not chance(M[mem.NOISE]):
                 deliver(message, mem.ANSWERS)
             else:
                 append(mem.DELAYED, message)
         hold(mem.DELAYED)
-        copy(mem.ANSWERS, mem.FLYING, 1 + M[mem.ANSWERS])
+        copy(mem.ANSWERS, mem.FLYING, 1 + Items(mem.ANSWERS).size)
     return hold(mem.FLYING)
 
 
@@ -183,8 +187,8 @@ def play_round() -> int:
     if M[mem.HAS_ASKED] and M[mem.WAS_REQUEST]:
         M[mem.TURN] ^= 1
     M[mem.HAS_ASKED] = False
-    has_sent = M[mem.WAS_REQUEST] and M[mem.FLYING] and M[at.SENT_COUNT] > sent
-    is_repeated = has_sent and was_sent_before(M[mem.FLYING + 1], sent)
+    has_sent = M[mem.WAS_REQUEST] and Items(mem.FLYING).size and M[at.SENT_COUNT] > sent
+    is_repeated = has_sent and was_sent_before(Items(mem.FLYING)[0], sent)
     travel()
     if is_repeated:  # as if a ballot is used again: old answers may fit
         flood(M[mem.ACTOR])

@@ -12,12 +12,10 @@ from ...native.step.heap import allocate, copy
 from ...native.step.layout import M
 from . import memory as mem
 from .parts import part_of
+from .records import Box, Column, Items, Part, Role, Snapshot
 
-SNAPSHOT_RUN = 1
-SNAPSHOT_STEPS = SNAPSHOT_RUN + mem.STEPS - mem.RUN
-SNAPSHOT_HELD_COUNT = SNAPSHOT_RUN + mem.HELD_COUNT - mem.RUN
-SNAPSHOT_STATE = SNAPSHOT_RUN + mem.RUN_WORDS
-SNAPSHOT_SENT_COUNT = SNAPSHOT_STATE + at.SENT_COUNT - at.STATE
+SNAPSHOT_RUN, SNAPSHOT_STATE = Snapshot.offsets["steps"], Snapshot.offsets["sent_count"]
+assert SNAPSHOT_STATE == SNAPSHOT_RUN + mem.RUN_WORDS
 
 
 def row_of(node: int) -> int:
@@ -25,11 +23,11 @@ def row_of(node: int) -> int:
 
 
 def columns_of(node: int) -> int:
-    return M[M[mem.ROLE_OF + node] + mem.ROLE_COLUMNS]
+    return Role(M[mem.ROLE_OF + node]).columns
 
 
 def stored_columns_of(node: int) -> int:
-    return M[M[mem.ROLE_OF + node] + mem.ROLE_STORED]
+    return Role(M[mem.ROLE_OF + node]).stored
 
 
 def parts_of(node: int) -> int:
@@ -39,11 +37,11 @@ def parts_of(node: int) -> int:
 
 def clock_of(node: int) -> int:
     """Return the node's field ``now``, or NONE if it has none."""
-    offset = M[M[mem.ROLE_OF + node] + mem.ROLE_CLOCK]
+    offset = Role(M[mem.ROLE_OF + node]).clock
     if not offset:
         return at.NONE
     word = M[row_of(node) + offset]
-    return word if M[mem.RECORD_SORTS] else M[word + 2]  # the tables keep each field in a box
+    return word if M[mem.RECORD_SORTS] else Box(word).word  # the tables keep each field in a box
 
 
 def describe_node(node: int) -> int:
@@ -51,12 +49,12 @@ def describe_node(node: int) -> int:
     row = row_of(node)
     columns = columns_of(node)
     parts = parts_of(node)
-    for i in range(M[columns]):
-        column = M[columns + 1 + i]
-        word = M[row + M[column + mem.COLUMN_OFFSET]]
-        if M[column + mem.COLUMN_ITEM]:
-            word = M[word + M[column + mem.COLUMN_ITEM]]
-        if not M[parts + i] or M[M[parts + i] + mem.PART_WORD] != word:
+    for i in range(Items(columns).size):
+        column = Items(columns)[i]
+        word = M[row + Column(column).offset]
+        if Column(column).item:
+            word = M[word + Column(column).item]
+        if not M[parts + i] or Part(M[parts + i]).word != word:
             M[parts + i] = part_of(column, word)
     return 0
 
@@ -68,7 +66,7 @@ def describe_all_nodes() -> int:
 
 
 def steps_of(snapshot: int) -> int:
-    return M[snapshot + SNAPSHOT_STEPS]
+    return Snapshot(snapshot).steps
 
 
 def save() -> int:
@@ -77,11 +75,11 @@ def save() -> int:
     if parent and steps_of(parent) == M[mem.STEPS]:
         return parent
     trail = 2 * (M[mem.STEPS] - steps_of(parent))
-    sent = M[at.SENT_COUNT] - M[parent + SNAPSHOT_SENT_COUNT]
-    held = M[mem.HELD_COUNT] - M[parent + SNAPSHOT_HELD_COUNT]
+    sent = M[at.SENT_COUNT] - Snapshot(parent).sent_count
+    held = M[mem.HELD_COUNT] - Snapshot(parent).held_count
     snapshot = allocate(SNAPSHOT_STATE + M[at.STATE_SIZE] + trail + sent + held)
     if snapshot:
-        M[snapshot] = parent
+        Snapshot(snapshot).parent = parent
         copy(mem.RUN, snapshot + SNAPSHOT_RUN, mem.RUN_WORDS)
         copy(at.STATE, snapshot + SNAPSHOT_STATE, M[at.STATE_SIZE])
         logs = snapshot + SNAPSHOT_STATE + M[at.STATE_SIZE]
@@ -95,12 +93,12 @@ def save() -> int:
 def restore_logs(snapshot: int, has_trail: int) -> int:
     """Write the logs of a snapshot back. Only Python reads ``TRAIL``, so a search leaves it out."""
     while snapshot:
-        parent = M[snapshot]
+        parent = Snapshot(snapshot).parent
         logs = snapshot + SNAPSHOT_STATE + M[at.STATE_SIZE]
-        sent = M[snapshot + SNAPSHOT_SENT_COUNT] - M[parent + SNAPSHOT_SENT_COUNT]
-        held = M[snapshot + SNAPSHOT_HELD_COUNT] - M[parent + SNAPSHOT_HELD_COUNT]
-        copy(logs, at.SENT + M[parent + SNAPSHOT_SENT_COUNT], sent)
-        copy(logs + sent, mem.HELD + M[parent + SNAPSHOT_HELD_COUNT], held)
+        sent = Snapshot(snapshot).sent_count - Snapshot(parent).sent_count
+        held = Snapshot(snapshot).held_count - Snapshot(parent).held_count
+        copy(logs, at.SENT + Snapshot(parent).sent_count, sent)
+        copy(logs + sent, mem.HELD + Snapshot(parent).held_count, held)
         if has_trail:
             trail = 2 * (steps_of(snapshot) - steps_of(parent))
             copy(logs + sent + held, mem.TRAIL + 2 * steps_of(parent), trail)

@@ -12,6 +12,7 @@ from . import memory as mem
 from .choices import random_bits
 from .containers import append_once, is_unseen
 from .features import action_of, add_features_of_step, describe_input
+from .records import Items, Part
 from .state import (
     columns_of,
     describe_all_nodes,
@@ -98,9 +99,9 @@ def describe_step(node: int) -> int:
     copy(parts_of(node), mem.OLD_PARTS, M[columns_of(node)])
     describe_node(node)
     stored = stored_columns_of(node)
-    for i in range(M[stored]):
-        part = M[parts_of(node) + M[stored + 1 + i]]
-        if part != M[mem.OLD_PARTS + M[stored + 1 + i]] and M[part + mem.PART_KIND] == mem.IS_DATA:
+    for i in range(Items(stored).size):
+        part = M[parts_of(node) + Items(stored)[i]]
+        if part != M[mem.OLD_PARTS + Items(stored)[i]] and Part(part).kind == mem.IS_DATA:
             return 1
     return 0
 

@@ -14,6 +14,7 @@ from .choices import below, chance, pick, random_bits
 from .containers import append, append_once
 from .extent import count_request
 from .features import class_of
+from .records import Items, Part
 from .state import clock_of, columns_of, parts_of, row_of
 from .steps import SENDS, attempt, attempt_with, commit, is_unchanged, make_event, undo
 
@@ -30,28 +31,28 @@ LONGEST_TICK_MS = 1 << 44
 
 def hold(messages: int) -> int:
     """Empty a list of messages. They may arrive together in any later round."""
-    for i in range(min(M[messages], at.MOST_SENT - M[mem.HELD_COUNT])):
-        M[mem.HELD + M[mem.HELD_COUNT]] = M[messages + 1 + i] << 1 | (i == 0)
+    for i in range(min(Items(messages).size, at.MOST_SENT - M[mem.HELD_COUNT])):
+        M[mem.HELD + M[mem.HELD_COUNT]] = Items(messages)[i] << 1 | (i == 0)
         M[mem.HELD_COUNT] += 1
-    M[messages] = 0
+    Items(messages).size = 0
     return 0
 
 
 def choose_payload(action: int, payloads: int) -> int:
-    by_class = BY_CLASS_IF_FEW if M[payloads] < FEW_CHOICES else BY_CLASS_IF_MANY
-    if M[payloads] == 1 or not chance(by_class):
+    by_class = BY_CLASS_IF_FEW if Items(payloads).size < FEW_CHOICES else BY_CLASS_IF_MANY
+    if Items(payloads).size == 1 or not chance(by_class):
         return pick(payloads)
-    M[mem.OPTIONS] = 0
-    for i in range(M[payloads]):
-        append_once(mem.OPTIONS, class_of(action, M[payloads + 1 + i]))
+    Items(mem.OPTIONS).size = 0
+    for i in range(Items(payloads).size):
+        append_once(mem.OPTIONS, class_of(action, Items(payloads)[i]))
     chosen = pick(mem.OPTIONS)
-    M[mem.OPTIONS] = 0
-    for i in range(M[payloads]):
-        if class_of(action, M[payloads + 1 + i]) == chosen:
-            append(mem.OPTIONS, M[payloads + 1 + i])
-    if action == at.REQUEST and M[mem.OPTIONS] == 2:  # a conflict needs different values
+    Items(mem.OPTIONS).size = 0
+    for i in range(Items(payloads).size):
+        if class_of(action, Items(payloads)[i]) == chosen:
+            append(mem.OPTIONS, Items(payloads)[i])
+    if action == at.REQUEST and Items(mem.OPTIONS).size == 2:  # a conflict needs different values
         M[mem.HAS_ASKED] = True
-        return M[mem.OPTIONS + 1 + M[mem.TURN]]
+        return Items(mem.OPTIONS)[M[mem.TURN]]
     return pick(mem.OPTIONS)
 
 
@@ -95,18 +96,18 @@ def stimulate(node: int, sends: int) -> int:
 def list_due_times(node: int) -> int:
     """List in ``OPTIONS`` the ms until a node's timers can expire, and until the times in its
     fields."""
-    M[mem.OPTIONS] = 0
+    Items(mem.OPTIONS).size = 0
     waits = query(at.WAITS, node)
-    for i in range(M[waits]):
-        append(mem.OPTIONS, M[waits + 1 + i])
+    for i in range(Items(waits).size):
+        append(mem.OPTIONS, Items(waits)[i])
     now = clock_of(node)
     if now == at.NONE:
         return 0
     for i in range(M[columns_of(node)]):
-        numbers = M[parts_of(node) + i] + mem.PART_NUMBERS
-        for j in range(M[numbers]):
-            time = M[numbers + 1 + j] >> mem.NUMBER_SHIFT
-            if time > now and 2 * time >= M[M[mem.DURATIONS] + 1]:
+        numbers = Part(M[parts_of(node) + i]).numbers
+        for j in range(Items(numbers).size):
+            time = Items(numbers)[j] >> mem.NUMBER_SHIFT
+            if time > now and 2 * time >= Items(M[mem.DURATIONS])[0]:
                 append(mem.OPTIONS, time - now)
     return 0
 
@@ -125,7 +126,7 @@ def pass_time() -> int:
     fast clocks alone."""
     node = below(M[at.NODE_COUNT])
     list_due_times(node)
-    ms = pick(mem.OPTIONS if M[mem.OPTIONS] and chance(UNTIL_DUE) else M[mem.DURATIONS])
+    ms = pick(mem.OPTIONS if Items(mem.OPTIONS).size and chance(UNTIL_DUE) else M[mem.DURATIONS])
     ms = min(ms, LONGEST_TICK_MS)
     fast = 0
     way = below(7)  # two ways reach the boundary exactly
@@ -141,8 +142,8 @@ def pass_time() -> int:
         fast = choose_fast_clocks() | 1 << node
     for other in range(M[at.NODE_COUNT]):
         deadlines = query(at.DEADLINES, other)
-        for i in range(M[deadlines]):
-            ms = min(ms, M[deadlines + 1 + i])
+        for i in range(Items(deadlines).size):
+            ms = min(ms, Items(deadlines)[i])
     M[mem.WORK] += M[at.NODE_COUNT]
     event = make_event(at.TICK, 0, ms)
     if ms > 0 and (attempt_with(event, fast) or (fast and attempt_with(event, 0))):

@@ -14,6 +14,7 @@ from ...native.step.host import announce, send
 from ...native.step.layout import M
 from . import memory as mem
 from .containers import find_slot
+from .records import Items, StepOutcome
 
 if TYPE_CHECKING:
     from ...native.step.generated import ask_python
@@ -44,21 +45,21 @@ def take_step(event: int) -> int:
         return ask(mem.ASK_TICK, event >> at.PAYLOAD_SHIFT, M[at.DRAW])
     node = event & at.NODE_MASK
     outcomes = look_up(mem.ASK_OUTCOMES, node, event)
-    outcome = M[outcomes + 1]
-    if M[outcomes] > 1 or (outcome and not M[outcome + mem.OUTCOME_IS_LOCAL]):
+    outcome = Items(outcomes)[0]
+    if Items(outcomes).size > 1 or (outcome and not StepOutcome(outcome).is_local):
         outcome = ask(mem.ASK_CHOICE, outcomes, M[at.DRAW])
     if not outcome:
         return fail(at.DISABLED)
-    M[at.DRAW] = M[outcome + mem.OUTCOME_NUMBER]
-    copy(M[outcome + mem.OUTCOME_ROW], M[at.ROWS] + node * M[at.ROW_WIDTH], M[at.ROW_WIDTH])
-    sends = M[outcome + mem.OUTCOME_SENDS]
-    for i in range(M[sends]):
-        message = M[sends + 1 + i]
+    M[at.DRAW] = StepOutcome(outcome).number
+    copy(StepOutcome(outcome).row, M[at.ROWS] + node * M[at.ROW_WIDTH], M[at.ROW_WIDTH])
+    sends = StepOutcome(outcome).sends
+    for i in range(Items(sends).size):
+        message = Items(sends)[i]
         send(node, message & at.NODE_MASK, message >> at.PAYLOAD_SHIFT)
-    boxes = M[outcome + mem.OUTCOME_BOXES]
-    for i in range(M[boxes]):
-        announce(M[boxes + 1 + i])
-    return fail(M[outcome + mem.OUTCOME_STATUS])
+    boxes = StepOutcome(outcome).boxes
+    for i in range(Items(boxes).size):
+        announce(Items(boxes)[i])
+    return fail(StepOutcome(outcome).status)
 
 
 def admit_step(event: int) -> int:
