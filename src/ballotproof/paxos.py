@@ -21,6 +21,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from .impl.buffers import freeze_bytes
+from .impl.contact import PaxosContact
 from .impl.core import Deliver, NodeId, Persist, Receive, Send, SetTimer, TimerExpired
 from .impl.paxos.multi.messages import Entry, Execute, Noop, Reconfigure, Snapshot
 from .impl.paxos.multi.server import (
@@ -120,6 +121,7 @@ class Node:
         self.state, self._first = recover(me, disk, config)
         self._flow = FlowControl()
         self._former_members: set[NodeId] = set()  # compaction makes the state forget them
+        self._contact = PaxosContact()
 
     @property
     def leads(self) -> bool:
@@ -140,8 +142,10 @@ class Node:
 
     def may_stop(self, server: NodeId, change: int | None = None) -> bool:
         """Whether a server that you have removed may be switched off, because a majority of the new
-        group has taken over. ``change`` is the slot in which the removal was chosen. Pass it if the
-        server was removed before, or a node that lags may answer for that earlier removal."""
+        group has taken over. ``change`` is the slot in which the removal was chosen. Without it the
+        question is about the latest removal, so a node that has lost contact says no."""
+        if change is None and not self._contact.is_recent:
+            return False
         if change is None and server in self._former_members:
             change = 0
         return self.state.may_stop(server, change)
@@ -176,6 +180,7 @@ class Node:
             given = ChangeMembership(tuple(sorted(set(given.members))))
         before = self.state
         self.state, effects = self._flow.step(before, given)
+        self._contact.note_step(before, given, self.state)
         if self.state.groups != before.groups:
             self._former_members.update(before.all_members)
         return (*self.start(), *effects)

@@ -38,6 +38,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from .impl.buffers import freeze_bytes
+from .impl.contact import RaftContact, ask_if_still_removed
 from .impl.core import (
     Deliver,
     NodeId,
@@ -210,6 +211,7 @@ class Node:
         self._first: Sequence[Effect]
         self.state, self._first = recovered(me, members, disk, config, lost)
         self._former_members: set[NodeId] = set()  # compaction makes the state forget them
+        self._contact = RaftContact()
 
     @property
     def leads(self) -> bool:
@@ -223,8 +225,12 @@ class Node:
 
     def may_stop(self, server: NodeId, change: int | None = None) -> bool:
         """Whether a server that you have removed may be switched off, because its removal is
-        committed. ``change`` is the index at which the removal was :class:`Accepted`. Pass it if
-        the server was removed before, or a node that lags may answer for that earlier removal."""
+        committed. ``change`` is the index at which the removal was :class:`Accepted`. Without it
+        the question is about the latest removal, so a node that has lost contact says no."""
+        contact = self._contact
+        is_informed = contact.is_recent or (server == self.state.me and contact.removal.is_recent)
+        if change is None and not is_informed:
+            return False
         if change is None and server in self._former_members:
             change = 0
         return may_stop(self.state, server, change)
@@ -260,6 +266,9 @@ class Node:
             self.state = replace(self.state, reads=replace(self.state.reads, lease=None))
         before = self.state
         self.state, effects = step(before, given)
+        self._contact.note_step(before, given, self.state)
+        if isinstance(given, TimerExpired) and given.timer is Timer.ELECTION:
+            effects = effects or ask_if_still_removed(self.state)
         if self.state.snapshot is not before.snapshot:
             committed = [x for x in before.configurations if x.index <= before.commit]
             self._former_members.update(n for x in committed for n in x.configuration.members)
