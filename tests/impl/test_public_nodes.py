@@ -70,3 +70,26 @@ def test_other_writers_can_starve_a_client(api, limits):
         told = settle(nodes, 1, effects)
         assert [type(x) for x in told if "mine" in repr(x)] == [api.Rejected]
         assert sum("other" in repr(x) for x in told) == 4
+
+
+@pytest.mark.parametrize("others_write", [False, True])
+def test_other_writers_can_starve_a_follower_without_any_backlog(others_write):
+    """So an unbounded backlog does not free Raft's theorem of that assumption. Each round delivers
+    every message, and each write permits a compaction that restarts the transfer."""
+    config = raft.Config(chunk_bytes=1, window=1, most_uncommitted=0)
+    nodes = {n: raft.Node(n, voters=(1, 2, 3), config=config) for n in (1, 2, 3)}
+    leader, early = nodes[1], {n: nodes[n] for n in (1, 2)}
+    for n in (2, 1, 1):
+        settle(early, n, nodes[n].timeout(raft.Timer.ELECTION))
+    settle(early, 1, leader.propose(b"mine"))
+    mine, flying = leader.state.commit, []
+    for _ in range(200):
+        effects = [*leader.give(raft.Compact(leader.state.commit, bytes(20), False))]
+        effects += leader.timeout(raft.Timer.HEARTBEAT)
+        effects += leader.propose(b"other") if others_write else ()
+        arriving, flying = flying, [(1, e) for e in effects]
+        for sender, e in arriving:
+            if isinstance(e, raft.Send):
+                flying += [(e.to, x) for x in nodes[e.to].receive(sender, e.message)]
+    assert mine == 2
+    assert (nodes[3].state.commit < mine) == others_write

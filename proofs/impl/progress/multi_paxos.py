@@ -3,7 +3,7 @@
 **Theorem** Let the faults end in any state, with any messages in flight. If a majority stays up and
 connected, the group stays fixed, and one server is left alone, then a client that retries a command
 there is answered, and every server of the majority executes the command. No other client may
-write; ``multi_paxos_model.py`` has the exact assumptions.
+write before that answer; ``multi_paxos_model.py`` has the exact assumptions.
 
 **The argument**
 
@@ -243,6 +243,7 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         return (
             not self.is_calm()
             or x is None
+            or self.answered_at > 0
             or all(
                 x.waiting[i] == self.wanted or taken + i < self.horizon
                 for i in range(len(x.waiting))
@@ -257,6 +258,7 @@ class SettlingMultiPaxosProof(FailoverLemmas):
         return (
             not self.is_calm()
             or x is None
+            or self.answered_at > 0
             or all(
                 x.proposals[i].entry == self.wanted or self.last() + i < self.horizon
                 for i in range(len(x.proposals))

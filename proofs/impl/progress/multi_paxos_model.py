@@ -7,7 +7,7 @@ set them. `settle` may come in any state, with any earlier messages in flight. F
 - Time passes in *periods*. In each, the messages that were in flight at its start arrive in any
   order, each heartbeat timer fires, and the client retries. Up to `slack` other things happen, for
   any value of `slack`. So delays are bounded, but by no particular bound.
-- No other client writes.
+- No other client writes until the client is answered.
 - `leader` is left alone: no other server begins a ballot, or gets a majority for one.
 - After the first periods, which `grace` counts, its election timer is slow. Without a ballot, it
   waits for the timers of those that follow another server, and then for the answers to its poll.
@@ -253,9 +253,12 @@ class SettlingMultiPaxos(MultiPaxosCore):
 
     @action
     def propose(self, n: Id, command: Command) -> None:
-        """A client asks, or asks again."""
+        """The client asks, or asks again. Once it is answered, anybody may write."""
         is_retry = n == self.leader and n in self.healthy and command in self.retried
-        require(not self.settled or (is_retry and self.answered_at == 0))
+        is_allowed = (
+            n in self.healthy if self.answered_at > 0 else is_retry and self.answered_at == 0
+        )
+        require(not self.settled or is_allowed)
         self.take_turn(self.is_retry_due)
         self.is_retry_due = False
         super().propose(n, command)
