@@ -18,12 +18,11 @@ from typing import NamedTuple
 
 from ballotproof.model_check.backends.fol.evaluate import SymbolicEvaluator
 from ballotproof.model_check.backends.fol.execute import execute_symbolically
+from ballotproof.model_check.backends.fol.helper_loops import inline_for_prover
 from ballotproof.model_check.backends.fol.signature import EncodingOptions, Signature
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.read import read
 from ballotproof.model_check.native.step.compiled_node import compile_in_fixed_order, compile_steps
-from ballotproof.model_check.passes.inline import inline
-from ballotproof.model_check.passes.inline_effects import inline_effects
 from ballotproof.spec.lang.errors import SpecError, Unsupported, UsageError
 from ballotproof.spec.lang.nodes.description import is_cluster
 from ballotproof.spec.lang.reflection_cache import caching_reflection
@@ -72,7 +71,7 @@ def list_refusals(file: Path) -> list[Refusal] | None:
         compile_steps(model)
     except Unsupported as error:
         found.append(_describe("check", error))
-    spec = inline(inline_effects(spec))
+    spec = inline_for_prover(spec)
     evaluator = SymbolicEvaluator(spec, Signature(EncodingOptions()), collecting=True)
     state = evaluator.unconstrained_symbolic_state()
     for action in (spec.init, *spec.actions):

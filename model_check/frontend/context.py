@@ -163,6 +163,8 @@ class ProtocolContext:
     effectful: set[Callee] = field(default_factory=set)  # helpers with a value and an effect
     lookups: dict[tuple[Span, ir.Sort], str] = field(default_factory=dict)  # see `dict_encoding`
     float_operands: list[Span] = field(default_factory=list)  # see `constructs.division`
+    # Each `xs[k] = ...` with a loop over the keys `k` of `xs`, or with a local of that loop.
+    stores_at_own_key: set[tuple[Span, Span | str]] = field(default_factory=set)
     # These mark nodes by the identity of their spans, which survives rewriting.
     views: dict[int, Span] = field(default_factory=dict)
     changes: dict[int, InPlaceChange] = field(default_factory=dict)

@@ -270,7 +270,7 @@ class Diagnostic(Enum):
     )
     WHILE = _Limit(
         "BP202",
-        "`else` on a while loop is outside the specification language",
+        "`else` on a while loop without `break` is outside the specification language",
         "after the loop, write `if not (...):` with the loop's condition",
     )
     UNDECLARED_FIELD = _Limit(
@@ -329,7 +329,7 @@ class Diagnostic(Enum):
         "BP213",
         "this pattern is outside the specification language",
         "use class patterns `case Promise(ballot=b)`, enum members, None, names, `|` and `_`; "
-        "test a sequence or a dict with `if`",
+        "test a dict, or the rest of a sequence, with `if`",
     )
     MATCH_SUBJECT = _Limit(
         "BP214",

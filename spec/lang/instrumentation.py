@@ -34,7 +34,7 @@ from .protocol import implies
 from .recursion import enter_recursive_call
 from .resolution import resolve_name
 from .source import RENAMING, module_text
-from .syntax_trees import template
+from .syntax_trees import locate, template
 from .ties import (
     best_elements,
     chosen_first,
@@ -248,8 +248,11 @@ class _Instrumenter(ast.NodeTransformer):
 
     def visit_While(self, node: ast.While) -> ast.stmt:
         self.generic_visit(node)
-        if node.orelse:
-            return node
+        if node.orelse:  # a `break` there leaves an outer loop, so this must stay a `while`
+            name = f"__iterations_{node.lineno}__"
+            start = ast.Assign([ast.Name(name, ast.Store())], _call(ITERATIONS, [], node.test))
+            node.test = template(f"({name}.__next__(), test)[1]", node.test, test=node.test)
+            return locate(ast.If(ast.Constant(True), [start, node], []), node)
         leave = ast.copy_location(ast.If(node.test, [ast.Pass()], [ast.Break()]), node.test)
         counter, rounds = ast.Name("__iteration__", ast.Store()), _call(ITERATIONS, [], node.test)
         loop = ast.For(counter, rounds, [leave, *node.body], [], None)

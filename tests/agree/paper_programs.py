@@ -111,8 +111,10 @@ GRAMMAR = {
 }  # fmt: skip
 
 NODE = """
+import itertools
 import random
-from collections import Counter
+from collections import Counter, defaultdict
+from dataclasses import replace
 from ballotproof import *
 from ballotproof import Cluster, Node
 class Id(TotalOrder): pass
@@ -134,6 +136,11 @@ class N(Node[Id, int, int]):
     heard: frozenset[Vote] = frozenset()
     best: dict[int, Vote] = dict()
     replies: dict[int, dict[int, Vote]] = dict()
+    log: list[Vote] = list()
+    queue: list[int] = list()
+    pairs: tuple[tuple[Id, int], ...] = ()
+    counts: dict[int, int] = dict()
+    voters: dict[int, set[Id]] = dict()
     def commit(self, index: int) -> None:
         for k in range(self.done, index):
             self.output(k)
@@ -144,6 +151,10 @@ class N(Node[Id, int, int]):
         self.match = {p: 0 if p == self.me else len(r.votes) for p in Id if r.start or p != self.me}
         self.best = {0: Vote(0, r.start, 3)}
         self.replies = {k: {0: r.votes[k]} for k in range(len(r.votes))}
+        self.log = [Vote(0, 1, 1), *r.votes[1:]]
+        self.queue = [v.ballot for v in r.votes]
+        self.counts = {1: 0, 2: r.start}
+        self.voters = {1: {self.me}, 2: set(self.match)}
         self.set_timer("run")
     def on_timeout(self, timer: str) -> None:
         if self.case is not None:

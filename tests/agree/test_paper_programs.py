@@ -79,7 +79,11 @@ def test_a_loop_of_the_base_is_refused_at_the_line_of_the_variant():
 
 
 def test_the_prover_names_all_refusals_of_a_handler_but_no_consequences(tmp_path):
-    lines = ["x = [v for v in r.votes if v.slot][1]", "self.last = x.slot", "while self.done < 2:"]
+    lines = [
+        "x = [v for v in r.votes for _ in Id][1]",
+        "self.last = x.slot",
+        "while self.done < 2:",
+    ]
     body = "".join(f"        {x}\n" for x in (*lines, "    self.done += 2"))
     (file := tmp_path / "two_refusals.py").write_text(NODE.replace("BODY", body), encoding="utf-8")
     (refusal,) = list_refusals(file)

@@ -8,6 +8,8 @@ counted ``while``      a ``while`` that moves a counter until it breaks becomes 
 index-set splitting    the first round that breaks is taken out, and the loop ends before it
 prefix values          each round computes a variable anew, from the rounds before it
 entry by entry         a merge into a dict becomes a search for each key (:mod:`.entry_loops`)
+closed forms           counters and queues become terms in the round (:mod:`.loop_counters`)
+private entries        each round changes its own entry or item (:mod:`.own_entries`)
 single trigger         the one round of a batch that completes a quorum is taken out
 =====================  ========================================================================
 
@@ -28,6 +30,7 @@ from ...ir.object_fields import split_object_fields
 from ...ir.sorts import BOOL, INT, ElementSort, SeqSort, SetSort
 from .entry_loops import change_entry_by_entry
 from .lists import elements_of
+from .loop_counters import bound_while, count_list_changes, remove_counters
 from .loop_rewriting import FALSE, TRUE, gaps_to_limits
 from .loop_summaries import (
     list_sources,
@@ -35,24 +38,27 @@ from .loop_summaries import (
     slice_block,
     summarise_inner_loops,
     summarise_loop,
+    to_expression,
 )
 from .loop_updates import LoopUpdates
 from .loop_variables import (
     ONE,
     Block,
-    Variable,
+    Variables,
     assign,
     carried_variables,
+    flag_of,
+    is_while,
     linear_form,
+    list_targets,
     number,
     reads,
     substitute_in_block,
     target_of,
 )
+from .own_entries import privatise_entries, require_distinct_keys
 
 __all__ = ["rewrite_dependent_loop", "rewrite_sorted_loop"]
-
-Variables = dict[str, Variable]
 
 
 def rewrite_sorted_loop(s: n.Loop) -> Block:
@@ -82,23 +88,24 @@ def rewrite_dependent_loop(s: n.Loop, outer: Collection[str]) -> Iterator[Block]
         change_entry_by_entry,
         _append_by_comprehension,
     ]
-    if s.name.startswith("the iteration") and _flag_of(s, variables):
-        steps = [_count_while]
-    elif _has_ascending_variable(s):
-        steps += (_split_at_break, _use_prefix_values, _split_at_trigger)
+    if is_while(s) and flag_of(s, variables):
+        steps = [_count_while, count_list_changes, bound_while]
+    else:
+        if _has_ascending_variable(s):
+            steps += (_split_at_break, _use_prefix_values, _split_at_trigger)
+        steps += (count_list_changes, remove_counters, privatise_entries, require_distinct_keys)
     yield from filter(None, (step(s, variables) for step in steps))
 
 
 def _append_by_comprehension(s: n.Loop, variables: Variables) -> Block | None:
-    """A local list that is built by ``append`` can then be counted or sorted."""
+    """A list that is built by ``append`` can then be counted, sorted or stored."""
     items, *others = variables.values() or [None]
-    if (
-        others
-        or not isinstance(items, n.Var)
-        or not isinstance(items.sort, SeqSort)
-        or "." in items.name
-    ):
+    if others or items is None or not isinstance(items.sort, SeqSort):
         return None
+    if isinstance(items, n.Field):
+        copy = n.Var(f"{items.name} with the items of {s.name}", items.sort)
+        block = _append_by_comprehension(replace(s, body=move_to(s.body, items, copy)), {"": copy})
+        return block and (assign(copy, items), *block, assign(items, copy))
     if (loop := LoopUpdates.of_statement(s, {items.name: items.sort})) is None:
         return None
     tests, item = list[n.Expr](), None
@@ -140,17 +147,6 @@ def _only_if(s: n.Loop, test: n.Expr) -> n.Loop:
             return replace(s, body=(n.Branch(test, s.body, ()),))
 
 
-def _flag_of(s: n.Loop, variables: Variables) -> tuple[n.Var, Block] | None:
-    """Return the flag that a ``break`` clears, and the body that it guards."""
-    match s.body:
-        case (n.Branch(n.Var() as flag, body, ()),) if reads(flag) <= variables.keys():
-            writes = (x for x in walk.statements_in(body) if target_of(x) in reads(flag))
-            is_only_cleared = all(x == n.Let(flag.name, FALSE) for x in writes)
-            return (flag, body) if is_only_cleared and not reads(flag) & reads(body) else None
-        case _:
-            return None
-
-
 def _replace_blocks(body: Block, is_meant: Callable[[Block], bool], new: Block) -> Block:
     """Replace some blocks of branches, outside of inner loops."""
     if is_meant(body):
@@ -167,14 +163,10 @@ def _replace_blocks(body: Block, is_meant: Callable[[Block], bool], new: Block) 
     )
 
 
-def _list_targets(body: Block) -> set[str]:
-    return set(filter(None, map(target_of, walk.statements_in(body))))
-
-
 # ------------------------------------------------------------------------------ counted `while`
 def _count_while(s: n.Loop, variables: Variables) -> Block | None:
     """Each path through the body must end in a ``break``, or in the same step of the counter."""
-    match _flag_of(s, variables):
+    match flag_of(s, variables):
         case flag, (n.Branch(test, body, (stop,)),) if stop == n.Let(flag.name, FALSE):
             ends = {*_list_last_statements(body)} - {stop}
         case _:
@@ -185,13 +177,13 @@ def _count_while(s: n.Loop, variables: Variables) -> Block | None:
     if (counter := variables.get(target_of(move) or "")) is None:
         return None
     step, at = linear_form(n.Sub(move.value, counter)), s.span
-    changing = _list_targets(_replace_blocks(body, lambda x: x[-1:] == (stop,), ()))
+    changing = list_targets(_replace_blocks(body, lambda x: x[-1:] == (stop,), ()))
     tests = test.parts if isinstance(test, n.And) else (test,)
     moving = {name: x for name, x in variables.items() if name in changing}
     gaps = [*gaps_to_limits(tests, counter, step[ONE], moving)] if step.keys() == {ONE} else []
     if tests[len(gaps) :]:
         body = (n.Branch(n.And(tests[len(gaps) :]), body, (stop,)),)
-    if not gaps or reads(counter) & _list_targets(body := _without_last(move, body)):
+    if not gaps or reads(counter) & list_targets(body := _without_last(move, body)):
         return None
     i, first, rounds = (n.Var(f"{x} of {s.name}", INT) for x in ("round", "start", "rounds"))
     now, last = (n.Add(first, n.Mul(number(step[ONE]), x)) for x in (i, rounds))
@@ -271,7 +263,7 @@ def _use_prefix_values(s: n.Loop, variables: Variables) -> Block | None:
 
 # -------------------------------------------------------------------------- index-set splitting
 def _split_at_break(s: n.Loop, variables: Variables) -> Block | None:
-    if (found := _flag_of(s, variables)) is None:
+    if (found := flag_of(s, variables)) is None:
         return None
     flag, body = found
     stop = n.Let(flag.name, FALSE)
@@ -290,7 +282,7 @@ def _split_at_trigger(s: n.Loop, variables: Variables) -> Block | None:
         rest = _replace_blocks(s.body, block.__eq__, ())
         tests = (x.test for x in walk.statements_in(rest) if isinstance(x, n.Branch))
         tested = list_sources(rest, {name for x in tests for name in reads(x)})
-        disabling = (tested & variables.keys() & _list_targets(block)) - _list_targets(rest)
+        disabling = (tested & variables.keys() & list_targets(block)) - list_targets(rest)
         if disabling and _calls_for_same_effect(s, block):
             never = n.SeqItem(n.Seq((), SeqSort(BOOL)), number(0), BOOL, span=branch.span)
             again = _replace_blocks(s.body, block.__eq__, (n.Let("second trigger", never),))
@@ -322,9 +314,9 @@ def _split(
     x, hit = n.Var(s.name, s.sort), n.Var(f"hit of {s.name}", BOOL)
     probe = n.Let(hit.name, FALSE), *_replace_blocks(s.body, is_special, (n.Let(hit.name, TRUE),))
     probe = slice_block(probe, list_sources(probe, reads(hit)))
-    group = {name: y for name, y in variables.items() if name in _list_targets(probe)}
+    group = {name: y for name, y in variables.items() if name in list_targets(probe)}
     found = _recompute(replace(s, body=probe), group) if group else ((), probe)
-    if found is None or (test := _to_expression(found[1], hit)) is None:
+    if found is None or (test := to_expression(found[1], hit)) is None:
         return None
     each = (n.Generator(s.name, s.sort, s.domain, test),)
     some, first = n.Var(f"some hit of {s.name}", BOOL), n.Var(f"first hit of {s.name}", s.sort)
@@ -340,18 +332,3 @@ def _split(
         n.Branch(some, move_to(s.body, x, first), ()),
         n.Branch(some, rest, ()),
     )
-
-
-def _to_expression(body: Block, result: n.Expr) -> n.Expr | None:
-    """Evaluate ``result`` after a block of assignments to locals and branches."""
-    if not body:
-        return result
-    match body[0]:
-        case n.Let(name, value):
-            rest = _to_expression(body[1:], result)
-            return rest and n.LetIn(name, value, rest, result.sort)
-        case n.Branch(test, then, orelse):
-            a, b = (_to_expression((*x, *body[1:]), result) for x in (then, orelse))
-            return a and b and n.If(test, a, b, result.sort)
-        case _:
-            return None

@@ -11,7 +11,7 @@ The file is long because it is one evaluator, with a case for each kind of IR no
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import field, replace
 from functools import cache, cached_property, partial
 from typing import NoReturn, TypeVar, assert_never, cast
@@ -42,6 +42,7 @@ from .counts import CountEncoder
 from .duplicates import encode_test_for_duplicates
 from .environment import Fields, SymbolicEnvironment
 from .extrema import ExtremumEncoder
+from .listings import ListingEncoder, Precedes
 from .loop_updates import LoopUpdates, simplify
 from .loops import NODE_LOOPS, REFUSAL, encode_loop, is_lookup
 from .multisets import Multiset
@@ -75,6 +76,7 @@ from .values import (
     filter_families_by_record_class,
     filter_set,
     guarded_record_alternatives,
+    is_in_action,
     ite_value,
     map_with_entry,
     sequence_elements,
@@ -156,6 +158,16 @@ class SymbolicEvaluator:
         if isinstance(value, SetValue | TupleValue) or isinstance(e, n.Seq):
             return replace(inner, sources={**env.sources, name: (value, e, env)})
         return inner
+
+    def sequence_of_local(self, name: str, env: SymbolicEnvironment) -> SeqValue | None:
+        """Return the value of a local if it is a sequence with an order, even a computed one."""
+        value = env.names[name]
+        if (source := env.sources.get(name)) and source[0] is value and isinstance(value, SetValue):
+            with suppress(Unsupported):
+                value = self.wrap_to_skip_obligations(self.evaluate)(
+                    n.Var(name, source[1].sort), env
+                )
+        return value if isinstance(value, SeqValue) else None
 
     def definition_of(
         self, e: n.Expr, env: SymbolicEnvironment
@@ -242,6 +254,8 @@ class SymbolicEvaluator:
             case n.Tuple():
                 return TupleValue(tuple(self.evaluate(x, env) for x in e.items))
             case n.TupleItem():
+                if self.is_node_code and (in_order := self._evaluate_sorted(e, env)) is not None:
+                    return in_order
                 whole = self.evaluate(e.of, env)
                 assert isinstance(whole, TupleValue)
                 return whole.parts[e.index]
@@ -342,7 +356,7 @@ class SymbolicEvaluator:
             if r.sort in record_alternatives(sort)
         ]
         if not cases:
-            return self._unspecified_value(sort)
+            return self.unspecified_value(sort)
         return union_value_from_alternatives(cases)
 
     def _evaluate_as_option(self, e: n.Expr, env: SymbolicEnvironment) -> OptionValue:
@@ -353,13 +367,13 @@ class SymbolicEvaluator:
     def _unwrap(self, given: OptionValue, e: n.Expr) -> Value:
         self.add_definedness_obligation(given.some, e)
         if given.value is None:
-            return self._unspecified_value(e.sort)
+            return self.unspecified_value(e.sort)
         known = {t.TRUE, *(part for _, f, _ in self.context for part in (f, *t.conjuncts(f)))}
         if known.issuperset(t.conjuncts(given.some)):
             return given.value
-        return ite_value(given.some, given.value, self._unspecified_value(e.sort))
+        return ite_value(given.some, given.value, self.unspecified_value(e.sort))
 
-    def _unspecified_value(self, sort: Sort) -> Value:
+    def unspecified_value(self, sort: Sort) -> Value:
         """Return the fixed unspecified value of a read that is an error in Python."""
         name = f"undefined.{sort}".replace(" ", "").replace("|", "/or/")  # SMT-LIB quotes with bars
         return self.signature.uninterpreted_value(name, sort)
@@ -585,7 +599,31 @@ class SymbolicEvaluator:
         return set_contains(self.evaluate_set(collection, env), v)
 
     def _evaluate_range_endpoints(self, e: n.Range, env: SymbolicEnvironment) -> tuple[Term, Term]:
-        return as_term(self.evaluate(e.low, env)), as_term(self.evaluate(e.high, env))
+        low, high = (self._evaluate_position(x, env) for x in (e.low, e.high))
+        return low, high
+
+    def _evaluate_position(self, e: n.Expr, env: SymbolicEnvironment) -> Term:
+        """Evaluate an index or the end of a range. The length of a list from :mod:`.listings` is
+        there the one that bounds its indices, and not a count."""
+        if isinstance(e, n.Size) and self.needs_listing(e.of, env):
+            return self.evaluate_sequence(e.of, env).length
+        if isinstance(e, n.Add | n.Sub) and any(
+            isinstance(x, n.Size) and self.needs_listing(x.of, env) for x in _terms_of_sum(e)
+        ):
+            left, right = (self._evaluate_position(x, env) for x in (e.left, e.right))
+            return t.add(left, right, 1 if isinstance(e, n.Add) else -1)
+        return as_term(self.evaluate(e, env))
+
+    def needs_listing(self, e: n.Expr, env: SymbolicEnvironment) -> bool:
+        """Return whether only :mod:`.listings` has a term for an item of a list."""
+        found = self._computed_list(e, env) if self.is_node_code else None
+        if found is None or lists.match_sorted(found[0]) or lists.match_list_of_order(found[0]):
+            return False
+        try:
+            value = self.wrap_to_skip_obligations(self.evaluate)(*found)
+        except Unsupported:
+            return False
+        return isinstance(value, SeqValue) and value.is_listed
 
     def element_families(
         self, e: n.Expr, env: SymbolicEnvironment, sort: Sort | None = None
@@ -599,7 +637,9 @@ class SymbolicEvaluator:
         else:
             result = (self._list_elements if self._computed_list(e, env) else self.evaluate)(e, env)
             if isinstance(result, PartlyOrderedValue) or (
-                isinstance(result, SeqValue) and result.elements and _is_heterogeneous(e.sort)
+                isinstance(result, SeqValue)
+                and result.elements
+                and (result.is_listed or _is_heterogeneous(e.sort))
             ):
                 found = sequence_elements(result)
             elif isinstance(result, SeqValue):
@@ -664,7 +704,7 @@ class SymbolicEvaluator:
                 if (ranked := self._evaluate_order_statistic(e, env)) is not None:
                     return ranked
                 of = self._ordered_part(e.of, self._evaluate_in_any_order(e.of, env))
-                i = as_term(self.evaluate(e.index, env))
+                i = self._evaluate_position(e.index, env)
                 inside = (t.compare("<=", t.int_literal(0), i), t.compare("<", i, of.length))
                 self.add_definedness_obligation(t.conjunction(inside), e)
                 return of.at(i)
@@ -743,7 +783,7 @@ class SymbolicEvaluator:
         assert found is not None
         values = Multiset(self, found[0], env)
         if not values.parts:
-            return self._unspecified_value(found[0].body.sort)
+            return self.unspecified_value(found[0].body.sort)
         measure = cache(lambda: as_term(self._evaluate_length(e, env)))
         rank = t.add(index, t.int_literal(1)) if found[1] else t.add(measure(), index, -1)
         # An axiom about a sort that is embedded in the integers would also cover non-elements.
@@ -775,16 +815,53 @@ class SymbolicEvaluator:
         evaluate = self.wrap_to_skip_obligations(self.evaluate)
         given = evaluate(g.domain, env) if lists.is_mapped(e) else None
         if not isinstance(given, SeqValue):
-            return PartlyOrderedValue(self.evaluate_sequence(n.Seq((), e.sort), env), elements)
+            listed = self._list_in_order(e, env, None, elements) if self.is_node_code else None
+            empty = self.evaluate_sequence(n.Seq((), e.sort), env)
+            return listed or PartlyOrderedValue(empty, elements)
         at = cache(lambda i: evaluate(e.body, env.with_binding(g.name, given.at(i))))
-        return SeqValue(given.length, at, elements)
+        return SeqValue(given.length, at, elements, given.is_listed)
+
+    @cached_property
+    def listings(self) -> ListingEncoder:
+        """The functions that stand for filtered and sorted lists."""
+        return ListingEncoder(self)
+
+    def _evaluate_sorted(self, e: n.TupleItem, env: SymbolicEnvironment) -> SeqValue | None:
+        """Encode the result of ``sorted``. Return None for any other expression."""
+        if (found := lists.match_insertion_sort(e)) is None:
+            return None
+        values, (first, second), test = found
+        members = self.evaluate_set(lists.elements_of(e), env)
+
+        def precedes(a: Value, b: Value) -> Term:
+            return self.evaluate_formula(test, env.with_binding(first, a).with_binding(second, b))
+
+        return self._list_in_order(values, env, precedes, lambda: [*element_families(members)])
+
+    def _list_in_order(
+        self,
+        e: n.Fold,
+        env: SymbolicEnvironment,
+        precedes: Precedes | None,
+        elements: Callable[[], list[ElementFamily]],
+    ) -> SeqValue | None:
+        found = self.wrap_to_skip_obligations(self.listings.encode)(e, env, precedes)
+        if found is None:
+            return None
+        length, item_at = found
+
+        def at(i: Term) -> Value:
+            inside = (t.compare("<=", t.int_literal(0), i), t.compare("<", i, length))
+            return ite_value(t.conjunction(inside), item_at(i), self.unspecified_value(e.body.sort))
+
+        return SeqValue(length, item_at if is_in_action() else cache(at), elements, is_listed=True)
 
     def _make_literal_sequence_getter(
         self, items: tuple[Value, ...], sort: Sort
     ) -> Callable[[Term], Value]:
         def element_at(i: Term) -> Value:
             if not items:
-                return self._unspecified_value(sort)
+                return self.unspecified_value(sort)
             result = items[-1]
             for k in range(len(items) - 2, -1, -1):
                 result = ite_value(t.equal(i, t.int_literal(k)), items[k], result)
@@ -896,7 +973,7 @@ class SymbolicEvaluator:
         some, found = encode(self.unfold)
         if e.default is None:
             self.add_definedness_obligation(some, e)
-            return ite_value(some, found, self._unspecified_value(e.sort))
+            return ite_value(some, found, self.unspecified_value(e.sort))
         return ite_value(some, _wrap_if_optional(found, e.sort), self.evaluate(e.default, env))
 
     def encode_quantifier(
@@ -1069,6 +1146,10 @@ class SymbolicEvaluator:
 def _always_raises(e: n.Expr) -> bool:
     """Return whether an expression is the translation of ``raise``."""
     return isinstance(e, n.SeqItem) and isinstance(e.of, n.Seq) and not e.of.items
+
+
+def _terms_of_sum(e: n.Expr) -> list[n.Expr]:
+    return _terms_of_sum(e.left) + _terms_of_sum(e.right) if isinstance(e, n.Add | n.Sub) else [e]
 
 
 def _is_heterogeneous(sort: Sort) -> bool:

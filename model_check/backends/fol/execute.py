@@ -274,14 +274,23 @@ class _SymbolicExecutor:
                     run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
         then, orelse = ends
-        names = {
-            x: ite_value(test, v, orelse.names[x])
-            for x, v in then.names.items()
-            if x in orelse.names
-            and isinstance(v, SetValue) == isinstance(orelse.names[x], SetValue)
-        }
+        names = self.merge_locals(test, then, orelse)
         fields = {f: ite_value(test, v, orelse.fields[f]) for f, v in then.fields.items()}
         return replace(run, env=replace(before, names=names, fields=fields))
+
+    def merge_locals(
+        self, test: Term, then: SymbolicEnvironment, orelse: SymbolicEnvironment
+    ) -> dict[str, Value]:
+        """Return the locals that have a value after both blocks of a branch."""
+        found = {}
+        for name in (x for x in then.names if x in orelse.names):
+            a, b = then.names[name], orelse.names[name]
+            if a is not b and self.ev.is_node_code:
+                x, y = (self.ev.sequence_of_local(name, env) for env in (then, orelse))
+                a, b = (x, y) if x and y else (a, b)
+            if isinstance(a, SetValue) == isinstance(b, SetValue):
+                found[name] = ite_value(test, a, b)
+        return found
 
     # ------------------------------------------------------------------------------- loops
     def execute_loop(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
@@ -342,11 +351,16 @@ class _SymbolicExecutor:
         """Yield the rewritings, each with whether to try it eagerly. None is the loop as it is."""
         yield None, False
         is_sorted = isinstance(s.domain.sort, SeqSort) and is_ascending(self.ev, s.domain, env)
-        if not is_sorted or match_list_of_order(self.ev.definition_of(s.domain, env)[0]):
-            if (block := rewrite_loop(s, env.names)) is not None:
-                yield block, False
+        is_last_resort = self.ev.needs_listing(s.domain, env) or (
+            is_sorted and not match_list_of_order(self.ev.definition_of(s.domain, env)[0])
+        )
+        block = rewrite_loop(s, env.names)
+        if block is not None and not is_last_resort:
+            yield block, False
         others = [rewrite_sorted_loop(s)] if is_sorted else rewrite_dependent_loop(s, env.names)
         yield from ((x, True) for x in others)
+        if block is not None and is_last_resort and self.ev.is_node_code:
+            yield block, True
 
     def execute_rewritten(self, block: Block, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute a block, and forget the fields and locals that it has introduced."""
@@ -527,14 +541,7 @@ class _SymbolicExecutor:
                     end = self.apply_local_assignments(x, end)
             ends.append(end)
         then, orelse = ends
-        changed = _bound_names(step)
-        names = {
-            x: ite_value(test, v, orelse.names[x]) if x in changed else v
-            for x, v in then.names.items()
-            if x in orelse.names
-            and isinstance(v, SetValue) == isinstance(orelse.names[x], SetValue)
-        }
-        return replace(env, names=names)
+        return replace(env, names=self.merge_locals(test, then, orelse))
 
     def iterations_reaching_statement(
         self, steps: Sequence[_Step], env: SymbolicEnvironment

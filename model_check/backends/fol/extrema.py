@@ -23,7 +23,7 @@ from .terms import Function, Term
 from .triggers import digest, without_tags
 from .values import ElementFamily, as_term
 
-__all__ = ["ExtremumDefinition", "ExtremumEncoder", "inputs_of"]
+__all__ = ["ExtremumDefinition", "ExtremumEncoder", "free_variables_and_parameters", "inputs_of"]
 
 RESULT = "extremum!"
 LARGE_TERM = 24
@@ -85,7 +85,7 @@ class ExtremumEncoder:
                     if all(
                         x in variables or x in bound
                         for p in ps
-                        for x in _free_variables_and_parameters(p)
+                        for x in free_variables_and_parameters(p)
                     )
                 ),
             )
@@ -123,7 +123,7 @@ class ExtremumEncoder:
         )
         law, some = t.conjunction((is_member, unfold(law))), _encode_nonempty(families)
         fact = t.conjunction((t.implies(some, t.conjunction((is_member, *tags))), unfold(fact)))
-        found = (x for part in (law, fact) for x in _free_variables_and_parameters(part))
+        found = (x for part in (law, fact) for x in free_variables_and_parameters(part))
         inputs = tuple(dict.fromkeys(x for x in found if x is not result))
         variables = tuple(t.variable(f"{RESULT}{i}", x.sort) for i, x in enumerate(inputs))
         own = t.variable(RESULT, result.sort)
@@ -210,7 +210,7 @@ def inputs_of(term: Term, bound: Collection[Term]) -> list[Term]:
     """Return what becomes an argument of the function: variables, parameters, and each large
     subterm without bound variables, of which the axiom would otherwise have many copies."""
     if _tree_size(without_tags(term)) <= 10 * LARGE_TERM:
-        return _free_variables_and_parameters(term)
+        return free_variables_and_parameters(term)
     outer, seen, work = term.free.difference(bound), set[Term](), [without_tags(term)]
     large: dict[Term, Term] = {}
     for x in work:  # the list grows during iteration
@@ -221,7 +221,7 @@ def inputs_of(term: Term, bound: Collection[Term]) -> list[Term]:
             else:
                 work += x.args
     rest = t.replace_subterms(term, large) if large else term
-    return [*large, *_free_variables_and_parameters(rest)]
+    return [*large, *free_variables_and_parameters(rest)]
 
 
 @cache
@@ -229,7 +229,7 @@ def _tree_size(term: Term) -> int:
     return 1 + sum(map(_tree_size, term.args))
 
 
-def _free_variables_and_parameters(term: Term) -> list[Term]:
+def free_variables_and_parameters(term: Term) -> list[Term]:
     """Return the free variables of a term, and the constants that stand for parameters."""
     return [
         x

@@ -11,6 +11,7 @@ from dataclasses import replace
 
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.object_fields import substitute
 from ...ir.sorts import INT, ElementSort, SeqSort, SetSort
 from .loop_updates import LoopUpdates
 
@@ -21,6 +22,7 @@ __all__ = [
     "is_mapped",
     "item_at_end",
     "length_of",
+    "match_insertion_sort",
     "match_list_of_order",
     "match_sorted",
     "without_order",
@@ -107,6 +109,36 @@ def match_sorted(e: n.Expr) -> tuple[n.Fold, bool] | None:
             return None if is_descending is None else (unsorted, is_descending)
         case _:
             return None
+
+
+def match_insertion_sort(e: n.TupleItem) -> tuple[n.Fold, tuple[str, str], n.Expr] | None:
+    """Recognise the result of ``sorted``. Return the unsorted list, two names for items, and the
+    test that the first item goes before the second."""
+    values = without_order(e)
+    while isinstance(values, n.LetIn) and values.name not in walk.variable_names(values.body):
+        values = values.body
+    if not isinstance(values, n.Fold) or not isinstance(e.of, n.Fold):
+        return None
+    updates = LoopUpdates.of_fold(e.of)
+    match updates and next(updates.changes(e.index))[1]:
+        case n.Concat(_, n.Fold(generators=(n.Generator(later, of, _, n.Expr() as test),))):
+            item = n.Var(f"item before {later}", of)
+            return _as_test_of_items(values, item, later, test)
+        case _:
+            return None
+
+
+def _as_test_of_items(
+    values: n.Fold, item: n.Var, later: str, test: n.Expr
+) -> tuple[n.Fold, tuple[str, str], n.Expr] | None:
+    """The test compares the key of ``later`` with that of a round, which is the same expression of
+    the round's item."""
+    test = substitute(test, values.body, item)
+    for i, part in enumerate(values.body.items if isinstance(values.body, n.Tuple) else ()):
+        test = substitute(test, part, n.TupleItem(item, i, part.sort))
+    if values.generators[0].name in walk.variable_names(test):
+        return None
+    return values, (item.name, later), test
 
 
 def match_list_of_order(e: n.Expr) -> tuple[n.Fold, bool] | None:

@@ -32,8 +32,10 @@ from .loop_variables import (
     ONE,
     Block,
     Variable,
+    Variables,
     assign,
     carried_variables,
+    is_while,
     linear_form,
     number,
     reads,
@@ -48,7 +50,6 @@ MAX_UNROLLED = 16
 """The longest range that is unrolled. The rounds of a ``while`` are more."""
 
 TRUE, FALSE = n.Literal(True, BOOL), n.Literal(False, BOOL)
-Variables = dict[str, Variable]
 
 
 def rewrite_loop(s: n.Loop, outer: Collection[str]) -> Block | None:
@@ -124,9 +125,9 @@ def _count_rounds(s: n.Loop, variables: Variables) -> Block | None:
     looks it up in a fixed table. Further tests may follow, if only the counter changes them. The
     front end has made it a loop with a flag, and then asserts that the flag is clear."""
     match s.body:
-        case (n.Branch(n.Var() as flag, (n.Branch(test, body, (stop,)),), ()),) if (
-            s.name.startswith("the iteration") and stop == n.Let(flag.name, FALSE)
-        ):
+        case (n.Branch(n.Var() as flag, (n.Branch(test, body, (stop,)),), ()),) if is_while(
+            s
+        ) and stop == n.Let(flag.name, FALSE):
             if f"${flag.name}" in map(target_of, walk.statements_in(body)):
                 return None
         case _:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
@@ -13,6 +14,7 @@ from .loop_updates import LoopUpdates
 from .loop_variables import (
     Block,
     Variable,
+    Variables,
     assign,
     carried_variables,
     reads,
@@ -20,7 +22,15 @@ from .loop_variables import (
 )
 from .loops import as_comprehensions
 
-__all__ = ["list_sources", "move_to", "slice_block", "summarise_inner_loops", "summarise_loop"]
+__all__ = [
+    "inline_stable_locals",
+    "to_expression",
+    "list_sources",
+    "move_to",
+    "slice_block",
+    "summarise_inner_loops",
+    "summarise_loop",
+]
 
 
 def summarise_loop(s: n.Loop, outer: Collection[str]) -> Block | None:
@@ -98,3 +108,42 @@ def move_to(body: Block, old: Variable, new: Variable) -> Block:
         )
 
     return walk.rewrite_statements(write, (walk.map_statement_expressions(read, s) for s in body))
+
+
+def to_expression(body: Block, result: n.Expr) -> n.Expr | None:
+    """Evaluate ``result`` after a block of assignments to locals and branches."""
+    if not body:
+        return result
+    match body[0]:
+        case n.Let(name, value):
+            rest = to_expression(body[1:], result)
+            return rest and n.LetIn(name, value, rest, result.sort)
+        case n.Branch(test, then, orelse):
+            a, b = (to_expression((*x, *body[1:]), result) for x in (then, orelse))
+            return a and b and n.If(test, a, b, result.sort)
+        case _:
+            return None
+
+
+def inline_stable_locals(body: Block, variables: Variables) -> Block:
+    """Substitute the locals whose value is the same throughout a round, and the names within an
+    expression. Their definitions stay, for their errors."""
+    lets = [x for x in walk.statements_in(body) if isinstance(x, n.Let)]
+    values = Counter(f"${name}" for name, _ in {(x.name, x.value) for x in lets})
+    changing = {*variables, *(name for name, count in values.items() if count > 1)}
+    while more := {f"${x.name}" for x in lets if reads(x.value) & changing} - changing:
+        changing |= more
+    known = {x.name: x.value for x in lets if f"${x.name}" not in changing}
+
+    def inline(e: n.Expr) -> n.Expr:
+        if isinstance(e, n.Var) and e.name in known:
+            return inline(known[e.name])
+        if isinstance(e, n.LetIn):
+            value, name = inline(e.value), n.Var(e.name, e.value.sort)
+            if isinstance(value, n.Var | n.Field) or reads(value).isdisjoint(changing):
+                rest = inline(substitute(e.body, name, value))
+                is_needed = walk.may_raise_error(value) or e.name in walk.variable_names(rest)
+                return replace(e, value=value, body=rest) if is_needed else rest
+        return walk.map_children(inline, e)
+
+    return tuple(walk.map_statement_expressions(inline, x) for x in body)

@@ -3,18 +3,27 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
+from functools import reduce
 
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import substitute
-from ...ir.sorts import INT
+from ...ir.sorts import BOOL, INT
 
 __all__ = [
     "ONE",
     "Block",
     "Variable",
+    "Variables",
     "assign",
+    "expand_writes",
+    "flag_of",
+    "is_while",
+    "list_targets",
+    "make_stop",
+    "sum_of",
     "carried_variables",
     "linear_form",
     "number",
@@ -25,6 +34,8 @@ __all__ = [
 
 Block = tuple[n.Stmt, ...]
 Variable = n.Field | n.Var
+Variables = dict[str, Variable]
+"""The variables that a loop carries from round to round, named as by :func:`target_of`."""
 
 ONE = n.Literal(1, INT)
 
@@ -81,3 +92,52 @@ def linear_form(e: n.Expr) -> dict[n.Expr, int]:
         else:
             found[x] += sign
     return {x: factor for x, factor in found.items() if factor}
+
+
+def sum_of(terms: Mapping[n.Expr, int]) -> n.Expr:
+    """Return the expression that has this :func:`linear_form`."""
+    parts: list[n.Expr] = [n.Mul(number(k), x) for x, k in terms.items()]
+    return reduce(n.Add, parts, number(0))
+
+
+def list_targets(body: Block) -> set[str]:
+    return set(filter(None, map(target_of, walk.statements_in(body))))
+
+
+def expand_writes(
+    body: Block, variable: Variable, instead: Callable[[n.Let | n.Assign], Block]
+) -> Block:
+    """Replace each assignment of a variable by some statements."""
+    result: list[n.Stmt] = []
+    for s in body:
+        if isinstance(s, n.Branch):
+            then, orelse = (expand_writes(x, variable, instead) for x in (s.then, s.orelse))
+            result.append(replace(s, then=then, orelse=orelse))
+        elif isinstance(s, n.Loop):
+            result.append(replace(s, body=expand_writes(s.body, variable, instead)))
+        elif isinstance(s, n.Let | n.Assign) and target_of(s) in reads(variable):
+            result += instead(s)
+        else:
+            result.append(s)
+    return tuple(result)
+
+
+def is_while(s: n.Loop) -> bool:
+    """Return whether the front end has made this loop of a ``while``."""
+    return s.name.startswith("the iteration")
+
+
+def make_stop(flag: n.Var) -> n.Let:
+    """Return the statement that a ``break`` has become."""
+    return n.Let(flag.name, n.Literal(False, BOOL))
+
+
+def flag_of(s: n.Loop, variables: Variables) -> tuple[n.Var, Block] | None:
+    """Return the flag that a ``break`` clears, and the body that it guards."""
+    match s.body:
+        case (n.Branch(n.Var() as flag, body, ()),) if reads(flag) <= variables.keys():
+            writes = (x for x in walk.statements_in(body) if target_of(x) in reads(flag))
+            is_only_cleared = all(x == make_stop(flag) for x in writes)
+            return (flag, body) if is_only_cleared and not reads(flag) & reads(body) else None
+        case _:
+            return None

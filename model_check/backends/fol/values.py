@@ -52,6 +52,7 @@ __all__ = [
     "filter_families_by_record_class",
     "filter_set",
     "guarded_record_alternatives",
+    "is_in_action",
     "ite_value",
     "map_with_entry",
     "sequence_elements",
@@ -105,11 +106,13 @@ class TupleValue:
 @dataclass(frozen=True, slots=True)
 class SeqValue:
     """A symbolic sequence. ``elements`` gives its elements without their indices, if it was put
-    together from parts."""
+    together from parts. If it ``is_listed``, some of its items come from :mod:`.listings`, and a
+    formula is simpler without them."""
 
     length: Term
     at: Callable[[Term], Value]
     elements: Callable[[], list[ElementFamily]] | None = None
+    is_listed: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,6 +254,7 @@ def ite_value(test: Term, a: Value, b: Value) -> Value:
                 length,
                 cache(lambda i: ite_value(reads, a.at(i), b.at(i))),
                 lambda: _ite_families(test, sequence_elements(a), sequence_elements(b)),
+                a.is_listed or b.is_listed,
             )
         case SeqValue() | PartlyOrderedValue(), SeqValue() | PartlyOrderedValue():
             x, y = as_partly_ordered(a), as_partly_ordered(b)
@@ -368,6 +372,11 @@ def dropping_empty_sequences() -> Generator[None]:
         _drops_empty.reset(token)
 
 
+def is_in_action() -> bool:
+    """Return whether the value of a read out of range cannot matter, as just described."""
+    return _drops_empty.get()
+
+
 def _may_drop(v: Value) -> bool:
     return _drops_empty.get() and isinstance(v, SeqValue) and v.length is t.int_literal(0)
 
@@ -402,6 +411,7 @@ def concatenate(
             t.add(left.length, right.length),
             cache(make_concatenation_lookup(left, right)),
             lambda: [*sequence_elements(left), *sequence_elements(right)],
+            left.is_listed or right.is_listed,
         )
     first = as_partly_ordered(left)
     return PartlyOrderedValue(first.head, lambda: [*first.rest(), *sequence_elements(right)])

@@ -68,6 +68,12 @@ def infer_from_insertions(
     """Note what these nodes, of a statement that could not be translated, put into locals."""
     for node in nodes if m.untyped_locals else ():
         match node:
+            case ast.AugAssign(ast.Name(name), ast.BitOr() | ast.Add(), more) | ast.Call(
+                ast.Attribute(ast.Name(name), "update" | "extend"), [more]
+            ) if name in m.untyped_locals:
+                with suppress(SpecError):
+                    _infer_from_added_collection(m, name, sort_of(_as_collection(more)))
+                continue
             case ast.Call(
                 ast.Attribute(ast.Name(name), "append" | "add" | "setdefault" | "get"), given
             ):
@@ -82,6 +88,21 @@ def infer_from_insertions(
             parts = [sort_of(x) for x in given] if name in m.untyped_locals else []
             if not any(has_unknown_element_sort(x) or type(x) is UnorderedListSort for x in parts):
                 _infer_from_inserted_elements(m, name, parts)
+
+
+def _as_collection(node: ast.expr) -> ast.expr:
+    if isinstance(node, ast.GeneratorExp):
+        return ast.copy_location(ast.ListComp(node.elt, node.generators), node)
+    return node
+
+
+def _infer_from_added_collection(m: MethodContext, name: str, sort: ir.Sort) -> None:
+    if has_unknown_element_sort(sort):
+        return
+    if isinstance(sort, DictSort):
+        _infer_from_inserted_elements(m, name, [sort.key, sort.value])
+    elif isinstance(sort, ir.SetSort | ir.SeqSort | UnorderedListSort):
+        _infer_from_inserted_elements(m, name, [sort.of])
 
 
 def _infer_from_inserted_elements(m: MethodContext, name: str, parts: list[ir.Sort]) -> None:

@@ -161,6 +161,7 @@ class _SharingAnalysis:
         self.d, self.frame, self.boundary = d, frame, boundary
         self.exits: list[_AbstractHeap] = []
         self.result: Objects = frozenset()
+        self.loops: dict[Holder, Span] = {}
 
     # -------------------------------------------------------------------------- statements
     def analyse_block(self, body: tuple[n.Stmt, ...], heap: _AbstractHeap) -> _AbstractHeap:
@@ -211,6 +212,7 @@ class _SharingAnalysis:
 
     def analyse_loop(self, s: n.Loop, objects: Objects, heap: _AbstractHeap) -> _AbstractHeap:
         iterated = (*self.frame, id(s)), ITERATED
+        self.loops[iterated] = s.span
         self.record_assignment(iterated, objects, s.domain.sort, id(s), heap)
         while True:
             before, inside = heap.copy(), heap.copy()
@@ -270,6 +272,9 @@ class _SharingAnalysis:
                 _shared_object_error(change, f"another part of {_describe_holder(self.d, holder)}")
             )
         for other, objects in heap.held.items():
+            seen_by = self.loops.get(other, other[1] if other[0] == self.frame else "")
+            if (change.span, seen_by) in self.d.stores_at_own_key:
+                continue
             if other != holder and changed & objects:
                 error, frame, limit = (
                     _shared_object_error(change, _describe_holder(self.d, other)),

@@ -55,7 +55,7 @@ from .mutation import translate_in_place_operator, translate_item_or_attribute_a
 from .only_best import make_only_value
 from .operators import SIGNS
 
-__all__ = ["declare_local", "translate_local_assignment"]
+__all__ = ["split_sequence_for_unpacking", "declare_local", "translate_local_assignment"]
 
 
 @register_statement(ast.Assign)
@@ -478,7 +478,7 @@ def _unpack_tuple(
     result: list[n.Stmt] = [n.Let(whole.name, e, span=whole.span)]
     stars = [i for i, x in enumerate(target.elts) if isinstance(x, ast.Starred)]
     if isinstance(e.sort, ir.SeqSort):
-        fits, items = _split_sequence_for_unpacking(
+        fits, items = split_sequence_for_unpacking(
             m, whole, len(target.elts), stars[0] if stars else None
         )
         result.append(make_assertion(scope, fits, m.span(target)))
@@ -527,7 +527,7 @@ def _assign_after_saving_values(
     return result + [s for x, item in pairs for s in _assign_to_target(m, x, item, scope, node)]
 
 
-def _split_sequence_for_unpacking(
+def split_sequence_for_unpacking(
     m: MethodContext, whole: n.Expr, count: int, star: int | None
 ) -> tuple[n.Expr, tuple[n.Expr, ...]]:
     """Return the test that a sequence fits ``count`` targets, and the value of each. The one at the

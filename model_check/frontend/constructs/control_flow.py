@@ -50,10 +50,17 @@ from ..scope import Scope
 from .best_loops import translate_best_loop
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
-from .mutating_loops import refuse_changed_containers, translate_loop_iterable
+from .mutating_loops import (
+    note_stores_at_own_key,
+    refuse_changed_containers,
+    translate_loop_iterable,
+)
 from .pair_quantifiers import ignores_order_within_pair, translate_unordered_combinations
 
 __all__ = ["merge_branch_scopes"]
+
+NODE_ERRORS = [AssertionError, NotImplementedError, RuntimeError, TypeError, ValueError]
+"""What a handler may raise where it should never get."""
 
 
 @register_statement(ast.Pass)
@@ -156,6 +163,7 @@ def _translate_for_without_else(
     before: list[n.Stmt] = []
     pairs = translate_unordered_combinations(m, node.iter, scope)
     found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
+    note_stores_at_own_key(m, node, found, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
@@ -262,7 +270,9 @@ def translate_raise(m: MethodContext, node: ast.Raise, scope: Scope) -> list[n.S
     match node:
         case ast.Raise(
             ast.Call(cls, [] | [ast.Constant() | ast.JoinedStr()], []) | (ast.Name() as cls), None
-        ) if m.resolve_object(cls, scope) is AssertionError:
+        ) if m.resolve_object(cls, scope) in (
+            NODE_ERRORS if m.is_node_method else [AssertionError]
+        ):
             at = m.span(node)
             if m.result is not None:
                 return [_make_failing_return(m.result, at)]

@@ -35,7 +35,7 @@ from ..dispatch import (
     translate_expression,
     translate_immutable_value,
 )
-from ..python_sorts import DictSort, FrozenDictSort, reinterpret_as_sort
+from ..python_sorts import DictSort, FrozenDictSort, ListSort, MutableSetSort, reinterpret_as_sort
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import translate_generators, translate_iteration_source
@@ -251,8 +251,31 @@ def translate_dict_get(m: MethodContext, entries: n.Expr, node: ast.Call, scope:
     test, key = translate_key_membership(m, entries, key, scope, node)
     other = given[1] if given[1:] else ast.copy_location(ast.Constant(None), node)
     default = translate_immutable_value(m, other, scope)
+    if _is_empty_display(other) and _is_only_searched(m.node, node):  # then its class is immaterial
+        if type(value) in (ListSort, MutableSetSort, ir.SeqSort, ir.SetSort):
+            default = (n.Seq if isinstance(value, ir.SeqSort) else n.SetOf)((), value, span=at)
     sort = join_sorts(value, default.sort) or value
     found = m.coerce(make_dict_lookup(m, entries, key, scope, at), sort, node)
     return make_let_expression(
         scope, m.coerce(default, sort, other), lambda x: n.If(test, found, x, sort, span=at)
     )
+
+
+def _is_empty_display(node: ast.expr) -> bool:
+    return isinstance(node, ast.Tuple | ast.List) and not node.elts
+
+
+def _is_only_searched(method: ast.AST, node: ast.expr) -> bool:
+    """Return whether a collection is the operand of ``len``, ``in`` or ``for``."""
+    for parent in ast.walk(method):
+        match parent:
+            case (
+                ast.Call(ast.Name("len"), [operand], [])
+                | ast.Compare(_, [ast.In() | ast.NotIn()], [operand])
+                | ast.For(_, operand)
+                | ast.comprehension(_, operand)
+            ) if operand is node:
+                return True
+            case _:
+                pass
+    return False

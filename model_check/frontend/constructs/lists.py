@@ -149,7 +149,7 @@ def translate_iterable_to_list(
         raise error.advised(None if inner is None else advise_on_unordered_list(inner))
     generators, value = _iterate_by_position(generators, value, scope)
     variables = [n.Var(g.name, g.sort, span=at) for g in generators]
-    is_keys = isinstance(generators[0].domain.sort, DictSort) and not hasattr(node, "generators")
+    is_keys = isinstance(generators[0].domain.sort, DictSort) and not generators[1:]
     is_keys &= value == n.TupleItem(variables[0], 0, value.sort)
     row = value if is_keys or [value] == variables else make_tuple(*variables, value)
     return n.Fold(

@@ -22,7 +22,7 @@ from ..scope import Scope
 from .collections import translate_iteration_source
 from .lists import make_indexed_iterable
 
-__all__ = ["refuse_changed_containers", "translate_loop_iterable"]
+__all__ = ["note_stores_at_own_key", "refuse_changed_containers", "translate_loop_iterable"]
 
 
 def translate_loop_iterable(
@@ -69,6 +69,32 @@ def translate_loop_iterable(
         return found.element(make_tuple(k, make_dict_lookup(m, place, k, scope, at)))
 
     return TranslatedIterable(keys, sort.key, element), containers
+
+
+def note_stores_at_own_key(
+    m: MethodContext, node: ast.For, found: TranslatedIterable, before: list[n.Stmt]
+) -> None:
+    """Note the statements ``xs[k] = ...`` of a loop over the keys or indices ``k`` of ``xs``. They
+    replace an element that the loop has already read, and so do not change what it visits."""
+    match node.target, node.iter:
+        case ast.Tuple([ast.Name(key), _]), (
+            ast.Call(ast.Name("enumerate"), [of], []) | ast.Call(ast.Attribute(of, "items"), [], [])
+        ):
+            pass
+        case ast.Name(key), ast.Call(ast.Attribute(of, "keys"), [], []):
+            pass
+        case ast.Name(key), (ast.Name() | ast.Attribute()) as of if found.keys_of is not None:
+            pass
+        case _:
+            return
+    parts = [x for s in node.body for x in ast.walk(s)]
+    if any(isinstance(x, ast.Name) and x.id == key and type(x.ctx) is ast.Store for x in parts):
+        return
+    holders = [m.span(node.iter), *(x.name for x in before if isinstance(x, n.Let))]
+    for x in parts:
+        if isinstance(x, ast.Subscript) and type(x.ctx) is ast.Store:
+            if (ast.unparse(x.value), ast.unparse(x.slice)) == (ast.unparse(of), key):
+                m.declared.stores_at_own_key.update((m.span(x.value), y) for y in holders)
 
 
 def refuse_changed_containers(

@@ -19,7 +19,7 @@ from ....spec.lang.values import Const
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.sorts import NEVER
-from ..coercion import join_sorts, strip_optional, unwrap_optional
+from ..coercion import join_sorts, strip_optional, unwrap_optional, unwrap_with_none_check
 from ..constants import (
     can_be_ir_literal,
     make_literal,
@@ -35,9 +35,15 @@ from ..context import (
     is_sort_or_enum,
 )
 from ..dict_encoding import map_to_pairs
-from ..dispatch import register_expression, translate_expression, translate_value_or_condition
+from ..dispatch import (
+    register_expression,
+    register_statement,
+    translate_expression,
+    translate_value_or_condition,
+)
 from ..functions import translate_value_returning_call
 from ..normal_form.local_functions import Evaluating
+from ..normal_form.loop_exits import Assigned, NeverNone
 from ..python_sorts import mutable_part_sorts
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
@@ -71,6 +77,21 @@ def translate_evaluating(
     first = translate_value_or_condition(m, node.first, scope)
     value = m.require_immutable(translate_expression(m, node.value, scope), node)
     return force_evaluation(first, value)
+
+
+@register_expression(Assigned)
+def translate_assigned(
+    m: MethodContext, node: Assigned, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    return unwrap_with_none_check(translate_expression(m, node.value, scope))
+
+
+@register_statement(NeverNone)
+def refuse_none_as_value(m: MethodContext, node: NeverNone, scope: Scope) -> list[n.Stmt]:
+    if isinstance(translate_expression(m, node.value, scope).sort, ir.OptionSort):
+        error = m.make_error(Diagnostic.UNDEFINED_LOCAL, node, name=node.value.id)
+        raise error.advised(f"write `{node.value.id} = None` before the loop")
+    return []
 
 
 @register_expression(ast.Constant)

@@ -107,7 +107,9 @@ def split_key_function(m: MethodContext, node: ast.expr) -> tuple[str, ast.expr]
     match node:
         case ast.Lambda(ast.arguments([], [ast.arg(name)], None, [], [], None, []), body):
             return name, body
-        case ast.Name() | ast.Attribute(ast.Name()):  # see `_force_method_lookup`
+        case ast.Name() | ast.Attribute(
+            ast.Name() | ast.Attribute(ast.Name())
+        ):  # see `_force_method_lookup`
             name = "the element"
             call = ast.Call(node, [ast.copy_location(ast.Name(name, ast.Load()), node)], [])
             return name, ast.copy_location(call, node)
@@ -135,7 +137,9 @@ def _force_method_lookup(
     """Make ``key=x.method`` an error if ``x`` is None, even if there is no element to apply it
     to."""
     match key:
-        case ast.Attribute(ast.Name(name) as receiver) if name in scope.locals:
+        case ast.Attribute(ast.Name(name) | ast.Attribute(ast.Name(name)) as receiver) if (
+            name in scope.locals or (name == m.self_name and isinstance(receiver, ast.Attribute))
+        ):
             e = translate_expression(m, receiver, scope)
             if isinstance(e.sort, ir.OptionSort):
                 return force_evaluation(unwrap_with_none_check(e), result)

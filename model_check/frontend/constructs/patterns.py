@@ -24,7 +24,7 @@ from ..dispatch import (
     translate_without_narrowing,
 )
 from ..scope import LocalBinding, NameAllocator, Scope
-from .assignments import declare_local
+from .assignments import declare_local, split_sequence_for_unpacking
 from .control_flow import merge_branch_scopes
 from .names import make_record_field_access
 from .operators import make_equality_test, make_is_none_test
@@ -256,8 +256,30 @@ def _translate_pattern(
             return _translate_or_pattern(m, patterns, e, scope, text, span)
         case ast.MatchClass():
             return _translate_class_pattern(m, pattern, e, scope, text, captured)
+        case ast.MatchSequence() if isinstance(e.sort, ir.SeqSort | ir.TupleSort):
+            return _translate_sequence_pattern(m, pattern, e, scope, captured)
         case _:
             raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
+
+
+def _translate_sequence_pattern(
+    m: MethodContext, pattern: ast.MatchSequence, e: n.Expr, scope: Scope, captured: Captured
+) -> list[n.Expr]:
+    """Translate ``case Role.LEADER, Ack():`` or ``case [*_, last]:``."""
+    parts = pattern.patterns
+    stars = [i for i, x in enumerate(parts) if isinstance(x, ast.MatchStar)]
+    tests: list[n.Expr] = []
+    if isinstance(e.sort, ir.SeqSort) and not any(getattr(parts[i], "name", None) for i in stars):
+        fits, items = split_sequence_for_unpacking(m, e, len(parts), next(iter(stars), None))
+        tests.append(fits)
+    elif isinstance(e.sort, ir.TupleSort) and not stars and len(parts) == len(e.sort.items):
+        items = tuple(n.TupleItem(e, i, x, span=e.span) for i, x in enumerate(e.sort.items))
+    else:
+        raise m.make_error(Diagnostic.MATCH_PATTERN, pattern)
+    for part, item in zip(parts, items, strict=True):
+        if not isinstance(part, ast.MatchStar):
+            tests += _translate_pattern(m, part, item, scope, None, captured)
+    return tests
 
 
 def _translate_or_pattern(

@@ -35,8 +35,17 @@ def has_usual_builtins(method: Callable[..., Any]) -> bool:
     return all(resolve_name(method, x) is getattr(builtins, x) for x in names)
 
 
+def _are_collections(a: ast.expr, b: ast.expr) -> bool:
+    """Return whether ``a or b`` evidently chooses a list, and may evaluate ``a`` twice."""
+    is_plain = not any(is_draw(x) or isinstance(x, ast.NamedExpr) for x in ast.walk(a))
+    is_list = isinstance(b, ast.List | ast.ListComp) or isinstance(a, ast.ListComp)
+    return is_plain and is_list and isinstance(a, ast.Name | ast.Attribute | ast.ListComp)
+
+
 def expand_library_calls(tree: Function, method: Callable[..., Any], versions: Versions) -> None:
     operands = set[ast.AST]()  # there, the keys of a dict are a set
+    copied = {x.iter for x in ast.walk(tree) if isinstance(x, ast.For)}
+    values = {x.value for x in ast.walk(tree) if isinstance(x, ast.Assign)} | copied
 
     def is_call(node: ast.Call, module: str, name: str) -> bool:
         function = getattr(sys.modules.get(module), name, None)
@@ -63,6 +72,18 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
         if isinstance(node, ast.BinOp | ast.Compare):
             operands.update(ast.iter_child_nodes(node))
         match node:
+            case ast.Call(
+                _,
+                [ast.GeneratorExp(ast.Tuple([k, x]), each) | ast.ListComp(ast.Tuple([k, x]), each)],
+                [],
+            ) if is_call(node, "builtins", "dict"):
+                return locate(ast.DictComp(*rewrite([k, x, each], instead)), node)
+            case ast.Call(_, [ast.Call(ast.Attribute(of, "items"), [], [])], []) if (
+                node in copied and is_call(node, "builtins", "list")
+            ):
+                return expand("{**a}.items()", node, [rewrite(of, instead)])
+            case ast.BoolOp(ast.Or(), [a, b]) if node in values and _are_collections(a, b):
+                return expand("a if a else b", node, rewrite([a, b], instead))
             case ast.Call(ast.Attribute(_, "keys"), [], []) if node in operands:
                 return expand("set(a)", node, [node])
             case ast.Call(f, [a, ast.Starred(b)], []) if resolve_expression(method, f) in (

@@ -17,7 +17,7 @@ from .library_calls import has_usual_builtins
 from .local_functions import bind
 from .variables import Function, blocks_in
 
-__all__ = ["fold_list_building"]
+__all__ = ["can_be_expression", "fold_list_building", "list_appended"]
 
 
 def fold_list_building(tree: Function, method: Callable[..., Any]) -> bool:
@@ -53,7 +53,7 @@ def _fold_next_change(
 ) -> None:
     """Rewrite the next statement that mentions a new list, to the assignment of another new one."""
     i = next((i for i in range(first + 1, len(block)) if name in names_in(block[i])), None)
-    if i is None or not _can_be_expression(tree, s := block[i], name):
+    if i is None or not can_be_expression(tree, s := block[i], name):
         return
     old = locate(ast.Name(name, ast.Load()), s)
     new: ast.expr
@@ -63,7 +63,7 @@ def _fold_next_change(
                 return
             new = ast.Call(ast.Name("sorted", ast.Load()), [old], keywords)
         case _:
-            added = _list_appended([s], name)
+            added = list_appended([s], name)
             if added is None or name in names_in(added):
                 return
             new = template("[*old, *added]", s, old=old, added=added)
@@ -75,7 +75,7 @@ def _fold_next_change(
     block[i] = locate(ast.Assign([ast.Name(name, ast.Store())], new), s)
 
 
-def _can_be_expression(tree: Function, s: ast.stmt, name: str) -> bool:
+def can_be_expression(tree: Function, s: ast.stmt, name: str) -> bool:
     """Each other variable that the statement assigns must be assigned once, and only read there."""
     inside = set(ast.walk(s))
     stores = (x for x in inside if isinstance(x, ast.Name) and isinstance(x.ctx, ast.Store))
@@ -84,7 +84,7 @@ def _can_be_expression(tree: Function, s: ast.stmt, name: str) -> bool:
     return outside.isdisjoint(own) and len(own) == len({*own}) and not any(map(is_draw, inside))
 
 
-def _list_appended(block: Sequence[ast.stmt], name: str) -> ast.expr | None:
+def list_appended(block: Sequence[ast.stmt], name: str) -> ast.expr | None:
     """Return the list of what a block appends, if that is all that it does."""
     match block:
         case [ast.Expr(ast.Call(ast.Attribute(ast.Name(of), "append"), [x], []))] if of == name:
@@ -95,8 +95,8 @@ def _list_appended(block: Sequence[ast.stmt], name: str) -> ast.expr | None:
         ] if of == name:
             return xs
         case [ast.If(test, body, orelse)]:
-            a = _list_appended(body, name)
-            b = _list_appended(orelse, name) if orelse else template("[]", test)
+            a = list_appended(body, name)
+            b = list_appended(orelse, name) if orelse else template("[]", test)
             if (one := _only_item(a)) and (other := _only_item(b)):
                 return template("[x if test else y]", test, x=one, test=test, y=other)
             return a and b and template("[*a] if test else [*b]", test, a=a, test=test, b=b)
@@ -118,7 +118,7 @@ def _to_comprehension(loop: ast.For, name: str) -> ast.expr | None:
     clauses: list[ast.comprehension] = []
     values: dict[str, ast.expr] = {}
     block: Sequence[ast.stmt] = [loop]
-    while (item := _only_item(None if block[0] is loop else _list_appended(block, name))) is None:
+    while (item := _only_item(None if block[0] is loop else list_appended(block, name))) is None:
         match block:
             case [ast.For(target, domain, block, [])]:
                 clauses.append(ast.comprehension(target, substitute(domain, values), [], 0))

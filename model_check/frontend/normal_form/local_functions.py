@@ -1,4 +1,4 @@
-"""Inline the functions and lambdas that a method defines, if they only compute a value.
+"""Inline the local functions and lambdas of a method, if they only compute a value or have none.
 
 A closure reads the variables of its method when it is called, so its body means the same at the
 place of the call.
@@ -13,9 +13,13 @@ from collections.abc import Mapping, Sequence
 from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.resolution import local_names
 from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute
-from .variables import Function, Versions, blocks_in
+from .variables import Function, Versions, blocks_in, has_name
 
 __all__ = ["Evaluating", "bind", "inline_local_functions"]
+
+NOT_INLINED = (
+    ast.Return, ast.Yield, ast.YieldFrom, ast.Nonlocal, ast.Global, ast.FunctionDef, ast.Match,
+)  # fmt: skip
 
 
 class Evaluating(ast.expr):
@@ -38,6 +42,8 @@ def bind(values: Mapping[str, ast.expr], body: ast.expr) -> ast.expr:
 
 
 def inline_local_functions(tree: Function, versions: Versions) -> None:
+    for s in [x for x in tree.body if isinstance(x, ast.FunctionDef)]:
+        _inline_procedure(tree, s, versions)
     for block in blocks_in(tree):
         for i in range(len(block)):
             if (found := _match_definition(block[i], versions)) is None:
@@ -45,14 +51,43 @@ def inline_local_functions(tree: Function, versions: Versions) -> None:
             name, function = found
             later = {x for s in block[i + 1 :] for x in ast.walk(s)}
             own = {block[i], *getattr(block[i], "targets", ())}
-            uses = [x for s in tree.body for x in ast.walk(s) if _has_name(x, name)]
+            uses = [x for s in tree.body for x in ast.walk(s) if has_name(x, name)]
             if all(x in own or (x in later and _is_read(x)) for x in uses):
                 block[i:] = [locate(ast.Pass(), block[i]), *_inline(name, function, block[i + 1 :])]
     tree.body = rewrite(tree.body, _apply_lambda)
 
 
-def _has_name(node: ast.AST, name: str) -> bool:
-    return name in (getattr(node, x, None) for x in ("id", "name", "arg"))
+def _inline_procedure(tree: Function, s: ast.FunctionDef, versions: Versions) -> None:
+    """Put the statements of a function without ``return`` in place of the statements that call it,
+    if nothing else mentions it."""
+    inner = [x for part in s.body for x in ast.walk(part)]
+    later = tree.body[tree.body.index(s) + 1 :]
+    match s.args, s.decorator_list:
+        case ast.arguments([], given, None, [], [], None, []), [] if not any(
+            isinstance(x, NOT_INLINED) or is_draw(x) for x in inner
+        ):
+            pass
+        case _:
+            return
+    calls = [
+        (block, x, x.value.args)
+        for block in blocks_in(tree)
+        for x in block
+        if isinstance(x, ast.Expr) and isinstance(x.value, ast.Call) and not x.value.keywords
+        if has_name(x.value.func, s.name) and len(x.value.args) == len(given)
+        if any(x in ast.walk(y) for y in later if not isinstance(y, ast.FunctionDef))
+    ]
+    if sum(has_name(x, s.name) for x in ast.walk(tree)) != len(calls) + 1:
+        return
+    for block, call, arguments in calls:
+        names = {x: versions.fresh(x) for x in sorted(local_names(s))}
+        body = copy.deepcopy(s.body[ast.get_docstring(s) is not None :])
+        for x in (y for part in body for y in ast.walk(part) if isinstance(y, ast.Name)):
+            x.id = names.get(x.id, x.id)
+        targets = (ast.Name(names[x.arg], ast.Store()) for x in given)
+        start = (locate(ast.Assign([x], y), y) for x, y in zip(targets, arguments, strict=True))
+        block[block.index(call) : block.index(call) + 1] = [*start, *body]
+    tree.body[tree.body.index(s)] = locate(ast.Pass(), s)
 
 
 def _is_read(node: ast.AST) -> bool:

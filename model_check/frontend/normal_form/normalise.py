@@ -8,10 +8,12 @@ from collections.abc import Callable
 from typing import Any
 
 from ....spec.lang.source import method_ast
+from .grouping import fold_grouping
 from .lazy_values import inline_lazy_values
-from .library_calls import expand_library_calls
+from .library_calls import expand_library_calls, has_usual_builtins
 from .list_building import fold_list_building
 from .local_functions import inline_local_functions
+from .loop_exits import declare_results_of_loops, remove_else_of_while
 from .variables import Function, Versions, rename_bound_variables, split_into_webs
 
 __all__ = ["normalise"]
@@ -26,8 +28,13 @@ def normalise(method: Callable[..., Any]) -> Function:
     rename_bound_variables(tree, versions)
     expand_library_calls(tree, method, versions)
     inline_local_functions(tree, versions)
+    remove_else_of_while(tree, versions)
     split_into_webs(tree, versions, fixed)
     inline_lazy_values(tree)
+    if has_usual_builtins(method):
+        fold_grouping(tree, method, versions)
     if fold_list_building(tree, method):
         split_into_webs(tree, versions, fixed)
+    if not is_step:
+        declare_results_of_loops(tree, versions)
     return ast.fix_missing_locations(tree)

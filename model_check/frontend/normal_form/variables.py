@@ -16,7 +16,14 @@ from itertools import count
 from ....spec.lang.syntax_trees import locate
 from ..scope import VERSION_MARK, without_versions
 
-__all__ = ["Function", "Versions", "blocks_in", "rename_bound_variables", "split_into_webs"]
+__all__ = [
+    "Function",
+    "Versions",
+    "blocks_in",
+    "has_name",
+    "rename_bound_variables",
+    "split_into_webs",
+]
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 Occurrence = ast.Name | ast.MatchAs | ast.arg
@@ -48,6 +55,11 @@ def blocks_in(tree: ast.AST) -> Iterator[list[ast.stmt]]:
                 yield block
             for x in block:
                 yield from blocks_in(x)
+
+
+def has_name(node: ast.AST, name: str) -> bool:
+    """Return whether a node is a use or a binding of a name."""
+    return name in (getattr(node, x, None) for x in ("id", "name", "arg"))
 
 
 def rename_bound_variables(tree: ast.AST, versions: Versions) -> None:

@@ -373,6 +373,8 @@ def _describe_axioms(f: Function) -> str:
         return "a sum has the sign of its terms, and is at least each if none is negative"
     if f.name.startswith("int."):
         return f"the {suffix} of a division by a variable lies within its bounds"
+    if f.name.startswith("list."):
+        return "the items of a filtered or sorted list can be numbered in order, since it is finite"
     if f.name.startswith("choice."):
         return "a choice function gives an element of a set that is not empty"
     if f.name.startswith(("max.", "min.")):

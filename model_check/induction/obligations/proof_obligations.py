@@ -34,6 +34,7 @@ from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
+from ...backends.fol.helper_loops import inline_for_prover
 from ...frontend.faults import remove_restart_limit
 from ...frontend.read import read
 from ...ir import nodes as n
@@ -41,8 +42,6 @@ from ...ir import walk
 from ...ir.sorts import SeqSort, SubsetSort
 from ...ir.wellformed import LoweringStage, check_wellformed
 from ...passes.abstract_records import RecordAbstraction, find_abstractable_records
-from ...passes.inline import inline
-from ...passes.inline_effects import inline_effects
 from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .induction_rule import read_lemma_with_key
@@ -542,7 +541,7 @@ def read_inlined_protocol_ir(proof: Proof, protocol: type[Protocol]) -> n.Spec:
 
     **Errors** SpecError when the protocol cannot be read.
     """
-    spec = inline(inline_effects(read(protocol, model_without_sort_sizes(proof, protocol))))
+    spec = inline_for_prover(read(protocol, model_without_sort_sizes(proof, protocol)))
     if proof.restarts:
         spec = remove_restart_limit(spec)
     for sort in () if proof.quorums_intersect else spec.sorts:

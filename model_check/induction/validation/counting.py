@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache, cmp_to_key, partial
 from itertools import combinations
 from typing import Any
 
 from ...backends.fol import terms as t
 from ...backends.fol.evaluate import SymbolicEvaluator
 from ...backends.fol.intersections import Measure, Threshold
+from ...backends.fol.listings import Listing
 from ...backends.fol.rotation import QUOTIENT, REMAINDER
 from ...backends.fol.sums import SumDefinition
 from ...backends.fol.terms import Function
+from ...backends.fol.values import TupleValue, as_term
 from ...ir.sorts import ElementSort
 from .finite_structure import FiniteStructure, FormulaNotEvaluableError
 
@@ -37,6 +39,7 @@ class CountingSymbols:
     ) -> None:
         self._encoder, self._power_sets = evaluator.counts.thresholds, evaluator.power_sets
         self._sums, self._ranked = evaluator.counts.sums.meanings, evaluator.signature.ranked
+        self._listings = evaluator.listings.meanings
         self._structure, self._size_of = structure, size_of
         self._sets = cache(self._enumerate_sets)
         self.table = cache(self._build_table)
@@ -46,9 +49,11 @@ class CountingSymbols:
         return range(len(self._sets(sort))) if self._is_sort_of_sets(sort) else None
 
     def meaning(self, f: Function) -> Callable[..., int] | None:
-        """Return what a symbol for a sum, a division or a position computes; None for any other."""
+        """Return what a symbol for a sum, a division, a position or a list computes; else None."""
         if f in self._sums:
             return partial(self._add_up, self._sums[f])
+        if f in self._listings:
+            return partial(self._read_list, f, self._listings[f])
         if f in (QUOTIENT, REMAINDER):
             return lambda a, b: divmod(a, b)[f == REMAINDER] if b else 0
         sort, _, suffix = f.name.rpartition(".")
@@ -61,6 +66,30 @@ class CountingSymbols:
         given = dict(zip(meaning.variables, arguments, strict=True))
         rounds = self._structure.find_solutions(meaning.guard, (meaning.element,), given)
         return sum(self._structure.evaluate(meaning.value, x) for x in rounds)
+
+    def _read_list(self, f: Function, meaning: Listing, *arguments: Any) -> Any:
+        structure, count = self._structure, len(meaning.variables)
+        given, rest = dict(zip(meaning.variables, arguments, strict=False)), arguments[count:]
+
+        def precedes(a: tuple[Any, ...], b: tuple[Any, ...]) -> int:
+            pair = zip(sum(meaning.pair, ()), (*a, *b), strict=True)
+            return int(structure.evaluate(meaning.precedes, given | dict(pair)))
+
+        found = {
+            tuple(structure.evaluate(as_term(x), solution) for x in family.value.parts)
+            for family in meaning.families
+            if isinstance(family.value, TupleValue)
+            for solution in structure.find_solutions(family.guard, family.binders, given)
+        }
+        order = cmp_to_key(lambda a, b: precedes(b, a) - precedes(a, b))
+        rows = sorted(sorted(found, key=repr), key=order)
+        if f == meaning.length:
+            return len(rows)
+        if f == meaning.index:
+            return rows.index(rest) if rest in rows else -1
+        if 0 <= rest[0] < len(rows):
+            return rows[rest[0]][meaning.columns.index(f)]
+        return 0 if f.range == t.INT else structure.universe[f.range][0]
 
     def _is_sort_of_sets(self, sort: str) -> bool:
         return sort in self._encoder.found or sort in self._power_sets

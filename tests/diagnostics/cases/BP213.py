@@ -1,4 +1,4 @@
-"""A log is taken apart by its indices, not by a pattern."""
+"""The rest of a log is taken by a slice, not by a pattern."""
 
 from __future__ import annotations
 

@@ -127,6 +127,11 @@ READ = {
     "the last index with a majority": COMMIT_RULE,
     "the first index with a majority": COMMIT_RULE + "\n  break",
     "an entry from a helper": "for k in frozenset({0, 1}):\n self.best[k] = self.size()",
+    "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
+    "a test before the limit": "while self.done != 1 and self.done < 2:\n self.done += 1",
+    "a table that the body changes": DECIDED + "while self.done in self.best:\n"
+    " del self.best[self.done]\n self.done += 1",
+    "append some": "for e in r.entries:\n if e > 1:\n  self.log.append(e)",
 }
 REFUSED = {
     "overwrite": EACH + " if i < len(self.log):\n  self.log[i] = e\n else:\n  self.log.append(e)",
@@ -137,15 +142,10 @@ REFUSED = {
     "append after any gap": EACH + " if len(self.log) != i and i > 1:\n  self.log.append(e)",
     "append but at the end": EACH + " if i != len(self.log):\n  self.log.append(e)",
     "append the next, if large": EACH + " if i == len(self.log) and e > 1:\n  self.log.append(e)",
-    "append some": "for e in r.entries:\n if e > 1:\n  self.log.append(e)",
     "append while short": "for e in r.entries:\n if len(self.log) < 2:\n  self.log.append(e)",
-    "output the length": "for e in r.entries:\n self.log.append(e)\n self.output(len(self.log))",
     "a limit that moves": "while self.done < self.last:\n self.done += 1\n self.last -= 1",
-    "a test before the limit": "while self.done != 1 and self.done < 2:\n self.done += 1",
     "a test that the body changes": "while self.done < 3 and self.last < 3:\n"
     " self.done += 1\n self.last += self.done",
-    "a table that the body changes": DECIDED + "while self.done in self.best:\n"
-    " del self.best[self.done]\n self.done += 1",
     "every other key": DECIDED + "while 2 * self.done in self.best:\n self.done += 1",
     "two steps": "while self.done < 2:\n self.done += 2\n self.output(self.done)",
     "another round's entry": "for k in range(r.start):\n"
