@@ -73,7 +73,7 @@ from ..runs.settings import (
 )
 from ..runs.unreduced import add_unreduced_counts, describe_lost_reduction
 from ..support.shell import join_words
-from ..support.stage_status import showing_stages
+from ..support.stage_status import showing_interim_answers, showing_stages
 from ..support.supervision import is_supervised, keep_result, take_interrupted_call, tell_supervisor
 from ..support.time_limit import GRACE_S
 from .common import (
@@ -336,7 +336,8 @@ class ModelCommandRunner:
 
                 refuse_unfit_figure(self.options.figure, [x.model for x in found])
             self._written = found
-            with caching_reflection(), showing_stages(self.show_stage):
+            answers = showing_interim_answers(lambda text: self.progress.print_notes([text]))
+            with caching_reflection(), showing_stages(self.show_stage), answers:
                 return self.check_and_report(found, left_out)
         except BallotproofError as error:
             if not self.options.json:

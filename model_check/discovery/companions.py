@@ -30,6 +30,7 @@ class Companions(NamedTuple):
     searches: str | None = None  # a module, or `module::name`, whose MODELS follow a failed proof
     only_if_named: bool | None = None  # a class without models is no part of its file's check
     inferred: str | None = None  # a saved proof of a log, from which those of variants start
+    intermediate: str | None = None  # `module::Subclass`, whose invariants show near misses
 
 
 def companions_of(protocol: type[Any]) -> Companions:

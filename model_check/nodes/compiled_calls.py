@@ -16,7 +16,7 @@ from typing import NamedTuple
 from ...spec.lang.errors import SpecError, Unsupported
 from ...spec.lang.model import Model
 from ...spec.lang.values import Universe
-from ..native.step.compiled_node import Answer, CompiledNode, Converter, compile_steps
+from ..native.step.compiled_node import Answer, CompiledNode, Converter, compile_handlers
 from .determinism import DeterminismChecks
 from .effects import Call, Effects, Fields, Input, NativeCodeDisagrees
 from .handlers import EMPTY, NO_EFFECT
@@ -45,7 +45,7 @@ def use_compiled_handlers(
             return call()
         handlers.compiled = None
         with suppress(SpecError, Unsupported):
-            program = compile_steps(compiled or model)
+            program = compile_handlers(compiled or model)
             node = CompiledNode(program, model, universe, is_brief=compiled is not None)
             handlers.compiled = CompiledCalls(graph, node).call
         return call() if handlers.compiled is None else handlers.compiled(fields, given, call)

@@ -22,7 +22,7 @@ from ..checking.check import check, raise_if_interrupted
 from ..checking.plain_python import find_shared_object
 from ..explore.search import Limits
 from ..frontend.read import read
-from ..native.step.compiled_node import compile_in_fixed_order, compile_steps
+from ..native.step.compiled_node import compile_in_fixed_order, compile_steps, compile_watching
 from ..native.step.linking import has_llvm
 from ..native.step.program import StepProgram
 from ..nodes.local_graph import NotLocal
@@ -31,6 +31,7 @@ from ..support.stage_status import report_stage
 from .confirmation import ConfirmedRun, confirm, find_harmless_error_of_translation
 from .fixed_order import FixedOrderSearch
 from .instances import Growth, needs_whole_states, overrides_between, why_not_sampled
+from .intermediate import add_intermediate_properties
 from .scripts import Cue, PlainStep
 from .search import RoundSearch, WholeStateSearch, raise_to_maximum
 from .shrinking import shrink
@@ -51,6 +52,10 @@ PLAN = (
 )  # fmt: skip
 """The nodes and the work of each shard. Short ones come first, since they find most bugs. Six and
 seven nodes get little, since their runs are slow and few bugs need them."""
+WITH_TAKEOVERS = {(3, 8), (4, 14), (3, 26), (5, 6)}
+"""Takeovers find other bugs than plain rounds do, and not more, so only these shards have them."""
+FIRST_ANSWER = 11
+"""The work of the first four shards. Most bugs that sampling finds have been found by then."""
 WORK = 100_000
 """The unit of the plan: up to half a second."""
 LEAST_WORK = 20_000
@@ -68,6 +73,7 @@ class Shard(NamedTuple):
     turn: int
     work: int
     seed: int
+    tries_takeovers: bool = False
 
 
 class ShardResult(NamedTuple):
@@ -86,6 +92,7 @@ class ShardResult(NamedTuple):
     limit: str = ""  # a limit of the checker for which a step was left out
     violated: str = ""  # the property that `script` violates, or ERROR for a run-time error
     runs_in_fixed_order: int = 0  # besides `runs`; see `FixedOrderSearch`
+    near_miss: tuple[str, list[Cue]] | None = None  # an intermediate property, and a run against it
 
 
 class FailingRun(NamedTuple):
@@ -159,6 +166,7 @@ class Campaign:
     With ``first_steps``, every run begins with these steps, and no sort grows. With
     ``follows_dict_order``, code whose result depends on the order of a dict is no error: the search
     starts again with its handlers as plain Python. With ``keeps_nodes``, the number of nodes stays.
+    With ``watches``, the search goes on from runs that break the base's intermediate properties.
     """
 
     def __init__(
@@ -171,12 +179,18 @@ class Campaign:
         first_steps: Sequence[PlainStep] | None = None,
         follows_dict_order: bool = False,
         keeps_nodes: bool = False,
+        watches: bool = False,
     ) -> None:
+        self.watches = watches
         self._follows_dict_order, self._keeps_nodes = follows_dict_order, keeps_nodes
         keeps_sizes, self._first_steps = first_steps is not None, first_steps or ()
         self.growths = [Growth(x, may_grow=may_grow, keeps_sizes=keeps_sizes) for x in models]
         self._planned_work = 0
         self.failing: FailingRun | None = None
+        self.near_miss: FailingRun | None = None
+        """The shortest run so far that breaks an intermediate property."""
+        self.on_first_answer: Callable[[], object] = lambda: None
+        """Is called once, if the first shards have found nothing and others remain."""
         self.reading, self.sampling = Reading(is_translated, not may_grow), Sampling(seed)
         self._waiting: list[Shard] = []
         self._turns: dict[tuple[int, int], int] = {}
@@ -198,7 +212,8 @@ class Campaign:
                     if work < LEAST_WORK and turn:
                         continue
                     seed = self.sampling.seed << 32 | turn << 8 | nodes
-                    shards.append(Shard(origin, nodes, turn, int(work), seed))
+                    takes_over = (wanted, units) in WITH_TAKEOVERS
+                    shards.append(Shard(origin, nodes, turn, int(work), seed, takes_over))
         return shards
 
     def preview_plan(self, effort: float) -> list[Shard]:
@@ -226,11 +241,18 @@ class Campaign:
         if origin not in self._programs:
             self._programs[origin] = ""
             if self.reading.is_translated:
+                model = self.growths[origin].model
                 try:
-                    self._programs[origin] = compile_steps(self.growths[origin].model)
+                    self._programs[origin] = self._compile_watching(model) or compile_steps(model)
                 except (SpecError, Unsupported) as error:
                     self._programs[origin] = getattr(error, "message", str(error))
         return self._programs[origin]
+
+    def _compile_watching(self, model: Model) -> StepProgram | None:
+        if self.watches and (extended := add_intermediate_properties(model)):
+            with suppress(SpecError, Unsupported):
+                return compile_watching(model, extended)
+        return None
 
     @contextmanager
     def _searching(self, shard: Shard) -> Generator[RoundSearch | WholeStateSearch]:
@@ -273,7 +295,10 @@ class Campaign:
     def _search_exactly(self, shard: Shard) -> ShardResult:
         try:
             with self._searching(shard) as search:
-                search.first_steps = self._first_steps
+                search.first_steps, search.tries_takeovers = (
+                    self._first_steps,
+                    shard.tries_takeovers,
+                )
                 found = search.run(shard.work)
                 return ShardResult(
                     search.runs,
@@ -287,6 +312,7 @@ class Campaign:
                     extent=search.extent,
                     limit=search.limit,
                     violated="" if found is None else found.name,
+                    near_miss=search.near_miss,
                 )
         except NotLocal as error:
             return ShardResult(refusal=f"with {pluralise(shard.nodes, 'node')}, {error}")
@@ -342,15 +368,26 @@ class Campaign:
         report_stage(STAGE, self.share_done)
         with closing(spread(self, shards)) as results:
             for shard, result in zip(shards, results, strict=True):
-                if result.script is not None:  # before the shard counts as done
-                    model = self.instance_of(shard)
-                    self.failing = FailingRun(shard.origin, model, result.script, result.violated)
+                self.take_result(shard, result)  # before the shard counts as done
                 self._waiting.pop(0)
-                self.sampling.add(shard, result)
                 if self.failing is not None:
                     return True
+                done = self._planned_work - sum(x.work for x in self._waiting)
+                if self._waiting and done - shard.work < FIRST_ANSWER * WORK <= done:
+                    self.on_first_answer()
                 report_stage(STAGE, self.share_done)
         return False
+
+    def take_result(self, shard: Shard, result: ShardResult) -> None:
+        """Add what a shard has found to ``failing``, ``near_miss`` and ``sampling``."""
+        if result.script is not None:
+            model = self.instance_of(shard)
+            self.failing = FailingRun(shard.origin, model, result.script, result.violated)
+        self.sampling.add(shard, result)
+        if result.near_miss is not None:
+            name, script = result.near_miss
+            if self.near_miss is None or len(script) < len(self.near_miss.script):
+                self.near_miss = FailingRun(shard.origin, self.instance_of(shard), script, name)
 
     @property
     def share_done(self) -> float:
@@ -378,10 +415,12 @@ class Campaign:
         return self.sampling
 
 
-def is_translated(model: Model) -> bool:
-    """Whether the front end accepts the code of a cluster. **Errors** SpecError for a mistake."""
+def is_translated(model: Model, *, watches: bool = False) -> bool:
+    """Whether the front end accepts the code of a cluster. For a campaign that ``watches``, the
+    translation that it needs answers that too. **Errors** SpecError for a mistake."""
     with suppress(SpecError):
-        read(model.protocol, model)
+        if not (watches and add_intermediate_properties(model)):
+            read(model.protocol, model)
         if find_shared_object(model) is None:
             return True
     verdict = check(Growth(model).model, limits=Limits(states=1))

@@ -53,6 +53,7 @@ class CompiledSteps(Sampler):
         self._describe_roles()
         self.machine.write(at.PARAMETERS, [*map(self._bind, program.parameters)])
         self.words[mem.OWN_ACTIONS] = len(program.own_actions)
+        self.words[mem.WATCHES] = bool(program.watched)
         self.words[mem.CHANGES_ALL] = needs_whole_states(model)
         if (initial := next(Execution(model, universe).initial(), None)) is None:
             raise Unsupported("the instance has no initial state")

@@ -36,6 +36,7 @@ from .kernel import (
     state,
     steps,
     stimuli,
+    takeovers,
 )
 from .kernel import memory as mem
 from .schedule_parameters import store_profiles
@@ -70,7 +71,8 @@ ENTRY_POINTS = (
 def sampler_kernel() -> Kernel:
     modules = (
         containers, choices, parts, state, features, outlines, copies, extent, steps, stimuli,
-        groups, late_messages, own_steps, instant_replies, schedule, archives, exploration,
+        groups, late_messages, own_steps, instant_replies, schedule, takeovers, archives,
+        exploration,
     )  # fmt: skip
     return Kernel(assemble(modules, [mem]), ENTRY_POINTS, mem.allocator.end)
 

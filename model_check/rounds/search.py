@@ -83,7 +83,9 @@ class _Search(ABC):
         self.fallback = self.limit = ""
         self.first_steps: Sequence[PlainStep] = ()
         """Set this before the search to let all runs begin with the steps of a scenario."""
-        self.validates = True
+        self.validates, self.tries_takeovers = True, False
+        self.near_miss: FailingRun | None = None
+        """The shortest run that breaks an intermediate property of the program."""
 
     @abstractmethod
     def _make_sampler(self, capacity: Capacity) -> Sampler: ...
@@ -91,6 +93,10 @@ class _Search(ABC):
     @abstractmethod
     def _repeat_current_run(self) -> FailingRun | None:
         """Repeat the kernel's current run in Python, and return it if it fails there."""
+
+    @abstractmethod
+    def _write_current_run(self) -> list[Cue]:
+        """**Errors** Disagreement."""
 
     @abstractmethod
     def _validate_current_run(self) -> None:
@@ -105,6 +111,7 @@ class _Search(ABC):
         self.close()
         self._sampler = self._make_sampler(_capacity_for(work))
         self._sampler.words[mem.RANDOM] = heap.mix(heap.mix(0, self._seed), self.runs)
+        self._sampler.words[mem.TRIES_TAKEOVERS] = self.tries_takeovers
         call = self._sampler.machine.call
         call("mark_initial_state")
         for step in self.first_steps:
@@ -141,11 +148,19 @@ class _Search(ABC):
             wants_validation = self.validates and error is None and not self.validated
             if wants_validation and isinstance(sampler, CompiledSteps):
                 self._validate(sampler)
+            if words[mem.NEAREST_MISS] and self.near_miss is None:
+                self._keep_near_miss(cast("CompiledSteps", sampler))
             if not is_full:
                 return error
             if done < LEAST_WORK:
                 raise self._limit_error(sampler)
             work = max(work - done, LEAST_WORK)
+
+    def _keep_near_miss(self, sampler: CompiledSteps) -> None:
+        name = sampler.program.watched[sampler.words[mem.MISSED_PROPERTY] - 1]
+        sampler.use_reserve()
+        sampler.machine.call("go_back_to", sampler.words[mem.NEAREST_MISS])
+        self.near_miss = FailingRun(name, self._write_current_run())
 
     @staticmethod
     def _limit_error(sampler: Sampler) -> Exception:
@@ -242,9 +257,12 @@ class RoundSearch(_Search):
         assert self._comparison is not None
         return self._comparison.repeat(self._sampler.read_trail())
 
+    def _write_current_run(self) -> list[Cue]:
+        return write_script(self._simulator, self._take_current_run())
+
     def _repeat_current_run(self) -> FailingRun | None:
         simulator = self._simulator
-        played = play(simulator, write_script(simulator, self._take_current_run()), thorough=True)
+        played = play(simulator, self._write_current_run(), thorough=True)
         if played.failure is None:
             return None
         return FailingRun(played.failure, write_script(simulator, played.trail))
@@ -296,6 +314,9 @@ class WholeStateSearch(_Search):
         assert isinstance(self._sampler, CompiledSteps)
         player = WholeStatePlayer(self._sampler)
         return player, player.write_script(self._sampler.read_trail())
+
+    def _write_current_run(self) -> list[Cue]:
+        return self._load_current_run()[1]
 
     def _repeat_current_run(self) -> FailingRun | None:
         player, script = self._load_current_run()

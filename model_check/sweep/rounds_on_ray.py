@@ -33,6 +33,7 @@ class _Task(msgspec.Struct):
     properties: list[str]
     is_translated: bool
     shard: Shard
+    watches: bool
 
 
 def _digest(model: Model) -> str:
@@ -50,7 +51,9 @@ def _search_on_worker(data: bytes) -> bytes:
     except (OSError, BallotproofError):
         return b"null"
     campaign = Campaign(
-        [replace(model, properties=task.properties)], is_translated=task.is_translated
+        [replace(model, properties=task.properties)],
+        is_translated=task.is_translated,
+        watches=task.watches,
     )
     return msgspec.json.encode(campaign.search_shard(task.shard._replace(origin=0)))
 
@@ -78,6 +81,7 @@ def spread_over_ray(
             list(names or ()),
             reading.is_translated,
             shard,
+            campaign.watches,
         )
         return search.remote(msgspec.json.encode(task))
 

@@ -398,6 +398,7 @@ RETRANSMITTED = {Accept: [], Chosen: [], Heartbeat: ["applied"]}
 COMPANIONS = {
     MultiPaxosCluster: {
         "proof": "ballotproof.proofs.nodes.multi_paxos",
+        "intermediate": "ballotproof.spec.nodes.intermediate::MultiPaxosIntermediate",
         "progress": "ballotproof.spec.nodes.multi_paxos_progress",
     }
 }

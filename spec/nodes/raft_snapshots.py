@@ -211,6 +211,7 @@ RETRANSMITTED = {InstallSnapshot: ["snapshot"]}
 COMPANIONS = {
     SnapshotsCluster: {
         "proof": "ballotproof.proofs.nodes.raft_snapshots",
+        "intermediate": "ballotproof.spec.nodes.intermediate::SnapshotsIntermediate",
         "progress": "ballotproof.spec.nodes.raft_progress",
     }
 }

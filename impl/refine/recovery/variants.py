@@ -11,7 +11,7 @@ from itertools import count, islice
 from random import Random
 from typing import Any, NamedTuple, TypeVar
 
-from ....model_check.native.step.compiled_node import CompiledNode, compile_steps
+from ....model_check.native.step.compiled_node import CompiledNode, compile_handlers
 from ....model_check.rounds.scripts import PlainStep
 from ....spec.lang.errors import SpecError, Unsupported
 from ....spec.lang.leniency import as_in_host
@@ -96,7 +96,7 @@ def find_stall(
         succeeded = 0
         if is_compiled:
             with suppress(SpecError, Unsupported):
-                node = CompiledNode(compile_steps(model), model, universe)
+                node = CompiledNode(compile_handlers(model), model, universe)
                 compiled = partial(CompiledCluster, CompiledHandlers(node, model), *make.args)
                 counted = _count_compiled_successes(compiled, make, recoveries, seed, report)
                 succeeded = 0 if node.is_full else counted

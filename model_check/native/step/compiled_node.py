@@ -36,8 +36,10 @@ __all__ = [
     "CompiledNode",
     "Converter",
     "calls_kernel",
+    "compile_handlers",
     "compile_in_fixed_order",
     "compile_steps",
+    "compile_watching",
 ]
 
 HANDLERS = {"on_message": "receive", "on_timeout": "timeout", "on_request": "request"}
@@ -56,6 +58,22 @@ def compile_steps(model: Model) -> StepProgram:
     return known[0]
 
 
+def compile_watching(model: Model, extended: Model) -> StepProgram:
+    """Return a program for a model that also watches the invariants which ``extended`` adds to it
+    and selects. **Errors** SpecError, Unsupported."""
+    fields = [*node_fields(roles_of(model.protocol)).values()]
+    program = lower_cluster(read(extended.protocol, extended), fields, extended.properties or ())
+    for protocol in (model.protocol, extended.protocol):
+        _watching_programs_of(protocol)[:] = [program]
+    return program
+
+
+def compile_handlers(model: Model) -> StepProgram:
+    """Return any program with a model's handlers, preferring one that this run has loaded.
+    **Errors** SpecError, Unsupported."""
+    return next(iter(_watching_programs_of(model.protocol)), None) or compile_steps(model)
+
+
 def compile_in_fixed_order(model: Model) -> StepProgram | None:
     """Return the program of ``read_in_fixed_order``, or None if that refuses the code too."""
     try:
@@ -67,6 +85,11 @@ def compile_in_fixed_order(model: Model) -> StepProgram | None:
 
 @cached_during_run
 def _programs_of(_: type) -> list[StepProgram]:
+    return []
+
+
+@cached_during_run
+def _watching_programs_of(_: type) -> list[StepProgram]:
     return []
 
 

@@ -103,6 +103,7 @@ WAITS = 7  # the ms until each of a node's timers can expire
 DEADLINES = 8  # the ms until each must
 HISTORY = 9  # summed over the nodes: calls | returns << HISTORY_BITS | pending << 2 * HISTORY_BITS
 HISTORY_BITS = 16
+NEAR_MISS = 10  # 1 + the index in `StepProgram.watched` of an invariant that is false; else 0
 
 DRAW = reserve()  # the number whose digits a step draws; for a tick, a bit for each fast clock
 

@@ -61,9 +61,12 @@ class StepProgram(NamedTuple):
     own_actions: tuple[n.Action, ...]
     branches: tuple[Span, ...]  # where each helper and each block of an `if` begins
     lines_only: frozenset[Span]  # further `branches`: the statements and operands of the user
+    watched: tuple[str, ...]  # the invariants that only the question `NEAR_MISS` evaluates
 
 
-def lower_cluster(spec: n.Spec, node_fields: Sequence[str]) -> StepProgram:
+def lower_cluster(
+    spec: n.Spec, node_fields: Sequence[str], watched: Sequence[str] = ()
+) -> StepProgram:
     """``node_fields`` are the fields that hold the nodes, by role. Without any, the specification
     need not be a cluster, and all its actions are its own. **Errors** Unsupported."""
     program = ProgramWriter(spec, node_fields)
@@ -75,8 +78,10 @@ def lower_cluster(spec: n.Spec, node_fields: Sequence[str]) -> StepProgram:
     write_own_actions(program, own)
     _write_take_step(program, actions, sorts)
     _write_admit_step(program)
-    _write_judge_state(program)
-    _write_query(program, sorts)
+    invariants = _write_properties(program, n.PropertyKind.INVARIANT)
+    _write_judge_state(program, {k: x for k, x in invariants.items() if x.name not in watched})
+    functions = {x.name: function for function, x in invariants.items()}
+    _write_query(program, sorts, [functions[x] for x in watched])
     written = 0
     while waiting := [*program.helpers.items()][written:]:  # a helper may call further ones
         for name, label in waiting:
@@ -97,6 +102,7 @@ def lower_cluster(spec: n.Spec, node_fields: Sequence[str]) -> StepProgram:
         own,
         tuple(program.branches)[: at.MOST_BRANCHES],
         frozenset(program.lines_only),
+        tuple(watched),
     )
 
 
@@ -221,10 +227,9 @@ def _write_admit_step(program: ProgramWriter) -> None:
             f.write("swap_states()")
 
 
-def _write_judge_state(program: ProgramWriter) -> None:
+def _write_judge_state(program: ProgramWriter, invariants: dict[str, n.Property]) -> None:
     """An invariant that reads neither the nodes nor the network, as one about outputs, seldom has
     new arguments. It is evaluated once for each combination of them."""
-    invariants = _write_properties(program, n.PropertyKind.INVARIANT)
     with program.function("judge_state", []) as f:
         f.write("begin_call()")
         for i, (name, x) in enumerate(invariants.items()):
@@ -241,7 +246,7 @@ def _write_judge_state(program: ProgramWriter) -> None:
 
 
 # ------------------------------------------------------------------------------------------ queries
-def _write_query(program: ProgramWriter, sorts: dict[int, ir.Sort]) -> None:
+def _write_query(program: ProgramWriter, sorts: dict[int, ir.Sort], watched: Sequence[str]) -> None:
     def field(name: str) -> str:
         return f"M[{program.addresses[name]}]" if name in program.addresses else "0"
 
@@ -254,6 +259,9 @@ def _write_query(program: ProgramWriter, sorts: dict[int, ir.Sort]) -> None:
         f.write("begin_call()")
         with f.block(f"if {question} == {at.OWN}:"):
             f.write(f"return list_own_steps({node})")
+        for number, name in enumerate(watched, 1):
+            with f.block(f"if {question} == {at.NEAR_MISS} and not {name}():"):
+                f.write(f"return {number}")
         if at.TIMEOUT in sorts:
             with f.block(f"if {question} == {at.TIMEOUT}:"):
                 timers = f"list_due_timers({field('timers')}, {field('waits')}, {node})"

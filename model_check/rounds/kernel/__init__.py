@@ -11,7 +11,7 @@ compiled handlers, or :mod:`.tables` in front of the Python ones. The modules, f
 * :mod:`.features`, :mod:`.outlines` and :mod:`.copies` are the guides: they say what is rare.
 * :mod:`.steps` takes single steps. :mod:`.stimuli`, :mod:`.groups`, :mod:`.late_messages` and
   :mod:`.own_steps` choose them, :mod:`.instant_replies` tries some, and :mod:`.schedule` plays a
-  round of them.
+  round of them. :mod:`.takeovers` drives one node to a new output instead.
 * :mod:`.archives` keeps rare states, and :mod:`.exploration` continues runs from them.
 * :mod:`.extent` measures the runs for the report.
 

@@ -22,16 +22,16 @@ from .archives import (
     occurrences_of,
 )
 from .choices import chance
-from .containers import dequeue, enqueue, extend_vector
+from .containers import dequeue, enqueue, extend_vector, is_unseen
 from .copies import least_copies
 from .extent import measure_nodes
 from .features import OF_COPIES, OF_LEASES, add_features_of_step
 from .instant_replies import count_replies, summarise_calls
 from .late_messages import MOST_RECALLED, list_inbox
-from .outlines import measure_stored_data, outline_leases, outline_state
-from .records import Items
+from .outlines import measure_stored_data, outline_inboxes, outline_leases, outline_state
+from .records import Items, Vector
 from .schedule import play_round, resume
-from .state import describe_all_nodes, restore, restore_logs, save
+from .state import describe_all_nodes, restore, restore_logs, save, steps_of
 from .steps import (
     CHANGES,
     attempt,
@@ -43,6 +43,7 @@ from .steps import (
     undo_described,
 )
 from .stimuli import act, hold
+from .takeovers import prepare_takeover, take_over
 
 if TYPE_CHECKING:
     from ...native.step.generated import admit_step, judge_state, query
@@ -67,6 +68,10 @@ FEWEST_COPIES = 70
 RARE, PROBING_PERCENT = 12 * VISIT, 15
 """At a new outline each old message is tried, and kept if it has a feature that has occurred fewer
 times. That gets this part of the work."""
+TAKEOVER_PERCENT = 25
+"""Takeovers and the runs from near misses get at most this part of the work."""
+RUNS_FROM_NEAR_MISS = 4
+"""Besides the takeovers, for a violation that needs a late message or a restart."""
 CONFLICT = 5
 """A state whose nodes store conflicting data is chosen up to this many times as often."""
 PATIENCE = 1000
@@ -90,6 +95,23 @@ def record_leases(length: int, calls: int) -> int:
         public = mix(mix(least_copies(outputs), M[outputs]), count_replies())
         if add_outline(LEASES, 0, mix(outline_leases(True), public), 1):
             enqueue(mem.UNPROBED, 0, save())
+            if M[mem.TRIES_TAKEOVERS]:
+                enqueue(mem.UNCHALLENGED, M[mem.STEPS], save())
+    return 0
+
+
+def watch_intermediate_properties() -> int:
+    """Keep the current state if it is a near miss of a new kind. The properties were written for
+    the base, so if one cannot be evaluated, the search goes on without them."""
+    missed = query(at.NEAR_MISS, 0)
+    if M[at.STATUS] in (at.DISABLED, at.ERROR, at.BEYOND):
+        M[at.STATUS] = 0
+        M[mem.WATCHES] = False
+    elif missed and not M[at.STATUS] and is_unseen(mix(M[mem.OUTLINES + 1], at.NEAR_MISS)):
+        enqueue(mem.NEAR_MISSES, M[mem.STEPS], save())
+        if not M[mem.NEAREST_MISS] or M[mem.STEPS] < steps_of(M[mem.NEAREST_MISS]):
+            M[mem.NEAREST_MISS] = save()
+            M[mem.MISSED_PROPERTY] = missed
     return 0
 
 
@@ -120,8 +142,18 @@ def record(announced: int) -> int:
         cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
         enqueue(mem.UNPROBED, div(cost, weight), save())
     copies = least_copies(M[at.ANNOUNCED])
-    if add_outline(mem.DETAILS + copies, max(length, calls), mix(M[mem.OUTLINES], public), weight):
+    inboxes = outline_inboxes() if M[mem.TRIES_TAKEOVERS] and M[at.ANNOUNCED] else 0
+    outline = mix(inboxes if inboxes else M[mem.OUTLINES], public)
+    if inboxes and is_unseen(outline):
+        enqueue(mem.UNPROBED, M[mem.STEPS] * copies, save())
+    if add_outline(mem.DETAILS + copies, max(length, calls), outline, weight):
         M[mem.COPIES_SEEN] |= 1 << copies
+        news |= 1
+    if M[mem.TRIES_TAKEOVERS] and M[at.ANNOUNCED] != announced:
+        if news or is_unseen(mix(M[mem.OUTLINES + 1], public)):
+            enqueue(mem.UNCHALLENGED, M[mem.STEPS] * copies, save())
+    if M[mem.WATCHES] and M[at.ANNOUNCED] and not M[at.STATUS]:
+        watch_intermediate_properties()
     M[mem.LONGEST_RUN] = max(M[mem.LONGEST_RUN], M[mem.STEPS])
     return measure_nodes()
 
@@ -178,9 +210,8 @@ def count_round() -> int:
     return 0
 
 
-def continue_run() -> int:
-    M[mem.RUNS] += 1
-    resume(choose_start())
+def continue_run(snapshot: int) -> int:
+    resume(snapshot)
     most = M[mem.FIRST_LENGTH] + digit(MOST_GROWTH, GROWTH_TURNS)
     most = max(most, measure_stored_data() + (M[mem.RUNS] & 1))
     left = digit(RUN_ROUNDS, RUN_ROUND_TURNS)
@@ -238,6 +269,44 @@ def probe(snapshot: int) -> int:
             message = Items(mem.PROBED)[i]
             if is_worth_keeping(message) and deliver(message, mem.DELAYED):
                 finish_probe(snapshot, announced)
+        if M[mem.TRIES_TAKEOVERS] and announced:
+            probe_after_restart(snapshot, node)
+    return 0
+
+
+def probe_after_restart(snapshot: int, node: int) -> int:
+    """Try the messages in ``PROBED`` again on a node that has forgotten why it ignores them."""
+    announced = M[at.ANNOUNCED]
+    if not act(node, at.RESTART, mem.DELAYED):
+        return 0
+    for i in range(Items(mem.PROBED).size):
+        message = Items(mem.PROBED)[i]
+        if is_worth_keeping(message) and deliver(message, mem.DELAYED):
+            finish_probe(snapshot, announced)
+            act(node, at.RESTART, mem.DELAYED)
+    if M[at.STATUS]:
+        return 0
+    return resume(snapshot)
+
+
+def try_takeovers(snapshot: int, included: int) -> int:
+    """Let each node take over from a state. The nodes in the mask ``included`` always take part."""
+    for node in range(M[at.NODE_COUNT]):
+        if not M[at.STATUS]:
+            resume(snapshot)
+            announced = M[at.ANNOUNCED]
+            count_round()
+            if take_over(node, prepare_takeover(node) | included) and not M[at.STATUS]:
+                record(announced)
+    return 0
+
+
+def follow_near_miss(snapshot: int) -> int:
+    try_takeovers(snapshot, (1 << M[at.NODE_COUNT]) - 1)
+    for _ in range(RUNS_FROM_NEAR_MISS):
+        if not M[at.STATUS]:
+            M[mem.RUNS] += 1
+            continue_run(snapshot)
     return 0
 
 
@@ -249,11 +318,19 @@ def search(work: int) -> int:
         if M[mem.ROUNDS] >= max(2 * last_new, last_new + PATIENCE):
             return 0
         before = M[mem.WORK]
+        is_waiting = Vector(mem.NEAR_MISSES).size or Vector(mem.UNCHALLENGED).size
         if M[mem.UNPROBED] and 100 * M[mem.PROBING_WORK] < PROBING_PERCENT * before:
             probe(dequeue(mem.UNPROBED))
             M[mem.PROBING_WORK] += M[mem.WORK] - before
+        elif is_waiting and 100 * M[mem.TAKEOVER_WORK] < TAKEOVER_PERCENT * before:
+            if Vector(mem.NEAR_MISSES).size:
+                follow_near_miss(dequeue(mem.NEAR_MISSES))
+            else:
+                try_takeovers(dequeue(mem.UNCHALLENGED), 0)
+            M[mem.TAKEOVER_WORK] += M[mem.WORK] - before
         else:
-            continue_run()
+            M[mem.RUNS] += 1
+            continue_run(choose_start())
     return 1
 
 

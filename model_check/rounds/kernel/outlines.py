@@ -15,15 +15,18 @@ from ...native.step.heap import insert, mix
 from ...native.step.layout import M
 from . import memory as mem
 from .containers import append
+from .features import class_of
 from .parts import LARGEST_NUMBER
 from .records import Items, Part
-from .state import clock_of, columns_of, parts_of
+from .state import clock_of, columns_of, parts_of, stored_columns_of
 
 if TYPE_CHECKING:
     from ...native.step.generated import query
 
 SMALL_NUMBERS = 32
 """A power of two below the bits of a word."""
+CLASS_MASK = 31
+"""Leaves a bit of a word for the class of a message."""
 
 
 def list_outlined(node: int, detail: int) -> int:
@@ -82,6 +85,27 @@ def outline_leases(is_detailed: int) -> int:
                 code = mix(code, Part(part).shape)
         is_due = is_detailed and query(at.TIMEOUT, node) != 0
         outline = outline + mix(code, is_due) & at.HASH_MASK
+    return outline
+
+
+def outline_inboxes() -> int:
+    """Hash the classes of the messages that each node has ever been sent, with the lengths of its
+    stored data. The other outlines ignore the network, and keep the shortest run to a state, which
+    has the fewest old messages."""
+    inboxes = mem.MEASURES  # a list that is not in use now
+    for node in range(M[at.NODE_COUNT]):
+        Items(inboxes)[node] = 0
+    for i in range(M[at.SENT_COUNT]):
+        message = M[at.SENT + i]
+        kind = class_of(at.RECEIVE, message >> at.PAYLOAD_SHIFT) & CLASS_MASK
+        Items(inboxes)[message & at.NODE_MASK] |= 1 << kind
+    outline = 0
+    for node in range(M[at.NODE_COUNT]):
+        classes = Items(inboxes)[node]
+        stored = stored_columns_of(node)
+        for i in range(Items(stored).size):
+            classes = mix(classes, Part(M[parts_of(node) + Items(stored)[i]]).length)
+        outline = outline + mix(classes, 0) & at.HASH_MASK
     return outline
 
 

@@ -14,6 +14,7 @@ from ....spec.lang.errors import Span, SpecError, Unsupported, UsageError
 from ....spec.lang.model import Holds, Model
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.expectation import outcome_of
+from ...answers.phrases import pluralise
 from ...answers.text_report import ModelResult
 from ...answers.verdict import AssumptionFalse, ExitCode, Verdict, Violated
 from ...checking.check import RuntimeErrorWithTrace, check
@@ -30,13 +31,14 @@ from ...rounds.simulator import ERROR, LIMITS, Reading, describe_limit
 from ...rounds.verdicts import verdict_of_run, without_constraints
 from ...support.resources import count_processors
 from ...support.shell import join_words
-from ...support.stage_status import report_stage
+from ...support.stage_status import report_interim_answer, report_stage
 from ...sweep.sampled_runs import choose_origins, spread_over_processes
 from ..options import Options
 from ..plans.check import refuted_by
 from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
 from .brief_searches import BriefSearches, Candidate, Ending, identify_instance
+from .near_misses import follow_near_misses
 from .sampled_coverage import BranchCoverage, describe_extent
 from .unaltered_variants import LARGER_INSTANCE
 
@@ -66,7 +68,8 @@ SHARD_BYTES = 256 << 20
 
 class NodeGrowth:
     """The two stages that look beyond the written models of node code. The arguments are the
-    attributes of a ``Subject``.
+    attributes of a ``Subject``. The one that ``is_main`` gives the first answer, and follows up
+    near misses.
 
     **Errors** SpecError for a mistake in the code.
     """
@@ -78,6 +81,8 @@ class NodeGrowth:
         options: Options,
         jobs: int,
         keeps_nodes: bool,
+        *,
+        is_main: bool = False,
     ) -> None:
         self._models, self._options = models, options
         self._effort, self._jobs = effort_from_options(options), jobs
@@ -85,7 +90,7 @@ class NodeGrowth:
         self._origins = choose_origins(self._models if keeps_nodes else [*self._models, *others])
         self._written = [*self._models, *others]
         written = [x.model for x in self._origins]
-        is_read = all(map(is_translated, written))
+        is_read = all(is_translated(x, watches=is_main) for x in written)
         seed = self._options.seed or 0
         self.campaign = Campaign(
             written,
@@ -93,7 +98,10 @@ class NodeGrowth:
             seed=seed,
             follows_dict_order=True,
             keeps_nodes=keeps_nodes,
+            watches=is_main,
         )
+        if is_main:
+            self.campaign.on_first_answer = self._give_first_answer
         self._complete = [x.model for x in self._models if isinstance(x.model.expect, Holds | None)]
         self._seconds = 0.0
 
@@ -147,6 +155,11 @@ class NodeGrowth:
             return CannotRun(refusal, "--no-grow checks only the models of the file")
         return NotApplicable(refusal or "no larger instance is allowed")
 
+    def _give_first_answer(self) -> None:
+        if (sampling := self.campaign.sampling).runs:
+            runs = f"{pluralise(sampling.runs, 'sampled run')} on {sampling.describe_nodes()}"
+            report_interim_answer(f"so far: no bug was found in {runs}; the check goes on")
+
     def _refute(self, run: FailingRun) -> Refuted:
         code, what = ExitCode.SAFETY, f"{run.violated} violated"
         if run.violated == ERROR:
@@ -182,6 +195,7 @@ class NodeGrowth:
         if tied := next(filter(None, (x.tied_to_size for x in campaign.growths)), None):
             sampled += f"; for more nodes, state in an @assumption which sizes {tied} fits"
         turn.covered += [sampled, *describe_extent(sampling.extent)]
+        self._describe_near_miss(turn)
         if sampling.fallback or not campaign.reading.is_translated:
             turn.covered += [IN_PYTHON, f"  {sampling.fallback or self._name_refusal()}"]
         if sampling.refusal:
@@ -190,6 +204,15 @@ class NodeGrowth:
             turn.warnings.append(UnusedCodeWarning(message, advice=advice))
         if sampling.limit:
             turn.warnings.append(_warn_of_limit(sampling.limit))
+
+    def _describe_near_miss(self, turn: Turn) -> None:
+        if (run := self.campaign.near_miss) is not None:
+            flags = ["--run", format_script(run.script)]
+            turn.covered += [
+                f"near miss: a run breaks the intermediate property {run.violated}, "
+                "but no run from there broke a guarantee",
+                f"  {self._format_replay(self._origins[run.origin], run.model, flags)}",
+            ]
 
     def _name_refusal(self) -> str:
         """Name the first line that the front end does not read."""
@@ -227,6 +250,8 @@ class NodeGrowth:
         """Search a few instances in which one number is larger than in a finished one."""
         if not self._origins:
             return None
+        if failure := self._search_near_misses(turn):
+            return failure
         coverage = BranchCoverage(self.campaign)
         coverage.add_complete_searches([Growth(x).model for x in self._complete])
         work = COMPLETE_WORK * math.sqrt(self._effort)
@@ -241,6 +266,24 @@ class NodeGrowth:
                     f"searched completely: {self._describe_complete()}",
                     *coverage.describe(),
                 ]
+
+    def _list_checked_origins(self) -> list[int]:
+        checked = {x.model.name for x in self._models}
+        return [i for i, x in enumerate(self._origins) if x.model.name in checked]
+
+    def _search_near_misses(self, turn: Turn) -> ModelResult | None:
+        """After a sampled near miss, a further one would say nothing new."""
+        campaign = self.campaign
+        if not self.is_compiled or campaign.near_miss is not None:
+            return None
+        follow_near_misses(campaign, self._list_checked_origins(), math.sqrt(self._effort))
+        if campaign.failing is None:
+            self._describe_near_miss(turn)
+            return None
+        fault = turn.refute(self._refute(campaign.failing))
+        campaign.shorten_failure()
+        failure: ModelResult = fault.value()
+        return failure
 
     def _follow(self, path: Sequence[int]) -> Model:
         """Return the instance that grows from an origin by the choices that follow its number."""
@@ -258,8 +301,7 @@ class NodeGrowth:
         self, turn: Turn, coverage: BranchCoverage, searches: BriefSearches
     ) -> ModelResult | None:
         """The search is breadth first, but prefers an instance that lets more branches run."""
-        checked = {x.model.name for x in self._models}
-        roots = [(i,) for i, x in enumerate(self._origins) if x.model.name in checked]
+        roots = [(i,) for i in self._list_checked_origins()]
         waiting = [x for root in roots for x in self._list_larger(root, self._follow(root))]
         tried = [*map(identify_instance, self._complete)]
         most = int(COMPLETE_SEARCHES * math.sqrt(self._effort))

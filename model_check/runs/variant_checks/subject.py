@@ -75,7 +75,9 @@ class Subject(WrittenModels):
         """The compiled handlers and the samples of node code, which the stages share."""
         from .node_growth import NodeGrowth  # noqa: PLC0415  # only for node code
 
-        return NodeGrowth(self.models, self.listed, self.options, self.jobs, self.keeps_nodes)
+        return NodeGrowth(
+            self.models, self.listed, self.options, self.jobs, self.keeps_nodes, is_main=True
+        )
 
     @property
     def is_compiled(self) -> bool:
