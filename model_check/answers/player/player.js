@@ -131,7 +131,7 @@ class Run extends HTMLElement {
     const { story, last, down, complete, notes } = this, { moments } = story;
     const at = Math.max(0, Math.min(last, to)), moving = at === this.at + 1;
     this.at = at;
-    const rule = story.rules[moments[at].action], [verdict, ...reasons] = this.verdict();
+    const rule = story.rules[moments[at].rule ?? moments[at].action], [verdict, ...reasons] = this.verdict();
     const swipes = {
       onPointerDown: (/** @type {PointerEvent} */ event) => (this.swipedFrom = event.clientX),
       onPointerUp: (/** @type {PointerEvent} */ event) => this.swiped(event),

@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import inspect
 import linecache
+import os
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
+from pathlib import Path
 from typing import Any, NotRequired, TypedDict
 
 from ....spec.lang.errors import Span
@@ -41,6 +43,7 @@ from ..value_formatting import (
     render_map_key,
     sort_values,
 )
+from .dispatch import find_message_handler
 
 __all__ = ["TraceData", "build_trace_data"]
 
@@ -80,6 +83,8 @@ class StateWithIncomingStep(StepData, StateData):
 
     caption: NotRequired[str]
     """What happens in this step. It takes the place of the summary of the action."""
+    rule: NotRequired[str]
+    """The key in ``rules`` of the code that acts in this step, if that is not the action's name."""
 
 
 class ActionSource(TypedDict):
@@ -134,6 +139,12 @@ def build_trace_data(
         }
         for call, action, event, state in steps
     ]
+    rules = dict(action_sources(protocol, {step.action for step in behaviour.steps}))
+    for moment, event in zip(moments[1:], events, strict=True):
+        if protocol is not None and event is not None and moment["action"] in rules:
+            found = _find_handler_source(protocol, event, rules[moment["action"]])
+            if found is not None:
+                moment["rule"], rules[found[0]] = found
     end = [behaviour.for_ever()] if behaviour.loop is not None else []
     if claim is not None:
         violated, *_ = Counterexample(claim, behaviour).describe_violated_property_lines()
@@ -143,7 +154,7 @@ def build_trace_data(
         "nodes": node_labels(nodes),
         "hub": None in nodes,
         "moments": moments,
-        "rules": dict(action_sources(protocol, {step.action for step in behaviour.steps}))
+        "rules": rules
         | {s.action: tla_action_source(s.place) for s in behaviour.steps if s.place is not None},
         "end": end,
         "good": False,
@@ -298,10 +309,41 @@ def action_sources(
                 continue
             doc = inspect.getdoc(action) if method.__doc__ is None else inspect.getdoc(method)
             summary = " ".join((doc or "").partition("\n\n")[0].split())
-            yield name, {"place": str(span_of(method)), "text": text, "summary": summary}
+            yield name, {"place": _format_place(method), "text": text, "summary": summary}
 
 
-def _action_source_with_overridden_helpers(protocol: type[Protocol], action: str) -> str:
+def _find_handler_source(
+    protocol: type[Protocol], event: Event, action: ActionSource
+) -> tuple[str, ActionSource] | None:
+    """Return a key and the source for a step in which ``on_message`` hands its message to a method.
+
+    ``on_message`` follows that method in the text, because it may act first, or drop the message.
+    """
+    if (
+        event.step.action != "receive"
+        or not event.received
+        or not find_handler(protocol, "receive")
+    ):
+        return None
+    (node,) = roles_of(protocol)
+    try:
+        dispatchers = _definitions_in_mro(node, "on_message")
+        name = find_message_handler(dispatchers, type(event.received[0].record))
+        if name is None or not inspect.isfunction(method := getattr(node, name, None)):
+            return None
+        text = _action_source_with_overridden_helpers(node, name)
+    except (OSError, TypeError, SyntaxError):  # its text cannot be read, or not on its own
+        return None
+    text += f"\n\n# called by:\n{action['text']}"
+    return f"{event.step.action}/{name}", {**action, "place": _format_place(method), "text": text}
+
+
+def _format_place(method: Any) -> str:
+    """Name a shipped file as the repository does, since a page is read on other machines."""
+    return str(span_of(method)).removeprefix(f"{Path(__file__).resolve().parents[3]}{os.sep}")
+
+
+def _action_source_with_overridden_helpers(protocol: type[Any], action: str) -> str:
     """The source of an action, followed by that of its helpers that a variant overrides."""
     text = _method_source_with_super_calls(protocol, action)
     called = dict.fromkeys(re.findall(r"\bself\.(\w+)\(", text))
@@ -315,7 +357,7 @@ def _action_source_with_overridden_helpers(protocol: type[Protocol], action: str
     )
 
 
-def _method_source_with_super_calls(protocol: type[Protocol], name: str) -> str:
+def _method_source_with_super_calls(protocol: type[Any], name: str) -> str:
     """The source of a method, followed by the definitions that it calls through ``super()``."""
     texts = []
     for method in _definitions_in_mro(protocol, name):
@@ -325,5 +367,5 @@ def _method_source_with_super_calls(protocol: type[Protocol], name: str) -> str:
     return "\n\n# super():\n".join(texts)
 
 
-def _definitions_in_mro(protocol: type[Protocol], name: str) -> list[Any]:
+def _definitions_in_mro(protocol: type[Any], name: str) -> list[Any]:
     return [vars(cls)[name] for cls in protocol.__mro__ if name in vars(cls)]

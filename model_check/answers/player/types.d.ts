@@ -18,6 +18,8 @@ interface Sending {
 interface Happening {
   call: string;
   action: string;
+  /** The key of the code that acts, if that is not the name of the action. */
+  rule?: string;
   node: number | null;
   received: Sending[];
   sent: Sending[];
