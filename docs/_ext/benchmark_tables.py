@@ -23,6 +23,7 @@ MEASURED = Path(__file__).resolve().parents[1] / "reference" / "measured.inc"
 DEFAULT_REPEATS = 3
 
 TABLE = re.compile(r"(?m)^Made by `(python -m benchmarks ([\w-]+).*?)` on (.*):\n\n((?:\|.*\n)+)")
+TUNED = re.compile(r" \(tuned(?: on a relative)?\)")
 SPEEDUP = re.compile(r"(?m)^\| (.*) \| ([\d.]+) times(?: \([\d.-]+\))? in (?:wall|CPU) time")
 COLUMNS = {
     "times as fast | CPU s | TLC's CPU s | states": (
@@ -60,9 +61,9 @@ class Table:
         repeats = int(given[1]) if given else DEFAULT_REPEATS
         runs = "One run" if repeats == 1 else f"Median of {repeats} runs"
         rows = re.sub(r" \(([\d.,]+)-\1\)", "", self.markdown)  # a range of one value
-        rows = re.sub(r" \(tuned(?: on a relative)?\)", " †", rows)
         rows = re.sub(r"(?:TLA\+|Python), ([\w ]+), empty cache:", r"\1:", rows)
         rows = split_columns(re.sub(r"( [\w-]+)\+(?=[\w-]+:)", r"\1/", rows))
+        rows = add_column_of_tuning(rows)
         return f"{{.facts}}\n{runs} of `{self.command}` on {self.machine}:\n\n{rows}"
 
     def list_speedups(self) -> dict[str, float]:
@@ -87,6 +88,25 @@ def split_columns(table: str) -> str:
             head = [f"| what | {headings} |", "| --- |" + " ---: |" * (len(found[0]) - 1)]
             return "\n".join([*head, *(f"| {' | '.join(row)} |" for row in found), *medians, ""])
     return table
+
+
+def add_column_of_tuning(table: str) -> str:
+    """If some inputs are marked as tuned on, say in the second column which were."""
+    if not TUNED.search(table):
+        return table
+    lines = []
+    for number, line in enumerate(table.split("\n")):
+        if not line.startswith("|"):
+            lines.append(line)
+            continue
+        if number < 2:
+            cell = ("used in development", "---")[number]
+        elif "median of" in line:
+            cell = ""
+        else:
+            cell = "yes" if TUNED.search(line) else "no"
+        lines.append(TUNED.sub("", line).replace(" | ", f" | {cell} | ", 1))
+    return "\n".join(lines)
 
 
 def read_tables() -> dict[str, Table]:

@@ -72,3 +72,14 @@ def test_each_written_table_says_whether_its_inputs_were_used_in_development():
     headings = re.findall(r"(?m)^(\|.*)\n\| ---", page)
     assert headings
     assert [x for x in headings if "| used in development |" not in x] == []
+
+
+def test_the_mark_of_a_tuned_input_becomes_a_column():
+    marked = ROWS.replace("| d |", "| d (tuned on a relative) |")
+    lines = Table("", "", marked).render().splitlines()[3:]
+    assert lines[0] == "| what | used in development | measured |"
+    assert [x.split(" | ")[:2] for x in lines[3:]] == [
+        ["| c (TLC estimated)", "no"],
+        ["| d", "yes"],
+        ["| median of 3", ""],
+    ]
