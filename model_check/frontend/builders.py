@@ -116,7 +116,7 @@ def make_left_fold(
     return n.TupleItem(loop, 0, first.sort, span=at)
 
 
-def make_assertion(scope: Scope, test: n.Expr, span: Span) -> n.Stmt:
+def make_assertion(scope: Scope, test: n.Expr, span: Span) -> n.Let:
     """Build a statement that is a run-time error unless the test is true."""
     index = n.If(test, make_int_literal(0, span), make_int_literal(1, span), ir.INT, span=span)
     only = n.Seq((make_bool_literal(True, span),), ir.SeqSort(ir.BOOL), span=span)

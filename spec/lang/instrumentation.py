@@ -24,6 +24,7 @@ from weakref import WeakSet
 from .best_loops import match_best_loop
 from .bytecode import compiled_functions, find_replacement
 from .callees import reachable_functions
+from .choice_loops import list_called_methods, match_choice_loop
 from .diagnostics import Diagnostic
 from .errors import SpecError
 from .leniency import is_strict
@@ -38,7 +39,11 @@ from .syntax_trees import locate, template
 from .ties import (
     best_elements,
     chosen_first,
+    dict_without_ties,
+    find_tied_loops,
+    first_match,
     is_keyed_call,
+    is_pop,
     mark_tied_counts,
     match_first_of_set,
     match_most_common,
@@ -48,7 +53,11 @@ from .ties import (
     refuse_tied,
     refuse_tied_rounds,
     require_equal_values,
+    sort_without_ties,
+    source_of_entries,
     source_of_first_item,
+    source_of_matches,
+    source_of_sorted,
     source_of_values,
 )
 
@@ -71,7 +80,8 @@ CHECKED_TARGET, ITERATIONS = "__changed_from_start__", "__iterations_of_while__"
 CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__", "__interval__"
 ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
 EQUAL_VALUES, MARK_TIED, REFUSE_TIED = "__equal_values__", "__mark_tied__", "__refuse_tied__"
-TIED_ROUNDS = "__refuse_tied_rounds__"
+TIED_ROUNDS, FIRST_MATCH, ENTRIES = "__refuse_tied_rounds__", "__first_match__", "__entries__"
+NEW_DICT, SORT = "__new_dict__", "__sort_without_ties__"
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
@@ -152,6 +162,11 @@ def _call(name: str, arguments: list[ast.expr], at: ast.AST) -> ast.expr:
     return ast.fix_missing_locations(call)
 
 
+def _name_methods(code: ast.AST) -> ast.expr:
+    names: Any = tuple(list_called_methods(code) or ())
+    return ast.Constant(names)
+
+
 class _Instrumenter(ast.NodeTransformer):
     """Rewrites subscripts and slices to checked calls, and implications to ``or``.
 
@@ -230,8 +245,31 @@ class _Instrumenter(ast.NodeTransformer):
                     check = ast.Expr(_call(TIED_ROUNDS, given, x.iter))
                     self.before_loops[x] = ast.copy_location(check, x.iter)
                     inner_loops.update(ast.walk(x))
+        for x, source in find_tied_loops(function).items():
+            choice = match_choice_loop(x)
+            assert isinstance(x, ast.For)
+            assert choice is not None
+            listed = choice.list_rows(ast.Constant(0))  # each round has the same rank
+            rows = template("lambda: rows", x.iter, rows=listed)
+            given = [*describe(source), ast.Constant(True), rows, _name_methods(listed)]
+            self.before_loops[x] = locate(ast.Expr(_call(TIED_ROUNDS, given, x.iter)), x.iter)
         for x in parts:
-            if inner := match_first_of_set(x):
+            if source := source_of_sorted(function, x):
+                self.sources[x] = describe(source)
+        matches = {x: source_of_matches(function, x) for x in parts}
+        entries = {x: source_of_entries(function, x) for x in parts}
+        for x in parts:
+            if isinstance(x, ast.Call) and (source := matches[x]):
+                x.args[0] = _call(
+                    FIRST_MATCH, [*describe(source), _name_methods(x.args[0]), x.args[0]], x
+                )
+            elif isinstance(x, ast.Call) and (source := entries[x]):
+                x.args[0] = _call(ENTRIES, [*describe(source), x.args[0]], x)
+            elif isinstance(x, ast.DictComp) and (source := entries[x]):
+                self.sources[x] = describe(source)
+            elif isinstance(x, ast.Call) and isinstance(x.func, ast.Attribute) and is_pop(x):
+                x.func.value = _call(EQUAL_VALUES, [*describe(ast.Constant(None)), x.func.value], x)
+            elif inner := match_first_of_set(x):
                 inner.args = [_call(EQUAL_VALUES, [*describe(ast.Constant(None)), *inner.args], x)]
             elif isinstance(x, ast.Subscript) and (source := source_of_first_item(function, x)):
                 x.value = _call(EQUAL_VALUES, [*describe(source), x.value], x)
@@ -245,6 +283,13 @@ class _Instrumenter(ast.NodeTransformer):
                 call.func.value = _call(MARK_TIED, [owner, call.func.value], call)
                 names = (y for y in parts if isinstance(y, ast.Name) and y is not value)
                 self.may_be_tied.update(y for y in names if y.id == value.id)
+
+    def visit_DictComp(self, node: ast.DictComp) -> ast.expr:
+        self.generic_visit(node)
+        if node not in self.sources:
+            return node
+        pairs = ast.ListComp(ast.Tuple([node.key, node.value], ast.Load()), node.generators)
+        return _call(NEW_DICT, [_call(ENTRIES, [*self.sources[node], pairs], node)], node)
 
     def visit_While(self, node: ast.While) -> ast.stmt:
         self.generic_visit(node)
@@ -265,7 +310,11 @@ class _Instrumenter(ast.NodeTransformer):
             node.args = [_call(CHOSEN_FIRST, [node.args[0], ast.Constant(position)], node)]
         if node in self.sources:
             arguments = [node.func, *self.sources[node], *node.args]
-            call = ast.Call(ast.Name(ONLY_BEST, ast.Load()), arguments, node.keywords)
+            call = ast.Call(
+                ast.Name(ONLY_BEST if is_keyed_call(node) else SORT, ast.Load()),
+                arguments,
+                node.keywords,
+            )
             return ast.fix_missing_locations(ast.copy_location(call, node))
         match node:
             case ast.Call(ast.Attribute(ast.Name() as owner, level)) if level in LEVELS:
@@ -344,6 +393,10 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             EQUAL_VALUES: require_equal_values,
             MARK_TIED: mark_tied_counts,
             REFUSE_TIED: refuse_tied,
+            FIRST_MATCH: first_match,
+            ENTRIES: dict_without_ties,
+            NEW_DICT: dict,
+            SORT: sort_without_ties,
             TIED_ROUNDS: refuse_tied_rounds,
             PREPARE_DRAW: prepare_draw,
             SILENCE: silence_in_model,

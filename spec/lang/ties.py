@@ -19,11 +19,13 @@ from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
+from itertools import pairwise
 from operator import itemgetter
 from types import GenericAlias
 from typing import Any, NamedTuple, cast, get_args, get_origin
 
 from .best_loops import match_best_loop
+from .choice_loops import are_pure, determines_round, list_called_methods, match_choice_loop
 from .diagnostics import Diagnostic
 from .errors import SpecError
 from .leniency import is_strict
@@ -39,6 +41,14 @@ __all__ = [
     "best_elements",
     "chosen_first",
     "describe_ties",
+    "find_tied_loops",
+    "first_match",
+    "dict_without_ties",
+    "is_pop",
+    "sort_without_ties",
+    "source_of_sorted",
+    "source_of_entries",
+    "source_of_matches",
     "is_keyed_call",
     "mark_tied_counts",
     "match_first_of_set",
@@ -55,6 +65,16 @@ __all__ = [
 ]
 
 Position = tuple[int, int]
+
+SKIPPED_ERRORS = (
+    ArithmeticError,
+    AssertionError,
+    AttributeError,
+    LookupError,
+    TypeError,
+    ValueError,
+)
+"""What a check for ties may raise in a part that the user's own code would skip."""
 
 CHOSEN: ContextVar[Mapping[Position, Callable[[Any], bool]] | None] = ContextVar(
     "chosen", default=None
@@ -124,7 +144,11 @@ def source_of_values(function: ast.AST, values: ast.expr) -> ast.expr | None:
     """Return the collection whose order the argument of a keyed call has: a view of a dict, or a
     dotted name. Return None if that is not evident."""
     match values:
-        case ast.Call(ast.Attribute(_, "keys" | "values" | "items"), [], []) | ast.SetComp():
+        case (
+            ast.Call(ast.Attribute(_, "keys" | "values" | "items"), [], [])
+            | ast.Call(ast.Name("set" | "frozenset"), [_], [])
+            | ast.SetComp()
+        ):
             return values
         case (
             ast.ListComp(_, [ast.comprehension(_, inner)])
@@ -317,23 +341,122 @@ def match_most_common_value(node: ast.AST) -> ast.Attribute | None:
             return None
 
 
+def find_tied_loops(function: ast.AST) -> dict[ast.AST, ast.expr]:
+    """Return the outermost loops of :mod:`.choice_loops`, each with the source of its values."""
+    found, inner = dict[ast.AST, ast.expr](), set[ast.AST]()
+    for x in ast.walk(function):
+        if not isinstance(x, ast.For) or x in inner:
+            continue
+        loop = match_choice_loop(x)
+        if (loop or match_best_loop(x)) and (source := source_of_values(function, x.iter)):
+            inner.update(ast.walk(x))
+            results = (y.id for y in (loop.targets if loop else ()) if isinstance(y, ast.Name))
+            others = (y for y in ast.walk(function) if isinstance(y, ast.Name) and y not in inner)
+            if loop and {y.id for y in others}.issuperset(results):
+                found[x] = source
+    return found
+
+
+def source_of_matches(function: ast.AST, node: ast.AST) -> ast.expr | None:
+    """Return :func:`source_of_values` for ``next(x for x in values if ...)``; else None."""
+    match node:
+        case ast.Call(ast.Name("next"), [ast.GeneratorExp() as values, *_], []):
+            is_plain = list_called_methods(values) is not None
+            return source_of_values(function, values) if is_plain else None
+        case _:
+            return None
+
+
+def first_match(owner: object, source: object, methods: tuple[str, ...], values: Any) -> Any:
+    """Return the iterator ``values``, which calls these methods of ``owner``, for ``next``.
+    **Errors** BP522 if a node's values have no order, and differ; BP519 if one is an error."""
+    if not (_is_unordered_in_node(owner, source) and are_pure(type(owner), methods)):
+        return values
+    try:
+        listed = list(values)
+    except SKIPPED_ERRORS:
+        raise Diagnostic.ERROR_IN_SOME_ORDER.error(called_from(), others="") from None
+    return iter(require_equal_values(owner, source, listed))
+
+
+def source_of_sorted(function: ast.AST, node: ast.AST) -> ast.expr | None:
+    """Return :func:`source_of_values` for ``sorted(values, key=...)``; else None."""
+    match node:
+        case ast.Call(ast.Name("sorted"), [values], given) if "key" in (x.arg for x in given):
+            return source_of_values(function, values)
+        case _:
+            return None
+
+
+def sort_without_ties(
+    sort: Callable[..., Any], owner: object, source: object, values: Any, **keywords: Any
+) -> Any:
+    """Call ``sorted`` in a method of ``owner``. ``source`` is as for :func:`only_best`.
+    **Errors** BP522 if different values of a node's set or dict have the same key."""
+    result, key = sort(values, **keywords), keywords["key"]
+    if sort is sorted and key is not None and _is_unordered_in_node(owner, source):
+        for pair in pairwise(result):
+            if key(pair[0]) == key(pair[1]):
+                _refuse_different("sorted()", pair, "add what tells them apart to the key")
+    return result
+
+
+def is_pop(node: ast.AST) -> bool:
+    """Return whether a node is ``xs.pop()``, which takes any element if ``xs`` is a set."""
+    match node:
+        case ast.Call(ast.Attribute(_, "pop"), [], []):
+            return True
+        case _:
+            return False
+
+
+def source_of_entries(function: ast.AST, node: ast.AST) -> ast.expr | None:
+    """Return :func:`source_of_values` for a new dict whose keys may repeat; else None."""
+    match node:
+        case ast.DictComp(key, _, each):
+            return None if determines_round(key, each) else source_of_values(function, each[0].iter)
+        case ast.Call(ast.Name("dict"), [values], []):
+            return source_of_values(function, values)
+        case _:
+            return None
+
+
+def dict_without_ties(owner: object, source: object, pairs: Any) -> Any:
+    """Return ``pairs``, of which a method of ``owner`` makes a dict.
+    **Errors** BP522 if they have no order, and give a key different values."""
+    if isinstance(pairs, Mapping) or not _is_unordered_in_node(owner, source):
+        return pairs
+    listed, seen = list(pairs), dict[Any, Any]()
+    for key, value in listed:
+        if (first := seen.setdefault(key, value)) != value:
+            _refuse_different("this dict", (first, value), "add what tells them apart to the key")
+    return listed
+
+
 def refuse_tied_rounds(
-    owner: object, source: object, is_greatest: bool, list_rows: Callable[[], list[Any]]
+    owner: object,
+    source: object,
+    is_greatest: bool,
+    list_rows: Callable[[], list[Any]],
+    methods: tuple[str, ...] = (),
 ) -> None:
-    """Check a loop of :mod:`.best_loops` before it runs. The first arguments are as for
-    :func:`only_best`. **Errors** BP522 for a tie; BP519 if a round has no rank."""
-    if not _is_unordered_in_node(owner, source):
+    """Check a loop of :mod:`.best_loops` or :mod:`.choice_loops` before it runs. The first
+    arguments are as for :func:`only_best`, and ``list_rows`` calls these methods of ``owner``.
+
+    **Errors** BP522 for a tie; BP519 if a round has no rank.
+    """
+    if not (_is_unordered_in_node(owner, source) and are_pure(type(owner), methods)):
         return
     extremum, rounds = max if is_greatest else min, dict[Any, list[Any]]()
     try:
         for key, *row in list_rows():
             rounds.setdefault(key, []).append(row)
         ties = [best_elements(extremum, x, itemgetter(0), False) for x in rounds.values()]
-    except (ArithmeticError, AttributeError, LookupError, TypeError):  # the loop may skip that part
+    except SKIPPED_ERRORS:
         raise Diagnostic.ERROR_IN_SOME_ORDER.error(called_from(), others="") from None
     for rows in ties:
         values = (tuple(x[1:]) if x[2:] else x[1] for x in rows)
-        _refuse_different("this loop", values, "add what tells them apart to the comparison")
+        _refuse_different("this loop", values, "add what tells them apart to a test of the loop")
 
 
 def describe_ties(function: ast.AST) -> set[tuple[object, ...]]:
@@ -344,13 +467,16 @@ def describe_ties(function: ast.AST) -> set[tuple[object, ...]]:
 
     inner = (x for x in ast.walk(function) if isinstance(x, ast.FunctionDef) and x is not function)
     nested, found = {y for x in inner for y in ast.walk(x)}, set[tuple[object, ...]]()
+    loops = find_tied_loops(function)
     for x in ast.walk(function):
-        source, part = source_of_first_item(function, x), None
+        source, part = loops.get(x) or source_of_first_item(function, x), None
+        source = source or source_of_matches(function, x) or source_of_entries(function, x)
+        source = source or source_of_sorted(function, x)
         if isinstance(x, ast.Call) and is_keyed_call(x):
             source, part = source_of_values(function, x.args[0]), part_used_of_best(function, x)
         elif isinstance(x, ast.For) and match_best_loop(x):
             source = source_of_values(function, x.iter)
-        is_choice = match_first_of_set(x) or match_most_common_value(x)
+        is_choice = match_first_of_set(x) or match_most_common_value(x) or is_pop(x)
         if source or is_choice or match_most_common(function, x):
             found.add((position(x), position(source), part, x in nested))
     return found

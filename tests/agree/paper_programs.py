@@ -98,7 +98,59 @@ GRAMMAR = {
         "for v in r.votes:;\tif v.ballot <SIGN> self.last:;\t\tself.last = v.ballot;\t\tself.best[v.slot] = v;\t\tself.broadcast(v.slot)",
         "self.last = Counter(self.match.values()).most_common(1)[0][0]",
         "self.send(random.choice([p for p in sorted(Id) if self.match.get(p, 0) <= r.start]), 1)",
+        "while <PENDING>:;\t<STEP>;\t<STEP>;\t<ADVANCE>",
+        "while True:;\tv = self.best.get(self.done - r.start);\tif v is None or <STOP>:;\t\tbreak;\t<STEP>;\tself.done += 1;else:;\tself.last = 9",
+        "while self.queue and not <STOP>:;\t<STEP>;\tself.output(self.queue.pop(<END>));\t<STEP>",
+        "for i, v in enumerate(r.votes<START>):;\t<STEP>;\t<OWN>;\t<OWN>",
+        "for i in range(3):;\tif <STOP>:;\t\tbreak;\tv = Vote(i, 1, 2);\t<OWN>;\t<STEP>",
+        "for i, v in enumerate(self.log):;\tif <PASSES>:;\t\tself.log[i] = replace(v, ballot=i + r.start);\t\tself.output(self.log[i].ballot)",
+        "self.log = <LISTED>",
+        "xs = <LISTED>;if r.start:;\txs = xs + <LISTED>;if xs:;\tself.last = xs[<END>].value;self.case = Case(0, tuple(xs))",
+        "for v in <LISTED>:;\t<STEP>;\tself.log.append(v)",
+        "self.last = self.find(r) if r.start < 2 and self.find(r) != 1 else 5;@def find(self, r: Case) -> int:;\tk = 0;\tfor v in r.votes:;\t\tif <PASSES>:;\t\t\t<LEAVE>;\t\tk += 1;\treturn k",
+        "for v in <UNORDERED>:;\tif <PASSES>:;\t\t<ACT>",
+        "for v in r.votes:;\tif <PASSES>:;\t\tx = v.value;\t\tbreak;else:;\t<OTHERWISE>;self.last = x",
+        "<GROUPED>",
+        "self.last = <TAKEN>",
+        "match <SUBJECT>:;\tcase <PATTERN>:;\t\tself.last = 1;\tcase <PATTERN> if r.start:;\t\tself.last = 2",
     ],
+    "PENDING": ["self.done - r.start in self.best", "self.done < 3", "len(self.voters.get(self.done, ())) > 0", "self.done != 3 and not <STOP>"],
+    "STOP": ["self.done > 1", "len(self.log) > 2", "r.start == 1", "self.done not in self.counts"],
+    "STEP": ["pass", "self.output(self.done)", "self.last += 2", "self.log.append(Vote(len(self.log), 0, 0))", "self.counts.pop(self.done, None)", "self.counts[self.done + 1] = self.last", "if r.start == 1:;\t\tself.send(self.me, len(self.log))"],
+    "ADVANCE": ["self.done += 1", "self.done += 1;\t<STEP>", "self.done += 1;\tif <STOP>:;\t\tbreak", "if r.start:;\t\tself.done += 1;\t\tcontinue;\tself.done += 1"],
+    "END": ["0", "-1"],
+    "START": ["", ", r.start"],
+    "OWN": ["self.voters.setdefault(<SLOT>, set()).add(self.me)", "if <SLOT> in self.best:;\t\tself.output(self.best.pop(<SLOT>).value)", "self.best[<SLOT>] = v", "self.output(len(self.voters.get(<SLOT>, ())))", "self.counts[<SLOT>] = self.counts.get(<SLOT>, 0) + v.value"],
+    "SLOT": ["i", "i", "i", "i + 1", "v.ballot"],
+    "PASSES": ["v.ballot > 1", "v.value != r.start", "v.slot == 0", "v.slot not in self.counts"],
+    "LISTED": [
+        "[v for v in r.votes if <PASSES>]", "sorted(r.votes, key=lambda v: <RANK><REVERSE>)", "[v for _, v in sorted(self.best.items())]",
+        "sorted(self.heard, key=lambda v: (v.ballot, v.value, v.slot))", "[Vote(k, x, 0) for k, x in sorted(self.counts.items()<REVERSE>) if x < 2]",
+        "[Vote(k, 0, 0) for k in sorted(self.voters<REVERSE>)]", "[Vote(x, 0, 0) for x in sorted(self.match.values()<REVERSE>)]",
+    ],
+    "RANK": ["v.ballot", "-v.value", "(v.slot, v.ballot)"],
+    "REVERSE": ["", ", reverse=True"],
+    "LEAVE": ["break", "return k + v.value", "continue"],
+    "UNORDERED": ["self.heard", "self.heard", "self.best.values()", "set(r.votes)"],
+    "ACT": [
+        "self.last = v.value", "self.output(v.ballot);\t\treturn", "self.done += v.slot;\t\tbreak;else:;\tself.last = 4", "self.best[v.ballot] = v",
+        "self.best.setdefault(v.slot, v)", "self.best[v.value] = v;\t\tself.output(v.ballot)", "x = 4 // (v.ballot - r.start);\t\tself.last = x",
+    ],
+    "OTHERWISE": ["x = 0", "return", "self.output(1)"],
+    "GROUPED": [
+        "d = defaultdict(set);for v in <UNORDERED>:;\td[v.slot].add(v.value);<READ>", "d = {};for v in r.votes:;\tif <PASSES>:;\t\td.setdefault(v.slot, set()).add(v.value);self.last = len(d.get(0, ())) + 4 * len(d)",
+        "d = defaultdict(int);for v in <UNORDERED>:;\td[v.slot] += v.value;self.last = d[r.start]<AGAIN>", "d = {};for v in <UNORDERED>:;\td[v.value] = d.get(v.value, 0) + 1;self.counts = d",
+        "d = Counter();for v in <UNORDERED>:;\td[v.slot] += 1;self.last = d[1]<AGAIN>",
+    ],
+    "READ": ["self.last = len(d[r.start])<AGAIN>", "for k in d:;\tself.output(k + len(d[k]))", "self.last = sum(len(x) for x in d.values())"],
+    "AGAIN": ["", " + 4 * len(d)"],
+    "TAKEN": [
+        "next((v.value for v in <UNORDERED> if <PASSES>), r.start)", "{v.slot: v.value for v in <UNORDERED> if <PASSES>}.get(0, 7)",
+        "len(dict((v.value, v.slot) for v in <UNORDERED>))", "max(set(self.queue), key=self.queue.count) if self.queue else 0",
+        "0;xs = {v.value for v in r.votes if <PASSES>};if xs:;\tself.last = xs.pop() + len(xs)",
+    ],
+    "SUBJECT": ["self.queue", "r.start, len(r.votes)"],
+    "PATTERN": ["(0, _)", "[1 | 2, 2]", "(_, 1)", "[]", "[*_, 2]"],
     "POSITIONS": ["range(self.done + 1, 4)", "range(3, self.done, -1)", "sorted({v.ballot for v in r.votes})"],
     "GUARD": ["i != r.start + 1", "i > self.done + 1", "sum(m >= i for m in self.match.values()) > 0", "i <= len(r.votes)"],
     "EFFECT": ["if <GUARD>:;\t\tself.commit(i)", "if <GUARD>:;\t\tself.commit(i);\t\tbreak", "if not <GUARD>:;\t\tbreak", "if <GUARD>:;\t\tcontinue", "self.last = self.done"],
@@ -181,11 +233,16 @@ def generate(seed: int, text: str = "<PROGRAM>") -> str:
     return text
 
 
+def write_node(program: str) -> str:
+    """Return the file with a handler. A helper follows it after ``@``."""
+    handler, _, helper = program.replace(";", "\n").replace("\t", "    ").partition("@")
+    return NODE.replace("BODY", indent(handler, " " * 8) + indent(helper, " " * 4))
+
+
 def check_handler(program: str) -> str:
     """Compare the interpreter and the formulas with plain Python, in five states. Return how far
     the handler is read. **Errors** AssertionError or InternalError for a difference."""
-    body = indent(program.replace(";", "\n").replace("\t", "    "), " " * 8)
-    with loaded(NODE.replace("BODY", body)) as (model,), caching_reflection():
+    with loaded(write_node(program)) as (model,), caching_reflection():
         try:
             read(model.protocol, model)
         except SpecError:
@@ -200,12 +257,16 @@ def check_handler(program: str) -> str:
             encoder.action_cases(action)
             for step in [*execution.steps_of("request", next(iter(execution.initial())))]:
                 validator.load_state(tuple(reference.codec.encode_state(step.state)))
+                undetermined = validator.undetermined
                 validator.check_defining_axioms()
+                validator.undetermined = undetermined
                 if validator.compare_action(action) is not None:
                     defined += validator._definedness_obligation_holds(action, None)
         except Unsupported:
             return "no formula"
-        return f"agrees in {defined} states"
+        return f"agrees in {defined} states" + ", and is not evaluable" * bool(
+            validator.undetermined
+        )
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ from ....spec.lang.ties import source_of_values
 from ...ir import nodes as n
 from ...ir import sorts as ir
 from ...ir.walk import map_children, subexpressions
+from ..analysis.unordered_sources import is_unordered_in_node
 from ..builders import fresh_variable, make_generator, tuple_items
 from ..coercion import element_sort_of, has_unknown_element_sort, unwrap_with_none_check
 from ..context import MethodContext
@@ -30,10 +31,10 @@ from ..normal_form.variables import blocks_in
 from ..python_sorts import DictSort, is_hashable, mutable_part_sorts
 from ..scope import Scope
 from .collections import translate_generators
-from .only_best import is_unordered_in_node, make_only_value
+from .only_best import make_only_value
 from .ordering import list_comparable_parts
 
-__all__ = ["translate_best_loop"]
+__all__ = ["has_private_targets", "translate_best_loop"]
 
 
 def translate_best_loop(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt] | None:
@@ -65,7 +66,11 @@ def _translate_rounds(
     if not is_hashable(row.sort) or has_unknown_element_sort(row.sort):
         return None
     if not (
-        _compares_own_rank(m, loop, inner) and _has_private_targets(m, node, loop, rows, scope)
+        _compares_own_rank(m, loop, inner)
+        and _list_locals_of_round(node, loop).isdisjoint(
+            scope.locals.keys() - scope.maybe_unassigned
+        )
+        and has_private_targets(m, node, loop.targets, rows, scope)
     ):
         return None
     kept = fresh_variable(scope, "rows", rows.sort, at)
@@ -195,16 +200,15 @@ def _simplify(e: n.Expr) -> n.Expr:
             return e
 
 
-def _has_private_targets(
-    m: MethodContext, node: ast.For, loop: BestLoop, rows: n.Expr, scope: Scope
+def has_private_targets(
+    m: MethodContext, node: ast.For, targets: list[ast.expr], rows: n.Expr, scope: Scope
 ) -> bool:
-    """Return whether no round can read a target under another name, and the targets are all that
-    outlives a round."""
+    """Return whether no round can read a target under another name."""
     assigned = scope.locals.keys() - scope.maybe_unassigned
-    if assigned & _list_locals_of_round(node, loop) or mutable_part_sorts(rows.sort):
+    if mutable_part_sorts(rows.sort):
         return False
     parts = list(subexpressions(rows))
-    for target in loop.targets:
+    for target in targets:
         root = target.value if isinstance(target, ast.Subscript) else target
         if root is not target and type(translate_expression(m, root, scope).sort) is not DictSort:
             return False

@@ -48,6 +48,7 @@ from ..jumps import (
 from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort
 from ..scope import Scope
 from .best_loops import translate_best_loop
+from .choice_loops import translate_choice_loop
 from .collections import bind_loop_target
 from .lists import unordered_combinations_error
 from .mutating_loops import (
@@ -128,6 +129,8 @@ def merge_branch_scopes(
 
 @register_statement(ast.For)
 def translate_for(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt]:
+    if (choice := translate_choice_loop(m, node, scope)) is not None:
+        return choice
     if not node.orelse:
         return _translate_for_without_else(m, node, scope, None)
     if not any(isinstance(x, ast.Break) for s in node.body for x in ast.walk(s)):

@@ -5,10 +5,13 @@ from __future__ import annotations
 import ast
 
 from ....spec.lang.diagnostics import Diagnostic
+from ....spec.lang.ties import source_of_entries
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..analysis.unordered_sources import is_unordered_in_node
 from ..builders import (
     fresh_variable,
+    make_assertion,
     make_generator,
     make_int_literal,
     make_let_expression,
@@ -35,7 +38,14 @@ from ..dispatch import (
     translate_expression,
     translate_immutable_value,
 )
-from ..python_sorts import DictSort, FrozenDictSort, ListSort, MutableSetSort, reinterpret_as_sort
+from ..python_sorts import (
+    DictSort,
+    FrozenDictSort,
+    ListSort,
+    MutableSetSort,
+    UnorderedListSort,
+    reinterpret_as_sort,
+)
 from ..scope import Scope
 from ..strict_evaluation import force_evaluation
 from .collections import translate_generators, translate_iteration_source
@@ -102,15 +112,21 @@ def translate_dict_display(
 
 @register_expression(ast.DictComp)
 def translate_dict_comprehension(
-    m: MethodContext, node: ast.DictComp, scope: Scope, expect: ir.Sort | None
+    m: MethodContext,
+    node: ast.DictComp,
+    scope: Scope,
+    expect: ir.Sort | None,
+    source: ast.expr | None = None,
 ) -> n.Expr:
     """Translate a dict comprehension. Without an order, its key must determine its variables, so
-    that no two iterations give different values to one key."""
+    that no two iterations give different values to one key. In a node, that may be an error
+    instead; ``source`` is then as for ``spec/lang/ties``, if the comprehension is not written."""
     sort, at = expected_dict_sort(m, node, expect), m.span(node)
     generators, inner = translate_generators(m, node.generators, scope)
     key = translate_immutable_value(m, node.key, inner, sort and sort.key)
     value = translate_immutable_value(m, node.value, inner, sort and sort.value)
     sort = sort or _infer_dict_sort(m, node, key, value)
+    written = source_of_entries(m.node, node) if node in ast.walk(m.node) else None
     parts = key.items if isinstance(key, n.Tuple) else (key,)
     for g in generators:
         x = n.Var(g.name, g.sort)
@@ -120,11 +136,29 @@ def translate_dict_comprehension(
                 pair = n.Tuple((key, value), sort.pair_sort, span=at)
                 pairs = n.Fold(n.FoldOp.SEQ, pair, generators, ir.SeqSort(sort.pair_sort), span=at)
                 return _dict_from_ordered_pairs(pairs, sort, scope)
+            if is_unordered_in_node(m, source or written, scope):
+                pair = n.Tuple((key, value), sort.pair_sort, span=at)
+                pairs = n.Fold(n.FoldOp.SET, pair, generators, sort, span=at)
+                if is_dict_of_values(sort):
+                    return make_let_expression(scope, pairs, lambda x: _refuse_ties(x, scope))
             advice = "use the variables of the comprehension as its key, or fill the dict in a loop"
             raise m.unsupported_error(node.key, "a key that may occur twice", advice)
     return n.Fold(
         n.FoldOp.SET, n.Tuple((key, value), sort.pair_sort, span=at), generators, sort, span=at
     )
+
+
+def _refuse_ties(pairs: n.Expr, scope: Scope) -> n.Expr:
+    """Make it an error if two of some pairs have the same key."""
+    assert isinstance(pairs.sort, DictSort)
+    at, key = pairs.span, pairs.sort.key
+    a, b = (fresh_variable(scope, "entry", pairs.sort.pair_sort, at) for _ in range(2))
+    is_same = n.Eq(n.TupleItem(a, 0, key, span=at), n.TupleItem(b, 0, key, span=at), span=at)
+    each = make_generator(a, pairs), make_generator(b, pairs, is_same)
+    check = make_assertion(
+        scope, n.Fold(n.FoldOp.ALL, n.Eq(a, b, span=at), each, ir.BOOL, span=at), at
+    )
+    return n.LetIn(check.name, check.value, make_dict_or_set_copy(pairs), pairs.sort, span=at)
 
 
 def _dict_from_ordered_pairs(pairs: n.Expr, sort: DictSort, scope: Scope) -> n.Expr:
@@ -154,12 +188,28 @@ def translate_dict_call(
     if not node.args and not node.keywords:
         return translate_dict_display(m, ast.copy_location(ast.Dict([], []), node), scope, expect)
     (argument,) = m.expect_arguments(node, 1, "dict")
-    if isinstance(argument, ast.Call) and id(m.resolve_object(argument.func, scope)) in ITERATORS:
+    if isinstance(argument, ast.GeneratorExp):
+        argument = ast.copy_location(ast.ListComp(argument.elt, argument.generators), argument)
+    if _has_pairs(m, argument, scope):
         k, v = (ast.Name(x, ast.Load()) for x in "kv")
         each = ast.comprehension(ast.Tuple([k, v], ast.Store()), argument, [], 0)
         written = ast.fix_missing_locations(ast.copy_location(ast.DictComp(k, v, [each]), node))
-        return translate_dict_comprehension(m, written, scope, expect)
+        source = source_of_entries(m.node, node)
+        return translate_dict_comprehension(m, written, scope, expect, source)
     return _translate_dict_copy(m, argument, node, scope)
+
+
+def _has_pairs(m: MethodContext, node: ast.expr, scope: Scope) -> bool:
+    """Return whether ``dict`` iterates over its argument, and does not copy it."""
+    match node:
+        case ast.Call(ast.Attribute(_, "items")):
+            return True
+        case ast.Call(f) if id(m.resolve_object(f, scope)) in ITERATORS:
+            return True
+        case _:
+            sort = translate_expression(m, node, scope).sort
+            is_plain = type(sort) in (ir.SeqSort, ir.SetSort, ListSort, MutableSetSort)
+            return is_plain or isinstance(sort, UnorderedListSort)
 
 
 def translate_frozen_dict(

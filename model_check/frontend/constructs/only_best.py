@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 
+from ....spec.lang.choice_loops import are_pure, list_called_methods
 from ....spec.lang.syntax_trees import template
 from ....spec.lang.ties import (
     is_keyed_call,
@@ -16,11 +17,12 @@ from ....spec.lang.ties import (
     match_most_common_value,
     part_used_of_best,
     source_of_first_item,
+    source_of_matches,
     source_of_values,
 )
-from ....spec.lang.values import Sort, TotalOrder
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ..analysis.unordered_sources import is_unordered_in_node
 from ..builders import (
     fresh_variable,
     make_generator,
@@ -28,8 +30,15 @@ from ..builders import (
 )
 from ..coercion import has_unknown_element_sort, strip_optional, unwrap_with_none_check
 from ..context import MethodContext
-from ..dispatch import BUILTINS, PRELUDES, STATEMENTS, register_expression, translate_expression
-from ..python_sorts import CounterSort, DictSort, MutableSetSort, UnorderedListSort, is_hashable
+from ..dispatch import (
+    BUILTINS,
+    PRELUDES,
+    STATEMENTS,
+    register_expression,
+    translate_expression,
+    translate_immutable_value,
+)
+from ..python_sorts import CounterSort, MutableSetSort, UnorderedListSort, is_hashable
 from ..scope import LocalBinding, Scope
 from .collections import translate_subscript, translate_to_generators_and_element
 from .names import translate_attribute
@@ -37,8 +46,9 @@ from .ordering import split_key_function
 from .set_functions import translate_unique_element
 
 __all__ = [
+    "only_value_of",
+    "calls_only_pure_methods",
     "is_over_collection_of_node",
-    "is_unordered_in_node",
     "make_only_value",
     "translate_first_of_set",
     "translate_only_best",
@@ -62,24 +72,37 @@ def translate_not_none(
     return unwrap_with_none_check(translate_expression(m, node.value, scope))
 
 
+class _OnlyValue(ast.expr):
+    """An expression that the source does not have: the one value of the generator ``values``."""
+
+    _fields = ("values",)
+    values: ast.expr
+
+
+def only_value_of(values: ast.expr) -> ast.expr:
+    make: type = _OnlyValue
+    return ast.copy_location(make(values), values)
+
+
+@register_expression(_OnlyValue)
+def translate_only_value(
+    m: MethodContext, node: _OnlyValue, scope: Scope, expect: ir.Sort | None
+) -> n.Expr:
+    call = ast.Call(ast.Name("the", ast.Load()), [node.values], [])
+    return translate_unique_element(m, ast.copy_location(call, node), scope)
+
+
+def calls_only_pure_methods(m: MethodContext, code: ast.AST) -> bool:
+    """Return whether plain Python may evaluate some code of a node once more, to look for a tie."""
+    cls = m.callee.receiver and m.declared.annotations.python_class_of_sort(m.callee.receiver)
+    return cls is not None and are_pure(cls, tuple(list_called_methods(code) or ()))
+
+
 def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -> bool:
     """Return whether plain Python refuses a tie in this call; see ``only_best`` in
     ``spec/lang/ties``."""
     source = source_of_values(m.node, node.args[0]) if is_keyed_call(node) else None
     return is_unordered_in_node(m, source, scope)
-
-
-def is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope) -> bool:
-    """Return whether plain Python refuses a tie among the values that come from a source."""
-    if source is None or not m.is_node_method or m.fixes_order:
-        return False
-    if isinstance(source, ast.Call | ast.SetComp):
-        return True
-    if (cls := m.resolve_class(source, scope)) is not None:
-        return issubclass(cls, Sort) and not issubclass(cls, TotalOrder)
-    return isinstance(
-        strip_optional(translate_expression(m, source, scope).sort), ir.SetSort | DictSort
-    )
 
 
 def translate_only_best(
@@ -143,7 +166,9 @@ def make_only_value(m: MethodContext, values: n.Expr, node: ast.expr, scope: Sco
 
 
 def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr | None:
-    """Translate a node's ``next(iter(values))`` of a set; return None for any other call."""
+    """Translate a node's ``next`` of values without an order; return None for any other call."""
+    if is_unordered_in_node(m, source_of_matches(m.node, node), scope):
+        return _translate_first_match(m, node, scope)
     inner = match_first_of_set(node)
     if inner is None or not m.is_node_method or m.resolve_object(inner.func, scope) is not iter:
         return None
@@ -155,6 +180,30 @@ def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
     if type(values.sort) not in (ir.SetSort, MutableSetSort):
         return None
     return make_only_value(m, values, node, scope)
+
+
+def _translate_first_match(m: MethodContext, node: ast.Call, scope: Scope) -> n.Expr | None:
+    values, *default = node.args
+    assert isinstance(values, ast.GeneratorExp)
+    if default[1:] or not calls_only_pure_methods(m, values):
+        return None
+    only = only_value_of(values)
+    if not default:
+        return translate_expression(m, only, scope)
+    some = template("{x for x in ()}", node)
+    assert isinstance(some, ast.SetComp)
+    some.elt, some.generators = template("0", node), values.generators
+    other = translate_immutable_value(m, default[0], scope)
+
+    def or_else(x: n.Expr) -> n.Expr:
+        either = ast.IfExp(some, only, m.wrap_ir_in_ast_node(x, default[0]))
+        return translate_expression(m, ast.copy_location(either, node), scope)
+
+    return (
+        or_else(other)
+        if isinstance(other, n.Literal)
+        else make_let_expression(scope, other, or_else)
+    )
 
 
 @register_expression(ast.Subscript)

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Callable
+from dataclasses import replace
 
 from ....spec.lang.diagnostics import Diagnostic
-from ....spec.lang.ties import is_keyed_call, tie_choices
+from ....spec.lang.ties import is_keyed_call, source_of_sorted, tie_choices
 from ...ir import nodes as n
 from ...ir import sorts as ir
+from ...ir.object_fields import substitute
+from ..analysis.unordered_sources import is_unordered_in_node
 from ..builders import (
     fresh_variable,
+    make_assertion,
     make_generator,
     make_int_literal,
     make_left_fold,
@@ -209,6 +213,24 @@ def _breaks_all_ties(key: n.Expr, value: n.Expr, rounds: n.Generator) -> bool:
             )
 
 
+def _refuse_equal_keys(
+    rounds: n.Generator, value: n.Expr, key_of: Key, scope: Scope
+) -> n.Generator:
+    """Make it an error if two rounds have different values with the same key."""
+    at, name = rounds.span, scope.names.fresh("other")
+    own, other = n.Var(rounds.name, rounds.sort, span=at), n.Var(name, rounds.sort, span=at)
+    each = replace(rounds, name=name, where=rounds.where and substitute(rounds.where, own, other))
+    its = substitute(value, own, other)
+    is_same = n.Implies(
+        n.Eq(key_of(value), key_of(its), span=at), n.Eq(value, its, span=at), span=at
+    )
+    check = make_assertion(
+        scope, n.Fold(n.FoldOp.ALL, is_same, (each,), ir.BOOL, span=at), at
+    ).value
+    tests = (check,) if rounds.where is None else (rounds.where, check)
+    return replace(rounds, where=n.And(tests, span=at) if tests[1:] else check)
+
+
 def build_insertion_sort(
     m: MethodContext, values: ast.expr, node: ast.Call, scope: Scope
 ) -> n.Expr:
@@ -219,7 +241,8 @@ def build_insertion_sort(
     if "key" not in given and list_comparable_parts(m, value) is None:
         if (items := tuple_items(value)) and _is_distinct(items[0], rounds):
             key_of = _first_item  # so Python never compares the other items
-    if "key" in given and not ordered and not _breaks_all_ties(key_of(value), value, rounds):
+    may_tie = "key" in given and not ordered and not _breaks_all_ties(key_of(value), value, rounds)
+    if may_tie and not is_unordered_in_node(m, source_of_sorted(m.node, node), scope):
         advice = (
             "sort the keys themselves, as in `sorted(key(x) for x in ...)`: ties keep that order"
         )
@@ -254,6 +277,8 @@ def build_insertion_sort(
             lambda x: make_let_expression(scope, key_of(x), lambda key: insert(done, x, key)),
         )
 
+    if may_tie:
+        rounds = _refuse_equal_keys(rounds, value, key_of, scope)
     result = make_left_fold(scope, n.Seq((), sort, span=at), rounds, step)
     result = _force_method_lookup(m, given.get("key"), scope, result)
     return n.Slice(result, None, None, sort, span=at)

@@ -72,12 +72,6 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
         if isinstance(node, ast.BinOp | ast.Compare):
             operands.update(ast.iter_child_nodes(node))
         match node:
-            case ast.Call(
-                _,
-                [ast.GeneratorExp(ast.Tuple([k, x]), each) | ast.ListComp(ast.Tuple([k, x]), each)],
-                [],
-            ) if is_call(node, "builtins", "dict"):
-                return locate(ast.DictComp(*rewrite([k, x, each], instead)), node)
             case ast.Call(_, [ast.Call(ast.Attribute(of, "items"), [], [])], []) if (
                 node in copied and is_call(node, "builtins", "list")
             ):
