@@ -149,11 +149,9 @@ def test_the_advice_on_a_shared_object_fits_a_node():
         assert compare(model).codes == set()
 
 
-def test_the_advice_on_a_loop_that_fills_a_dict_is_read():
+def test_a_loop_that_fills_a_dict_is_read_as_it_stands():
     loop = "for r in self.replies.values():\n    if r.at is not None:\n        self.best[r.value] = r.at[0]"
-    field = "best: dict[int, int] = {}"
-    _, advised, _ = refusal_of(write(loop, field)).advice.split("`")
-    with loaded(write(advised, field)) as (model,):
+    with loaded(write(loop, "best: dict[int, int] = {}")) as (model,):
         assert compare(model).codes == set()
 
 

@@ -112,12 +112,7 @@ def advise_on_filling_dict(loop: ast.For) -> str | None:
             table, key, value = map(ast.unparse, (entries, index, stored))
         case _:
             return None
-    if table in source or table in value:
-        return _advise_on_merging(loop, table, key)
-    return (
-        f"write `for key in {{{key} {source}}}: {table}[key] = "
-        f"next(iter({{{value} {source} if {key} == key}}))`, where two values are an error"
-    )
+    return _advise_on_merging(loop, table, key) if table in source or table in value else None
 
 
 def _advise_on_merging(loop: ast.For, table: str, key: str) -> str | None:

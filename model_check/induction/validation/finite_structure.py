@@ -32,6 +32,9 @@ Definitions = Mapping[Function, tuple[tuple[Term, ...], Term]]
 MAX_WORK = 2_000_000
 """The maximum number of bindings tried in one state."""
 
+MAX_SPLITS = 6
+"""A query is split into cases at most this deeply, since each level may multiply its size."""
+
 RANDOM_INSTANCES = 3
 """A sampled formula is evaluated on its least, its greatest and this many random values."""
 
@@ -126,7 +129,7 @@ class FiniteStructure:
             )
         found: list[Assignment] = []
         self._queries[key]({**given, FOUND: found})
-        return found
+        return [*{tuple(map(x.get, key[1])): x for x in found}.values()] if found[1:] else found
 
     def free_variables_and_parameters(self, term: Term) -> frozenset[Term]:
         """Return the free variables and parameter constants of a term."""
@@ -247,7 +250,7 @@ class FiniteStructure:
         return lambda given: search(dict(given)) != universal
 
     def _compile_conjunctive_query(
-        self, unbound: list[Term], conjuncts: list[Term], finish: Compiled
+        self, unbound: list[Term], conjuncts: list[Term], finish: Compiled, splits: int = MAX_SPLITS
     ) -> Compiled:
         """Compile a function that binds these unknowns in every way that satisfies the conjuncts,
         and calls ``finish`` on each until that returns true. It returns whether that happened."""
@@ -257,9 +260,13 @@ class FiniteStructure:
         tests = [self._compile(x) for x in ready]
         if not unbound:
             return _compile_connective([*tests, finish], decisive=False)
-        variables, rows = self._choose_candidate_generator(unbound, waiting)
+        try:
+            variables, rows = self._choose_candidate_generator(unbound, waiting)
+        except FormulaNotEvaluableError:
+            cases = self._compile_cases(unbound, waiting, finish, splits)
+            return _compile_connective([*tests, cases], decisive=False)
         rest = self._compile_conjunctive_query(
-            [x for x in unbound if x not in variables], waiting, finish
+            [x for x in unbound if x not in variables], waiting, finish, splits
         )
 
         def bind(given: Assignment) -> bool:
@@ -273,6 +280,33 @@ class FiniteStructure:
             return False
 
         return _compile_connective([*tests, bind], decisive=False)
+
+    def _compile_cases(
+        self, unbound: list[Term], conjuncts: list[Term], finish: Compiled, splits: int
+    ) -> Compiled:
+        """Compile a query whose integers are bounded only inside a disjunction or a quantifier.
+        It may find a solution more than once."""
+        for part in conjuncts if splits else ():
+            others, more = [x for x in conjuncts if x is not part], list[Term]()
+            if part.op == "or":
+                cases = list(part.args)
+            elif part.op == "ite":
+                test, then, orelse = part.args
+                cases = [t.conjunction((test, then)), t.conjunction((t.negate(test), orelse))]
+            elif part.op == "exists":
+                names = {x: t.fresh_variable("case", x.sort) for x in part.binders}
+                cases, more = [t.substitute(part.args[0], names)], [*names.values()]
+            else:
+                continue
+            queries = [
+                self._compile_conjunctive_query(
+                    [*unbound, *more], [*_conjuncts(x), *others], finish, splits - 1
+                )
+                for x in cases
+                if x is not t.FALSE
+            ]
+            return _compile_connective(queries, decisive=True)
+        raise FormulaNotEvaluableError
 
     def _choose_candidate_generator(
         self, unbound: list[Term], conjuncts: list[Term]
