@@ -14,7 +14,7 @@ from ...spec.lang.values import Universe
 from ..backends.codec import Codec, Value
 from ..ir import sorts as ir
 from ..native.step import layout as at
-from ..native.step.program import ACTIONS, StepProgram
+from ..native.step.program import ACTION_NAMES, ACTIONS, StepProgram
 from ..native.step.words import Words
 from ..native.step.writer import Parameter, ParameterKind, is_mask, is_record
 from .instances import needs_whole_states, safety_names
@@ -127,6 +127,18 @@ class CompiledSteps(Sampler):
     def read_request(self, payload: int) -> Any:
         sort = self.program.payload_sorts[at.REQUEST]
         return self.codec.decode(sort, self.read_payload(at.REQUEST, payload))
+
+    def read_inputs(self) -> Iterator[PlainStep]:
+        """Yield the steps of the current run that give one node an input, without their draws."""
+        for event, _ in self.read_trail():
+            if event.action not in (at.TICK, at.OWN):
+                given: list[Any] = [self.ids[event.node]]
+                if event.action == at.RECEIVE:
+                    given.append(self.ids[event.sender])
+                if (sort := self.program.payload_sorts.get(event.action)) is not None:
+                    value = self.read_payload(event.action, event.payload)
+                    given.append(self.codec.decode(sort, value))
+                yield PlainStep(ACTION_NAMES[event.action], tuple(given))
 
     def _encode(self, sort: ir.Sort, value: Any) -> int:
         return self.values.encode(sort, self.codec.encode(sort, value))

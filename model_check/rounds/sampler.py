@@ -32,6 +32,7 @@ from .kernel import (
     outlines,
     own_steps,
     parts,
+    recoveries,
     schedule,
     state,
     steps,
@@ -63,7 +64,7 @@ RESERVE = 8
 ENTRY_POINTS = (
     "begin_search", "search", "play_from_rare_state", "complete_trail", "go_back_to", "replay_step",
     "ask_program", "judge_current_state", "judge_current_step", "replay_admitted_step",
-    "mark_initial_state", "follow_step",
+    "mark_initial_state", "follow_step", "find_suspect",
 )  # fmt: skip
 
 
@@ -72,7 +73,7 @@ def sampler_kernel() -> Kernel:
     modules = (
         containers, choices, parts, state, features, outlines, copies, extent, steps, stimuli,
         groups, late_messages, own_steps, instant_replies, schedule, takeovers, archives,
-        exploration,
+        exploration, recoveries,
     )  # fmt: skip
     return Kernel(assemble(modules, [mem]), ENTRY_POINTS, mem.allocator.end)
 

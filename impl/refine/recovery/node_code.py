@@ -20,6 +20,7 @@ from ....spec.lang.protocol import Disabled
 from ....spec.lang.values import Sort
 from ...core import Receive, Send, SetTimer, TimerExpired
 from ...host.nodes.node_class import SORT_SIZE, NodeClass
+from .refused_steps import StepRefused
 from .timed_cluster import TimedCluster, has_majority
 
 __all__ = ["Clients", "Goal", "NodeCluster", "detach", "list_atoms", "make_value"]
@@ -97,11 +98,8 @@ class NodeCluster(TimedCluster):
         try:
             with hosted_by(self):
                 handler(*given)
-        except Disabled:
-            raise UsageError(
-                f"a `require` has failed in {handler.__qualname__}(), and the recovery test cannot "
-                "undo a step; write `if not ...: return`"
-            ) from None
+        except Disabled as error:
+            raise StepRefused(handler.__qualname__, error) from None
         return node, ()
 
     def emit(self, node: Any, effect: Any) -> None:

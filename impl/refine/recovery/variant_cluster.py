@@ -12,7 +12,7 @@ from functools import partial
 from itertools import combinations, product
 from operator import itemgetter
 from random import Random
-from typing import Any, NamedTuple, Self, TypeVar
+from typing import Any, NamedTuple, Self
 
 from ....model_check.answers.value_formatting import render, sort_key
 from ....model_check.rounds.scripts import PlainStep
@@ -28,12 +28,11 @@ from ....spec.lang.stored_types import alternatives
 from ....spec.lang.values import Sort
 from ...core import Receive, TimerExpired
 from .node_code import Clients, NodeCluster, detach, list_atoms
+from .refused_steps import StepRefused, uses_require
 from .timed_cluster import Limits, Stalled
 from .trials import DOWN, end_faults
 
-__all__ = ["VALUES", "Aftermath", "Role", "VariantCluster", "sort_sends"]
-
-M = TypeVar("M")
+__all__ = ["VALUES", "Aftermath", "Role", "VariantCluster"]
 
 VALUES = 4
 """The elements of a sort such as ``Command``. Only the request after the faults has the last."""
@@ -89,6 +88,10 @@ class VariantCluster(NodeCluster):
         self.outbox: list[tuple[int, Any]] = []
         self.delays: dict[tuple[int, Any], tuple[int, int]] = {}
         description = description_of(model.protocol)
+        self.may_refuse = any(map(uses_require, description.roles))
+        self.limit = self.blocking_limit = ""
+        """The place of a `require` that may be a bound of the model, and has refused a step after
+        the faults; and the same if the goal was then missed."""
         self.actions, self.lists_requests = description.actions, "requests" in description.overrides
         roles: Any = [Role(model, x) for x in description.roles]
         each = tuple(role for role in roles for _ in role.types.id)
@@ -115,10 +118,18 @@ class VariantCluster(NodeCluster):
         if taken.action not in self.actions:
             return self.servers[n], ()
         self.steps.append(taken)
-        return self.run_handler(n, given)
-
-    def run_handler(self, n: int, given: Any) -> tuple[Any, tuple[()]]:
-        return super().step(n, given)
+        if not self.may_refuse:
+            return super().step(n, given)
+        before = self.copy_node(self.servers[n]), {**self.timers}, {*self.served}
+        try:
+            return super().step(n, given)
+        except StepRefused as refusal:  # a host undoes the step, and drops its input
+            self.steps.pop()
+            node, self.timers, self.served = before
+            self.outbox, self.limit = [], self.limit or refusal.limit
+            if type(given) is TimerExpired:
+                self.start_timer(n, given.timer, *self.delays[n, given.timer])
+            return node, ()
 
     def call(self, n: int, handler: Callable[..., None], *given: Any) -> tuple[Any, tuple[()]]:
         try:
@@ -128,7 +139,7 @@ class VariantCluster(NodeCluster):
         except Exception as error:
             raise HandlerFailed(explained(error), self.steps) from error
         waiting, self.outbox = self.outbox, []
-        for to, message in sort_sends(waiting, lambda x: x):
+        for to, message in _sort_sends(waiting):
             self.post(n, to, message)
         return result
 
@@ -297,7 +308,7 @@ class VariantCluster(NodeCluster):
         """End the faults, and return the goal that a quorum then misses, if any."""
         self.rng, self.healthy, self.limits = Random(recovery.seed), recovery.healthy, Limits()
         end_faults(self, DOWN)
-        self.events = []
+        self.events, self.limit = [], ""
         for key in [*self.timers]:  # so the stall depends on nothing but the recorded steps
             self.start_timer(*key, *self.delays[key])
         try:
@@ -314,16 +325,17 @@ class VariantCluster(NodeCluster):
             else:
                 self.serve()
         except Stalled as stall:
-            return str(stall) if self.has_healthy_quorum() else None
+            self.blocking_limit = self.limit
+            return str(stall) if self.has_healthy_quorum() and not self.limit else None
         return None
 
 
-def sort_sends(sends: Sequence[tuple[int, M]], decode: Callable[[M], Any]) -> list[tuple[int, M]]:
+def _sort_sends(sends: Sequence[tuple[int, Any]]) -> list[tuple[int, Any]]:
     """Put the recipients and messages of one call into an order that does not depend on that of a
     set or dict, since each then draws its delay."""
     if len({to for to, _ in sends}) == len(sends):
         return sorted(sends, key=itemgetter(0))
-    return sorted(sends, key=lambda x: (x[0], sort_key(decode(x[1]))))
+    return sorted(sends, key=lambda x: (x[0], sort_key(x[1])))
 
 
 def _has_kind(value: Any, kinds: Sequence[Any]) -> bool:

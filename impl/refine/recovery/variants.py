@@ -3,34 +3,31 @@
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from itertools import count, islice
+from itertools import chain, count, islice
 from random import Random
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
-from ....model_check.native.step.compiled_node import CompiledNode, compile_handlers
 from ....model_check.rounds.scripts import PlainStep
-from ....spec.lang.errors import SpecError, Unsupported
+from ....model_check.rounds.suspects import Suspect
+from ....spec.lang.errors import UsageError
 from ....spec.lang.leniency import as_in_host
 from ....spec.lang.model import Model
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
 from ....spec.lang.values import SubsetOf
-from .compiled_cluster import CompiledCluster, CompiledHandlers
 from .stall_report import ObservedCluster, describe_stall
 from .trials import list_futures
 from .variant_cluster import VALUES, Aftermath, VariantCluster
 
 __all__ = ["Stall", "find_stall", "instance_for_recovery", "keeping_random_state"]
 
-C = TypeVar("C", bound=VariantCluster)
-
-COMPARED_RECOVERIES = 3
-"""Those of the first moment of a past of three nodes: a few hundred steps."""
+MOST_CONFIRMED = 20
+"""A suspect that recovers on a clock costs as much as any other recovery."""
 FURTHER_RECOVERIES, MOST_ATTEMPTS = 60, 300
 """After a stall, so many more recoveries look for one with a shorter past, and so many attempts
 shorten that."""
@@ -60,7 +57,9 @@ def keeping_random_state() -> Iterator[None]:
         random.setstate(state)
 
 
-def _list_recoveries(make: Callable[[Random], C], seed: int) -> Iterator[tuple[C, Aftermath]]:
+def _list_recoveries(
+    make: Callable[[Random], VariantCluster], seed: int
+) -> Iterator[tuple[VariantCluster, Aftermath]]:
     """Each moment of a past gets a bare majority in turn, and all nodes."""
     for past in count(seed << 32):
         cluster = make(Random(past))
@@ -81,39 +80,35 @@ def find_stall(
     report: Callable[[float], object],
     base_roles: tuple[type, ...] = (),
     *,
-    is_compiled: bool = False,
+    suspects: Iterable[Suspect] = (),
     keep: Callable[[Stall], object] = lambda _: None,
 ) -> Stall | None:
-    """Run the recoveries, and report the share that is done. If the code ``is_compiled``, they
-    run in native code. Live nodes take over from the first that fails, so a stall is theirs.
+    """Run the recoveries, and report the share that is done. After those from random pasts,
+    the first ``suspects`` that have a quorum are tried.
     ``keep`` gets each stall at once, before it is shortened.
 
     **Errors** UsageError if the code does not fit the test; HandlerFailed.
     """
     make = partial(VariantCluster, model, goal, client_request, base_roles)
     stalls: list[tuple[list[PlainStep], Aftermath, list[str]]] = []
-    with model.universe() as universe, keeping_random_state(), as_in_host():
-        succeeded = 0
-        if is_compiled:
-            with suppress(SpecError, Unsupported):
-                node = CompiledNode(compile_handlers(model), model, universe)
-                compiled = partial(CompiledCluster, CompiledHandlers(node, model), *make.args)
-                counted = _count_compiled_successes(compiled, make, recoveries, seed, report)
-                succeeded = 0 if node.is_full else counted
-        if succeeded == recoveries:
-            return None
-        futures = islice(_list_recoveries(make, seed), succeeded, None)
-        for done, (cluster, recovery) in enumerate(futures, succeeded):
-            if done >= recoveries:
+    with model.universe(), keeping_random_state(), as_in_host():
+        futures = islice(_list_recoveries(make, seed), recoveries)
+        confirmed = islice(_replay_suspects(make, suspects), MOST_CONFIRMED)
+        last, limited = recoveries + MOST_CONFIRMED, list[str]()
+        for done, (cluster, recovery) in enumerate(chain(futures, confirmed)):
+            if done >= last:
                 break
-            report(done / recoveries)
+            report(min(1, done / recoveries))
             past = [*cluster.steps]
             if stalls and len(past) >= len(stalls[-1][0]):
                 continue
             if missed := cluster.recover_after_faults(recovery):
-                recoveries = recoveries if stalls else done + FURTHER_RECOVERIES
+                last = last if stalls else done + FURTHER_RECOVERIES
                 stalls.append((past, recovery, describe_stall(cluster, missed, len(past))))
                 keep(Stall(past, stalls[-1][2]))
+            limited += filter(None, [cluster.blocking_limit])
+        if not stalls and 2 * len(limited) > recoveries:
+            raise UsageError(f"the limit in the `require` at {limited[0]} ends most recoveries")
         if not stalls:
             return None
         past, recovery, lines = stalls[-1]
@@ -128,26 +123,14 @@ def find_stall(
         return Stall(past, describe_stall(cluster, missed, len(past), is_critical=is_critical))
 
 
-def _count_compiled_successes(
-    compiled: Callable[[Random], CompiledCluster],
-    live: Callable[[Random], VariantCluster],
-    recoveries: int,
-    seed: int,
-    report: Callable[[float], object],
-) -> int:
-    """Return how many recoveries succeed in native code before one does not. The first must take
-    the same steps to the same states on live nodes, or none counts."""
-    first = islice(_list_recoveries(live, seed), COMPARED_RECOVERIES)
-    twins = [(x.recover_after_faults(recovery), x) for x, recovery in first]
-    futures = islice(_list_recoveries(compiled, seed), recoveries)
-    for done, (cluster, recovery) in enumerate(futures):
-        report(done / recoveries)
-        if cluster.recover_after_faults(recovery):
-            return done
-        for missed, twin in twins[done : done + 1]:
-            if missed or not cluster.is_same_run(twin):
-                return 0
-    return recoveries
+def _replay_suspects(
+    make: Callable[[Random], VariantCluster], suspects: Iterable[Suspect]
+) -> Iterator[tuple[VariantCluster, Aftermath]]:
+    for number, (past, healthy) in enumerate(suspects):
+        cluster = make(Random(0)).replay(past)
+        cluster.healthy = healthy
+        if cluster.has_healthy_quorum():
+            yield cluster, Aftermath(healthy, False, number)
 
 
 def _shorten(

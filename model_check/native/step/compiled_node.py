@@ -1,7 +1,7 @@
 """Call the compiled handlers of single nodes, for a caller that has its own network and timers.
 
-The tables of a complete search and the recoveries on a clock use this. The search by rounds takes
-the same steps without leaving native code.
+The tables of a complete search use this. The search by rounds takes the same steps without leaving
+native code.
 """
 
 from __future__ import annotations

@@ -13,6 +13,7 @@ compiled handlers, or :mod:`.tables` in front of the Python ones. The modules, f
   :mod:`.own_steps` choose them, :mod:`.instant_replies` tries some, and :mod:`.schedule` plays a
   round of them. :mod:`.takeovers` drives one node to a new output instead.
 * :mod:`.archives` keeps rare states, and :mod:`.exploration` continues runs from them.
+* :mod:`.recoveries` looks for stalls in those states.
 * :mod:`.extent` measures the runs for the report.
 
 The language (:mod:`...native.machine.emit`) has only ints and no exceptions. When a run fails,

@@ -117,6 +117,8 @@ def watch_intermediate_properties() -> int:
 
 def record(announced: int) -> int:
     """Show the guides the state after a round, before which these outputs had been given."""
+    if M[mem.SKIPS_DECIDED] and M[at.ANNOUNCED]:
+        return 0
     if M[at.ANNOUNCED] != announced:
         count_feature(mix(OF_COPIES, least_copies(select(M[at.ANNOUNCED], announced, 0))))
     for i in range(Items(mem.FEATURES).size):

@@ -120,6 +120,7 @@ RARE_FEATURES = reserve(Vector.WORDS)  # a priority queue
 UNPROBED = reserve(Vector.WORDS)  # a priority queue of snapshots
 TRIES_TAKEOVERS = reserve()  # whether new outputs are followed by takeovers
 UNCHALLENGED = reserve(Vector.WORDS)  # a priority queue of the snapshots for those
+SKIPS_DECIDED = reserve()  # whether the guides ignore the states after an output
 WATCHES = reserve()  # whether the program has intermediate properties
 NEAR_MISSES = reserve(Vector.WORDS)  # a priority queue of snapshots in which one is false
 NEAREST_MISS = reserve()  # the shortest of them

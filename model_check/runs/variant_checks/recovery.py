@@ -11,14 +11,16 @@ from functools import partial
 from itertools import takewhile
 from typing import Any
 
+from ....impl.refine.recovery.refused_steps import uses_require
 from ....impl.refine.recovery.stability import describe_needless_elections
-from ....impl.refine.recovery.variant_cluster import HandlerFailed
+from ....impl.refine.recovery.variant_cluster import VALUES, HandlerFailed
 from ....impl.refine.recovery.variants import Stall, find_stall, instance_for_recovery
 from ....spec.lang.errors import BallotproofError, SpecError, Unsupported, UsageError
 from ....spec.lang.execute import parameter_names
 from ....spec.lang.model import Model
 from ....spec.lang.nodes.description import description_of
 from ....spec.lang.recovery_goal import RecoveryGoal
+from ....spec.lang.values import SubsetOf, TotalOrder
 from ...answers.counterexample import Behaviour, Counterexample, ViolatedProperty
 from ...answers.evidence import CheckedProperty, ReportOnlyDetails
 from ...answers.expectation import outcome_of
@@ -34,6 +36,7 @@ from ...nodes.history_fields import only_adds_history
 from ...rounds.instances import Growth, assumed_constraints, is_admissible, needs_whole_states
 from ...rounds.scenario import Scenario
 from ...rounds.scripts import PlainStep
+from ...rounds.suspects import list_suspects
 from ...rounds.verdicts import evidence_of_sampling
 from ...support.stage_status import report_stage
 from ...support.time_limit import poll_deadline
@@ -49,6 +52,10 @@ __all__ = ["check_recovery_on_a_clock", "find_first_stall"]
 NAME = "recovers"
 RECOVERIES, LEAST_RECOVERIES = 240, 6
 """With the default effort, the first takes about a second for Raft."""
+FROM_RARE_STATES = 16
+"""For each recovery on a clock, the sampler's kernel tries this many, in less time."""
+ROOM = 200
+"""A bound that the handlers or the clients read is raised by this much."""
 SEED_BITS = 32
 """The seed of a shard has its number above these bits."""
 NODES = 3
@@ -89,7 +96,19 @@ def choose_instance(model: Model, least_nodes: int = NODES) -> Model:
     sampled = growth.for_sampling(max(least_nodes, growth.count_nodes(model))) or growth.model
     if not is_admissible(instance := instance_for_recovery(sampled)):
         raise UsageError("an assumption allows too few values")
+    if "requests" in description.overrides or any(map(uses_require, description.roles)):
+        raised = {x: instance.constants[x] + ROOM for x in growth.bounds if x != "max_calls"}
+        wider = replace(instance, constants={**instance.constants, **raised})
+        instance = wider if is_admissible(wider) else instance
     return replace(instance, name="progress on a clock", properties=())
+
+
+def _with_two_values(model: Model) -> Model:
+    """Two commands make every conflict, and leave the last to the request after the faults."""
+    data = (x for x, size in model.sizes.items() if size == VALUES and x not in Growth(model).roles)
+    fewer = {x: 2 for x in data if not issubclass(x, SubsetOf | TotalOrder)}
+    smaller = replace(model, sizes={**model.sizes, **fewer})
+    return smaller if is_admissible(smaller) else model
 
 
 def check_recovery_on_a_clock(
@@ -123,10 +142,17 @@ def _test_instance(
 
     request = None if base is None else description_of(base).types.request
     roles = () if base is None else description_of(base).roles
-    is_compiled = subject.is_compiled and not needs_whole_states(model)
-    search = partial(
-        find_stall, model, goal, request, base_roles=roles, is_compiled=is_compiled, keep=keep
-    )
+
+    def search(count: int, seed: int, report: Callable[[float], object]) -> Stall | None:
+        suspects = None
+        if subject.is_compiled:
+            is_one = goal.goal == "output"
+            suspects = list_suspects(
+                _with_two_values(model), count * FROM_RARE_STATES, seed, is_one_decision=is_one
+            )
+        given = model, goal, request, count, seed, report, roles
+        return find_stall(*given, suspects=suspects or (), keep=keep)
+
     try:
         stall = find_first_stall(search, count, options.seed or 0, subject.jobs)
         if stall is None and getattr(subject.contract, "stable_leader", False):

@@ -6,14 +6,17 @@ from pathlib import Path
 import pytest
 
 from ballotproof import Cluster
+from ballotproof.impl.refine.recovery.variants import find_stall
 from ballotproof.model_check.answers.result import Result
 from ballotproof.model_check.answers.verdict import Holds
 from ballotproof.model_check.checking.check import check
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.explore import recovery as dead_ends
+from ballotproof.model_check.rounds.suspects import list_suspects
 from ballotproof.model_check.runs.options import Options
-from ballotproof.model_check.runs.plans.stage import Open, Refuted, Turn
+from ballotproof.model_check.runs.plans.stage import CannotRun, Open, Passed, Refuted, Turn
 from ballotproof.model_check.runs.stages import progress, recovery
+from ballotproof.model_check.runs.variant_checks.recovery import choose_instance
 from ballotproof.model_check.runs.variant_checks.subject import Subject
 from ballotproof.model_check.support.time_limit import Deadline
 from ballotproof.spec.nodes import raft
@@ -100,3 +103,47 @@ def test_a_stall_on_a_clock_names_the_condition_and_the_step_that_made_it_true()
     outcome, _ = run_stage(recovery, "stages/stuck_transfer.py", effort=1)
     assert "`if self.is_transferring or self.is_stuck:`" in report_of(outcome)
     assert "is_stuck=True since " in report_of(outcome)
+
+
+VARIANT = """from ballotproof import Cluster, require
+from ballotproof.spec.nodes import raft
+
+class Server(raft.Raft):
+    def on_request(self, request: raft.Submit) -> None:
+        require({condition})
+        super().on_request(request)
+
+class Group(raft.RaftCluster, Cluster[Server]):
+    def requests(self, node: raft.Id) -> list[raft.Submit]:
+        return [raft.Submit(x) for x in raft.Command if len(self.nodes[node].log) < self.max_log]
+"""
+
+
+@pytest.mark.costly
+@pytest.mark.parametrize(
+    ("condition", "expected"),
+    [
+        ("self.role == raft.Role.LEADER", Passed),
+        ("self.current_term == 1", Refuted),
+        ("len(self.log) < 0", CannotRun),
+    ],
+)
+def test_a_require_is_a_rule_unless_it_may_be_a_bound(tmp_path, condition, expected):
+    file = tmp_path / f"requiring_{expected.__name__}.py"
+    file.write_text(VARIANT.format(condition=condition), "utf-8")
+    assert type(run_stage(recovery, file, effort=0.3)[0]) is expected
+
+
+@pytest.mark.costly
+def test_the_clock_confirms_a_stall_that_the_kernel_suspects():
+    found = find_models(str(DATA / "published_bugs/prevote_lower_term_bug.py"))
+    subject = Subject(found, Options())
+    (goal, _), model = progress.choose_recovery(subject), choose_instance(found[0].model)
+    suspects = list_suspects(model, 2_000, 0, is_one_decision=False)
+    assert find_stall(model, goal, raft.Submit, 1, 0, id) is None
+    assert find_stall(model, goal, raft.Submit, 1, 0, id, suspects=suspects).past
+
+
+@pytest.mark.costly
+def test_the_kernel_suspects_no_state_of_raft():
+    assert list_suspects(choose_instance(raft.MODELS[1]), 500, 0, is_one_decision=False) == []
