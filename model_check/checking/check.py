@@ -96,6 +96,7 @@ def check(
     coverage: bool = False,
     reduces: bool = False,
     most_work: float | None = None,
+    work_limit: float | None = None,
 ) -> Verdict:
     """Explore every state of a model, within the limits, and check all its properties.
 
@@ -104,7 +105,8 @@ def check(
     warnings name lines that are never reached. With ``reduces``, neither the engine nor a limit
     on states turns the reductions of node code off. The time in ``limits`` is that of the search;
     a ``deadline`` also ends loading, translation and validation. ``most_work`` limits a search of
-    node code in a way that does not depend on the machine.
+    node code in a way that does not depend on the machine, and makes it brief: it is always
+    reduced, and has fewer warnings. ``work_limit`` only ends an ordinary reduced search that way.
 
     **Errors** SpecError when the specification cannot be read; Mistake when it has a run-time
     error; UsageError and Unsupported for options that do not fit.
@@ -123,6 +125,7 @@ def check(
         coverage=coverage,
         reduces=reduces,
         most_work=most_work,
+        work_limit=work_limit,
     )
     plan = validate_plan_and_choose_engine(model, plan)
     verdict = run_with_large_stack_if_tla(

@@ -50,6 +50,7 @@ class Plan:
     reduces: bool = False
     """Whether large node code gets the reduced search whatever the engine and the state limit."""
     most_work: float | None = None
+    work_limit: float | None = None
     """Node code is reduced at once, and gets this much work, in units of about a microsecond."""
     copies_shared_objects: bool = False  # if so, they are no reason to run plain Python
     error_of_translation: SpecError | None = None

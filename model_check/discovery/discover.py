@@ -107,6 +107,8 @@ class FoundModel:
     model: Model
     module_warnings: tuple[str, ...] = ()
     """Warnings about the TLA+ module that it was imported from."""
+    is_chosen: bool = False
+    """Whether no file lists the model for this protocol."""
 
     @property
     def slug(self) -> str:
@@ -582,11 +584,17 @@ def own_or_inherited_models(
         if quick:
             quick = [_with_settings_of_other_bases(m, protocol) for m in quick]
             return [
-                FoundModel(shown, replace(m, protocol=protocol, expect=None, slow=False))
+                FoundModel(
+                    shown, replace(m, protocol=protocol, expect=None, slow=False), is_chosen=True
+                )
                 for m in _with_unique_names(_select_new_properties(quick, protocol))
             ]
     sizes, span = _sizes_of_refining_model(protocol, own), class_span(protocol)
-    return [FoundModel(shown, Model(name="as given", protocol=protocol, sizes=sizes, span=span))]
+    return [
+        FoundModel(
+            shown, Model(name="as given", protocol=protocol, sizes=sizes, span=span), is_chosen=True
+        )
+    ]
 
 
 def _with_settings_of_other_bases(model: Model, variant: type[Protocol]) -> Model:

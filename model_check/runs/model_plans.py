@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -75,6 +75,7 @@ class ModelPlans:
         self.closing_lines: list[str] = []
         """The stages that did not run, and the warnings of all."""
         self._runs: list[tuple[WrittenModels, Subject | None, Runner]] = []
+        self._workers = ExitStack()
 
     def group(self, found: Sequence[Any]) -> list[list[Any]]:
         """Return the models of each plan, in the order in which they are checked."""
@@ -95,18 +96,27 @@ class ModelPlans:
         skips: Callable[[Any], bool] = lambda _: False,
     ) -> None:
         """``check`` gets each written model with its search, which it has to call. All written
-        models come before any later stage, so that a time limit goes to them first."""
-        for group in self.group(found):
-            if not (self._is_stopped or skips(group[0])):
-                self._start(group, check).run(through=WRITTEN)
-        for *_, runner in self._runs:
-            if self._is_stopped and not runner.is_stopped:
-                runner.interrupt()
-            runner.run()
+        models come before the larger searches, so that a time limit goes to them first."""
+        found = [*map(self._complete, found)]
+        with self._workers:
+            for group in self.group(found):
+                if not (self._is_stopped or skips(group[0])):
+                    self._start(group, check).run(through=WRITTEN)
+            for *_, runner in self._runs:
+                if self._is_stopped and not runner.is_stopped:
+                    runner.interrupt()
+                runner.run()
         self.code = worst_exit_code([self._conclude(x, runner) for _, x, runner in self._runs])
         pairs = (zip(x.written, x.results, strict=False) for x, *_ in self._runs)
         results = {id(model): result for each in pairs for model, result in each}
         self.models.results[:] = [results[id(x)] for x in found if id(x) in results] + self.failures
+
+    def _complete(self, found: Any) -> Any:
+        if self.models.method != "check" or not getattr(found, "is_chosen", False):
+            return found
+        from .variant_checks.subject import complete_if_chosen  # noqa: PLC0415  # only for a user's protocol
+
+        return complete_if_chosen(found, self.models.options)
 
     @property
     def _is_stopped(self) -> bool:
@@ -130,6 +140,7 @@ class ModelPlans:
 
             with suppress(BallotproofError):  # the search of that model reports it
                 subject = Subject(group, options, **self._scope)
+                self._workers.enter_context(subject.workers)
 
         def search(found: Any, is_refuted: bool) -> ModelResult:
             run = partial(self.models.check_model, found, subject=subject, is_refuted=is_refuted)

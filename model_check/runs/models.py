@@ -57,6 +57,9 @@ Method = Literal["check", "bound", "simulate"]
 AFTER_FAILURE_S = 3.0
 """After a sampled violation, each written model gets this much CPU time to find a shorter one."""
 
+MOST_CHOSEN_STATES = 500_000
+"""The budget of a search that is not reduced, in an instance that ``check`` has chosen."""
+
 GUARANTEES_S = 12.0
 """The time for the second search of a model whose auxiliary property is violated."""
 
@@ -174,7 +177,13 @@ class ModelRun:
             is_overridden = found.model.name != name
             known = self._find_verdict_of_same_instance(found) if is_overridden else None
             with self._using_cluster(target, found.model):
-                same_as, verdict = known or (None, search(found.model, deadline, report))
+                if subject is not None and self._may_shrink(found, subject) and not is_refuted:
+                    assert not isinstance(found, DiscoveredTlaModel)
+                    model, verdict = self._search_chosen(found.model, deadline, report)
+                    subject.has_smaller_model |= model is not found.model
+                    same_as, found = None, replace(found, model=model)
+                else:
+                    same_as, verdict = known or (None, search(found.model, deadline, report))
         except ImportTimeoutError:
             same_as = None
             verdict = verdict_of_import_timeout(found.model.name, options.steps, start_s)
@@ -207,6 +216,22 @@ class ModelRun:
         result.same_as, result.may_be_safe = same_as, may_be_safe
         return result
 
+    def _may_shrink(self, found: FoundModel | DiscoveredTlaModel, subject: Subject) -> bool:
+        """An option that chooses the instance or the way of its search asks for just that."""
+        x = self.options
+        of_instance = x.sizes, x.constants, x.quorums, x.network, x.restarts is not None, not x.grow
+        of_search = x.checkpoint, x.disk, x.full, x.max_states, x.depth, x.cluster, x.keep_going
+        is_asked = any((*of_instance, *of_search, x.engine != "auto", x.search != "bfs"))
+        is_chosen = not isinstance(found, DiscoveredTlaModel) and found.is_chosen
+        return is_chosen and subject.is_node_code and not is_asked
+
+    def _search_chosen(
+        self, model: Model, deadline: Deadline, report: Report | None
+    ) -> tuple[Model, Verdict]:
+        from .variant_checks.chosen_models import search_largest_fit  # noqa: PLC0415  # only for node code
+
+        return search_largest_fit(model, lambda x, work: self._search(x, deadline, report, work))
+
     def _search_node_code(
         self, model: AnyModel, deadline: Deadline, report: Report | None, *, is_refuted: bool
     ) -> Verdict:
@@ -231,7 +256,13 @@ class ModelRun:
 
         return calling_handlers_on_ray(target, self.options)
 
-    def _search(self, model: AnyModel, deadline: Deadline, report: Report | None) -> Verdict:
+    def _search(
+        self,
+        model: AnyModel,
+        deadline: Deadline,
+        report: Report | None,
+        work_limit: float | None = None,
+    ) -> Verdict:
         options = options_of_search(model, self.options)
         if options.run is not None:
             from .variant_checks.node_growth import replay_run  # noqa: PLC0415  # only on request
@@ -269,6 +300,8 @@ class ModelRun:
                 requested=requested,
             )
         limits = replace(search_limits_from_options(options), seconds=deadline.left_s)
+        if work_limit is not None:
+            limits = replace(limits, states=MOST_CHOSEN_STATES)
         if self.method == "simulate":
             return simulate(
                 model,
@@ -283,6 +316,8 @@ class ModelRun:
             )
         return check(
             model,
+            reduces=work_limit is not None,
+            work_limit=work_limit,
             engine=Engine(options.engine),
             order=SearchOrder.BREADTH_FIRST if options.search == "bfs" else SearchOrder.DEPTH_FIRST,
             limits=limits,

@@ -315,7 +315,7 @@ class LoadedCluster(LoadedProtocol):
             tables, claims, self.context, load_kernel(cached=self.plan.cache)
         )
         search.memory_bytes = self.plan.resources.memory_bytes
-        search.most_work = self.plan.most_work
+        search.most_work = self.plan.work_limit or self.plan.most_work
         search.threads = self.plan.resources.threads or count_processors()
         if self._has_workers and tables.graph.handlers.compiled is None:
             # A limit on memory would have to cover forked workers.

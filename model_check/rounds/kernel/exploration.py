@@ -70,6 +70,8 @@ RARE, PROBING_PERCENT = 12 * VISIT, 15
 times. That gets this part of the work."""
 TAKEOVER_PERCENT = 25
 """Takeovers and the runs from near misses get at most this part of the work."""
+LONGEST_TAKEN_OVER = 5
+"""Each takeover lengthens a log, and so leads to a new outline. This ends that chain."""
 RUNS_FROM_NEAR_MISS = 4
 """Besides the takeovers, for a violation that needs a late message or a restart."""
 CONFLICT = 5
@@ -144,14 +146,15 @@ def record(announced: int) -> int:
         cost = M[mem.STEPS] * max(2, length) * (1 if news & 1 else 2)
         enqueue(mem.UNPROBED, div(cost, weight), save())
     copies = least_copies(M[at.ANNOUNCED])
-    inboxes = outline_inboxes() if M[mem.TRIES_TAKEOVERS] and M[at.ANNOUNCED] else 0
+    is_short = M[mem.TRIES_TAKEOVERS] and length - M[mem.FIRST_LENGTH] <= LONGEST_TAKEN_OVER
+    inboxes = outline_inboxes() if is_short and M[at.ANNOUNCED] else 0
     outline = mix(inboxes if inboxes else M[mem.OUTLINES], public)
     if inboxes and is_unseen(outline):
         enqueue(mem.UNPROBED, M[mem.STEPS] * copies, save())
     if add_outline(mem.DETAILS + copies, max(length, calls), outline, weight):
         M[mem.COPIES_SEEN] |= 1 << copies
         news |= 1
-    if M[mem.TRIES_TAKEOVERS] and M[at.ANNOUNCED] != announced:
+    if is_short and M[at.ANNOUNCED] != announced:
         if news or is_unseen(mix(M[mem.OUTLINES + 1], public)):
             enqueue(mem.UNCHALLENGED, M[mem.STEPS] * copies, save())
     if M[mem.WATCHES] and M[at.ANNOUNCED] and not M[at.STATUS]:

@@ -1,7 +1,7 @@
 """The plan of ``check``.
 
-The two random stages begin before the written models, whose search may never end. If a random stage
-fails, the written models still get a few seconds, since their counterexamples are the shortest.
+The stages with a small budget come before the written models, whose search may never end. If one
+of them fails, the written models still get a few seconds, since their counterexamples are shortest.
 """
 
 from __future__ import annotations
@@ -34,7 +34,10 @@ MODELS_ONLY = (Stage(WRITTEN, in_file("written_models"), grace_s=None, always=Tr
 
 CHECK = (
     Stage(SAMPLING, in_file("sampling"), _take_half, is_early=True),
+    Stage("other processes", in_file("ahead", "start"), is_optional=True),
     Stage(RECOVERY, in_file("recovery"), _take_half, is_early=True),
+    Stage(CONTRACT, in_file("contract", "run_early"), _take_half, is_early=True),
+    Stage(PROGRESS, in_file("progress", "run_early"), _take_half, is_early=True),
     *MODELS_ONLY,
     Stage(SAMPLING, in_file("sampling")),
     Stage("shortening", in_file("sampling", "shorten"), always=True, is_optional=True),

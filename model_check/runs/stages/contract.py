@@ -6,11 +6,18 @@ from dataclasses import replace
 
 from ....spec.lang.errors import SpecError
 from ...discovery.discover import FoundModel
+from ..plans.check import CONTRACT
 from ..plans.stage import CannotRun, NotApplicable, Outcome, Passed, Refuted, Turn
 from ..settings import effort_from_options
 from ..variant_checks.subject import Subject
 
 TO_ACCEPT = 'to accept that, declare the contract `.without("{}")`'
+
+
+def run_early(subject: Subject, turn: Turn) -> Outcome:
+    if not subject.is_compiled:
+        return NotApplicable(subject.NOT_CHEAP)
+    return subject.take_pass(CONTRACT, turn) or run(subject, turn)
 
 
 def run(subject: Subject, turn: Turn) -> Outcome:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ..plans.check import refuted_by
+from ..plans.check import LARGER, refuted_by
 from ..plans.stage import NotApplicable, Outcome, Passed, Turn
 from ..variant_checks.subject import Subject
 from ..variant_checks.variants import LargerInstances
@@ -11,6 +11,10 @@ from ..variant_checks.variants import LargerInstances
 def run(subject: Subject, turn: Turn) -> Outcome:
     if subject.is_left_to_first:
         return NotApplicable(subject.why_not_enlarged)
+    if subject.has_smaller_model:
+        return NotApplicable("an instance was too large")
+    if not subject.failed and (passed := subject.take_pass(LARGER, turn)):
+        return passed
     instances, failure, reason = LargerInstances(subject, turn), None, subject.why_not_enlarged
     is_grown = subject.is_node_code and not (reason or subject.failed)
     if is_grown:

@@ -39,8 +39,8 @@ from ...explore.system import UnusedCodeWarning
 from ...support.cut_short import note_search_cut_short
 from ...support.stage_status import report_stage
 from ...support.worker_pool import run_in_parallel
-from ..plans.check import RECOVERY, refuted_by
-from ..plans.stage import CannotRun, NotApplicable, Open, Outcome, Passed, Turn
+from ..plans.check import PROGRESS, RECOVERY, refuted_by
+from ..plans.stage import CannotRun, NotApplicable, Open, Outcome, Passed, Refuted, Turn
 from ..variant_checks.subject import Subject
 
 MOST_STATES, MOST_S = 25_000, 30.0
@@ -55,6 +55,14 @@ GOALS = ("apply", "reply", "output")
 OPT_OUT = "if this is intended, write `PROGRESS = False` in the file"
 TO_ACCEPT = "to accept that, write `PROGRESS = False` in the file"
 ROLLS_BACK = "nodes may roll back for ever"
+
+
+def run_early(subject: Subject, turn: Turn) -> Outcome:
+    """The plan goes on after a stall, since a later stage may find an unsafe state."""
+    if not subject.is_compiled:
+        return NotApplicable(subject.NOT_CHEAP)
+    outcome = subject.take_pass(PROGRESS, turn) or run(subject, turn)
+    return replace(outcome, is_final=False) if isinstance(outcome, Refuted) else outcome
 
 
 def run(subject: Subject, turn: Turn) -> Outcome:
@@ -362,7 +370,8 @@ class ProgressCheck:
     def _is_translated_node_code(self) -> bool:
         verdicts = self._subject.verdicts
         is_translated = all(x.evidence.remarks.is_translated for x in verdicts)
-        return self._subject.is_node_code and bool(verdicts) and is_translated
+        is_translated &= bool(verdicts) or self._subject.is_compiled
+        return self._subject.is_node_code and is_translated
 
     def _try_ordinary_check(self, model: Model) -> NoStall | None:
         with suppress(BallotproofError):

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, suppress
 from dataclasses import replace
 from functools import cached_property
 from types import ModuleType
@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from ....spec.lang.contract import Contract
 from ....spec.lang.contract.binding import contract_of
-from ....spec.lang.errors import UsageError
+from ....spec.lang.errors import BallotproofError, UsageError
 from ....spec.lang.model import Deadlocks, Holds, Model, Violated
 from ....spec.lang.nodes.description import is_cluster
 from ...answers.instance_bounds import liveness_property_names
@@ -22,6 +22,7 @@ from ...support.resources import count_processors
 from ...support.worker_pool import can_fork, is_one_of_several_jobs
 from ...sweep.grid import safety_property_names
 from ..options import Options
+from ..plans.stage import Outcome, Turn
 from ..settings import apply_options_to_model
 from ..stages.written_models import WrittenModels
 from .unaltered_variants import is_same_variant
@@ -29,7 +30,18 @@ from .unaltered_variants import is_same_variant
 if TYPE_CHECKING:
     from .node_growth import NodeGrowth
 
-__all__ = ["Subject", "setting_of"]
+__all__ = ["Subject", "complete_if_chosen", "setting_of"]
+
+
+def complete_if_chosen(found: FoundModel, options: Options) -> FoundModel:
+    """Give node code from scratch the sizes that its file does not."""
+    if found.model.sizes or not (found.is_chosen and is_cluster(found.model.protocol)):
+        return found
+    from .chosen_models import complete_model  # noqa: PLC0415  # only for such code
+
+    with suppress(BallotproofError):  # the search reports it
+        return complete_model(found, options)
+    return found
 
 
 def setting_of(model: Model) -> object:
@@ -52,6 +64,8 @@ class Subject(WrittenModels):
     **Errors** UsageError if an option does not fit a model.
     """
 
+    NOT_CHEAP = "it comes after the written models, unless the handlers are compiled"
+
     def __init__(
         self,
         written: Sequence[FoundModel],
@@ -65,6 +79,15 @@ class Subject(WrittenModels):
         self.options, self._stands_for_file = options, stands_for_file
         self.is_node_code = is_cluster(written[0].model.protocol)
         self.keeps_nodes = is_alone and self.is_node_code and self.is_left_to_first
+        self.has_smaller_model = False
+        """Whether a smaller instance has taken the place of one that ``check`` chose."""
+        self.ahead: dict[str, Callable[[Turn], Outcome | None]] = {}
+        self.workers = ExitStack()
+        """Closing it ends the stages that run ``ahead``; see :mod:`..stages.ahead`."""
+
+    def take_pass(self, stage: str, turn: Turn) -> Outcome | None:
+        """Wait for a stage that another process has begun, and return its outcome if it passes."""
+        return self.ahead.pop(stage)(turn) if stage in self.ahead else None
 
     @cached_property
     def contract(self) -> Contract | None:
@@ -111,7 +134,8 @@ class Subject(WrittenModels):
         listed = getattr(self.modules[0], "MODELS", ()) if self.modules else ()
         models = (x for x in listed if isinstance(x, Model))
         own = [x for x in models if is_same_variant(x.protocol, first.model.protocol)]
-        own = own or [f.model for f in own_or_inherited_models(first.model.protocol, "")]
+        chosen = [] if own else own_or_inherited_models(first.model.protocol, "")
+        own += [complete_if_chosen(f, given).model for f in chosen]
         selection = Options(
             properties=given.selected_properties, deadlock=given.deadlock, symmetry=given.symmetry
         )

@@ -1,0 +1,69 @@
+"""Run independent stages of ``check`` in other processes, before their turn.
+
+A fault or an error cannot leave its process. So only a pass counts, and a stage with any other
+outcome runs again when its turn comes. The report does not depend on the number of processes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import BrokenExecutor, Future, wait
+from contextlib import suppress
+from typing import NamedTuple
+
+from ...explore.system import UnusedCodeWarning
+from ...support.stage_status import report_stage, showing_stages
+from ...support.worker_pool import POLL_S, forked_pool_calling
+from ..plans.check import CONTRACT, LARGER, PROGRESS
+from ..plans.stage import NotApplicable, Outcome, Passed, Refuted, Turn, in_file
+from ..variant_checks.subject import Subject
+
+AHEAD = {LARGER: "larger_searches", CONTRACT: "contract", PROGRESS: "progress"}
+"""The longest comes first. The main process meanwhile has the recovery and the written models."""
+
+
+class _Pass(NamedTuple):
+    covered: list[str]
+    warnings: list[UnusedCodeWarning]
+
+
+class _Found(Exception):
+    """Ends a stage at its first fault, before it shortens the run."""
+
+
+class _TurnAhead(Turn):
+    def refute(self, outcome: Refuted) -> Refuted:
+        raise _Found(outcome.summary)
+
+
+def start(subject: Subject, turn: Turn) -> Outcome:
+    """The stages share what the sampling has compiled. A time limit goes to them in their order."""
+    if subject.jobs < 2 or not subject.is_compiled or turn.deadline.left_s is not None:
+        return NotApplicable("the stages run one after another")
+
+    def run(name: str) -> _Pass | None:
+        own = _TurnAhead(turn.deadline, turn.earlier)
+        with suppress(Exception), showing_stages(lambda _: None):
+            if isinstance(in_file(AHEAD[name])(subject, own), Passed):
+                return _Pass(own.covered, own.warnings)
+        return None
+
+    with suppress(BlockingIOError, MemoryError):  # no further process
+        submit = subject.workers.enter_context(forked_pool_calling(run, len(AHEAD)))
+        subject.ahead = {name: _awaiting(name, submit(name)) for name in AHEAD}
+    return Passed()
+
+
+def _awaiting(name: str, future: Future[_Pass | None]) -> Callable[[Turn], Outcome | None]:
+    def take(turn: Turn) -> Outcome | None:
+        while not future.done():
+            report_stage(name, 0)
+            wait([future], POLL_S)
+        with suppress(BrokenExecutor):
+            if (passed := future.result()) is not None:
+                turn.covered += passed.covered
+                turn.warnings += passed.warnings
+                return Passed()
+        return None
+
+    return take
