@@ -63,6 +63,8 @@ def match_choice_loop(loop: ast.AST) -> ChoiceLoop | None:
     if not isinstance(loop, ast.For) or match_best_loop(loop):
         return None
     found = _match_filtered(loop) or _match_keyed_body(loop)
+    if found and found.key is None and not any(x.ifs for x in found.clauses):
+        return None  # the first or the last of a dict is commonly meant to be the oldest or newest
     return found if found and list_called_methods(found.list_rows()) is not None else None
 
 

@@ -62,7 +62,7 @@ def test_a_near_miss_is_not_translated(program):
 @pytest.mark.critical
 def test_a_batch_that_triggers_twice_leaves_an_obligation_open():
     loop = "for p in sorted(Id):;\tif self.last < 2:;\t\tself.acks.add(p);\t\tif self.acks:;\t\t\t"
-    assert check_handler(f"{loop}self.last = 1;\t\t\tself.acks.clear()").startswith("agrees in 0")
+    assert check_handler(f"{loop}self.last = 1;\t\t\tself.acks.clear()") == "agrees in 0 states"
 
 
 @pytest.mark.costly

@@ -254,6 +254,8 @@ class FiniteStructure:
     ) -> Compiled:
         """Compile a function that binds these unknowns in every way that satisfies the conjuncts,
         and calls ``finish`` on each until that returns true. It returns whether that happened."""
+        if t.FALSE in conjuncts:
+            return _constant_closure(False)
         conjuncts = [x for x in conjuncts if not self._is_solver_hint(x)]
         ready = [x for x in conjuncts if self.free_variables_and_parameters(x).isdisjoint(unbound)]
         waiting = [x for x in conjuncts if x not in ready]
@@ -303,7 +305,6 @@ class FiniteStructure:
                     [*unbound, *more], [*_conjuncts(x), *others], finish, splits - 1
                 )
                 for x in cases
-                if x is not t.FALSE
             ]
             return _compile_connective(queries, decisive=True)
         raise FormulaNotEvaluableError
