@@ -49,11 +49,13 @@ __all__ = [
     "fresh_variable",
     "function_symbols_in",
     "implies",
+    "instantiate",
     "int_literal",
     "ite",
     "match_variable_equation",
     "multiply",
     "negate",
+    "rename_by_height",
     "rename_functions",
     "replace_subterms",
     "requantify",
@@ -430,6 +432,66 @@ def substitute(t: Term, values: Mapping[Term, Term]) -> Term:
         return found
 
     return substitute_in(t)
+
+
+def instantiate(quantifier: Term, chosen: Sequence[Term]) -> Mapping[Term, Term]:
+    """Return the instance of each part of a quantifier's body for these closed terms. Nothing is
+    simplified, so that a certificate recognises the quantifiers within it."""
+    made = dict(zip(quantifier.binders, chosen, strict=True))
+    variables, body = frozenset(made), quantifier.args[0]
+
+    def substitute_in(t: Term) -> Term:
+        if t.free.isdisjoint(variables):
+            return t
+        if (found := made.get(t)) is None:
+            found = made[t] = _rebuild(t, tuple(map(substitute_in, t.args)), t.binders)
+        return found
+
+    made[body] = substitute_in(body)
+    return made
+
+
+_labels: dict[Term, str] = {}
+
+
+@cache
+def rename_by_height(f: Term) -> Term:
+    """Drop the patterns, and name each bound variable by how deeply quantifiers nest in its scope.
+    Closed formulas that differ only in those names are then one object, wherever they occur.
+
+    A quantifier with free variables gets a label as its ``name``, and its instances keep that. To a
+    certificate, those of different quantifiers are different atoms, however alike they look.
+    """
+
+    @cache
+    def rename_in(t: Term, names: frozenset[tuple[Term, Term]]) -> Term:
+        if not t.args:
+            return dict(names).get(t, t) if t.free else t
+        own = tuple(variable(f"height.{_height(t)}?{i}", x.sort) for i, x in enumerate(t.binders))
+        pairs = (*names, *zip(t.binders, own, strict=True))
+        args = (
+            rename_in(x, frozenset(y for y in pairs if y[0] in x.free))
+            if x.free
+            else rename_by_height(x)
+            for x in t.args
+        )
+        made = _rebuild(t, tuple(args), own)
+        if not (own and made.free):
+            return made
+        label = _labels.setdefault(made, f"inner {len(_labels)}")
+        return _intern_term(t.op, made.args, BOOL, name=label, binders=own)
+
+    return rename_in(f, frozenset())
+
+
+@cache
+def _height(t: Term) -> int:
+    """Closed subterms do not count: they mention no variable of the quantifiers around them."""
+    return bool(t.binders) + max((_height(x) for x in t.args if x.free), default=0)
+
+
+def _rebuild(t: Term, args: tuple[Term, ...], binders: tuple[Term, ...]) -> Term:
+    return _intern_term(t.op, args, t.sort, name=t.name, function=t.function, binders=binders)
 
 
 def rename_functions(t: Term, renaming: Mapping[Function, Function]) -> Term:

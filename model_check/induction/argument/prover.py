@@ -27,6 +27,7 @@ from ..solving.prover import TIME_LIMIT, ObligationResult, Problem, ProofStatus,
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
 from .explanation import explain_failure, name_handler
+from .partial_model import PartialModel
 from .query_cache import QueryCache
 from .search import MODELS, ProofSearch
 
@@ -170,6 +171,10 @@ class ArgumentProver(Prover):
         enabled = self.uses_cache and not needs_solver
         return QueryCache(self.encoder_for_options(MODELS), enabled=enabled)
 
+    @cached_property
+    def _model(self) -> PartialModel:
+        return PartialModel()
+
     def prove_obligation(
         self, cell: ProofObligation, among: Sequence[str] | None = None
     ) -> ObligationResult:
@@ -216,7 +221,7 @@ class ArgumentProver(Prover):
                 start = partial(
                     ProofSearch, self.encoder_for_options, query, settings,
                     own=cell.property_name, cited=[*cited, *lemmas], hints=used, later=later,
-                    induction=encoder.induction_of(cell),
+                    induction=encoder.induction_of(cell), model=self._model,
                 )  # fmt: skip
                 search = start()
                 failure = search.run(is_guess=is_guess)

@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache, cached_property
-from itertools import chain, groupby, islice
+from itertools import groupby, islice
 from typing import NamedTuple
 
 from ...backends.fol import terms as t
@@ -23,13 +23,16 @@ from ...backends.fol.hoisting import hoist_closed_quantifiers
 from ...backends.fol.signature import EncodingOptions
 from ...backends.fol.smtlib import sorts_in
 from ...backends.fol.solver import SolverAnswer, solve_to_depth
-from ...backends.fol.terms import Function, Term
+from ...backends.fol.terms import Term
 from ..obligations.induction_rule import InductionStep
 from ..solving.prover import RESOURCES, Problem, ProverSettings
 from ..solving.queries import Query, QueryEncoder
 from ..solving.strategies import BY_DEPTH
 from .goals import Instance, Subgoal, join_subgoals, split_goal
-from .small_world import Bounds, SmallWorld
+from .instantiation import GroundInstance, InstanceSearch, hide_quantifiers
+from .orders import embed_orders
+from .partial_model import PartialModel
+from .small_world import LEMMA, Bounds, SmallWorld
 
 __all__ = [
     "ALL_TERMS",
@@ -85,6 +88,8 @@ class ProvedSubgoal(NamedTuple):
     attempt: Attempt
     used: tuple[str, ...]
     problem: Problem
+    instances: Sequence[tuple[GroundInstance, bool]] | None = None
+    """If they were chosen by models: each instance, and whether it is in the unsat core."""
 
 
 class Failure(NamedTuple):
@@ -115,6 +120,7 @@ class ProofSearch:
         hints: Iterable[str] = (),
         later: Mapping[str, Callable[[], Term]] = {},
         induction: InductionStep | None = None,
+        model: PartialModel | None = None,
         seed: int = 0,
     ) -> None:
         if induction is not None:  # its hypothesis then plays the part of the lemma before a step
@@ -123,7 +129,7 @@ class ProofSearch:
             query = replace(query, hypotheses={**query.hypotheses, own: lower}, facts=facts)
         self._induction, self._doubts_worlds = induction, False
         self._encoders, self.query, self._settings, self._seed = encoders, query, settings, seed
-        self._own, self._later = own, later
+        self._own, self._later, self._model = own, later, model or PartialModel()
         self._cited = {own, *cited}
         self._hints = {*self._cited, *hints}
         self._signature = encoders(BY_DEPTH).signature
@@ -154,18 +160,32 @@ class ProofSearch:
             return None
         hard = []
         for subgoal in self._list_subgoals():
-            if self._try(subgoal, self._list_quick_attempts(subgoal)):
+            if self._try_briefly(subgoal):
                 continue
             if is_guess:
                 return Failure(subgoal)
             failure = self._look_for_counterexample(TINY, subgoal)
             if failure.world is not None:
                 return failure
-            if not self._try(subgoal, self._list_attempts(subgoal, failure.needed, 400)):
+            if not self._try_with(subgoal, failure.needed, 400):
                 hard.append(failure)  # a counterexample to another subgoal would say more
         if not self._settings.thorough:
             return next(iter(hard), None)
         return next(filter(None, map(self._decide_by_paths, hard)), None)
+
+    def _try_briefly(self, subgoal: Subgoal) -> bool:
+        return (
+            self._try(subgoal, self._list_likely_attempts(subgoal))
+            or self.try_instances(subgoal, [*self.query.hypotheses, *self._later], 1_000)
+            or self._try(subgoal, self._list_quick_attempts(subgoal))
+        )
+
+    def _try_with(self, subgoal: Subgoal, needed: Iterable[str] | None, effort: int) -> bool:
+        """Try the lemmas that a small world has needed, or without those all that may help."""
+        names = {self._own, *(needed or self._hints)}
+        return self.try_instances(subgoal, names, 4 * effort) or self._try(
+            subgoal, self._list_attempts(subgoal, names, effort)
+        )
 
     def _list_subgoals(self) -> Iterator[Subgoal]:
         """Split the goal. Most subgoals take less time than a call of Z3, so neighbours are first
@@ -180,20 +200,23 @@ class ProofSearch:
 
     def _decide_by_paths(self, failure: Failure) -> Failure | None:
         self._hints.update(failure.needed or ())
+        if self.try_instances(failure.subgoal, self.query.hypotheses, 5_000):
+            return None
         for path in self._list_hard_paths(failure.subgoal):
-            if self._try(path, self._list_quick_attempts(path)):
+            if path.path and self._try_briefly(path):
                 continue
             tiny = self._look_for_counterexample(TINY, path) if path.path else failure
             if tiny.world is not None:
                 return tiny
             needed = tiny.needed or failure.needed
-            attempts = self._list_attempts(path, needed, 1_200), self._list_last_attempts(path)
-            if self._try(path, chain(*attempts)):
+            if self._try_with(path, needed, 1_200) or self._try(
+                path, self._list_last_attempts(path)
+            ):
                 continue
             small = self._look_for_counterexample(SMALL, path)
             if small.world is not None:
                 return small
-            if not self._try(path, self._list_attempts(path, small.needed, 1_200)):
+            if small.needed is None or not self._try_with(path, small.needed, 1_200):
                 return Failure(path, None, small.needed or needed)
         return None
 
@@ -225,23 +248,19 @@ class ProofSearch:
     def _list_likely_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
         yield Attempt(self._select(self._likely), LOCAL, 250, 7)
         yield Attempt(self._select(self._likely, subgoal), BARE, 250, 8)
-        for last in self.proved[-1:]:
+        for last in (x for x in self.proved[-1:] if x.instances is None):
             is_whole = last.attempt.hypotheses.get(self._own) is self._light.get(self._own)
             same = self._select(last.used, None if is_whole else subgoal)
             yield last.attempt._replace(hypotheses=same, effort=250)
 
     def _list_quick_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
-        yield from self._list_likely_attempts(subgoal)
         yield Attempt(self._light, LOCAL, 500, 4, 8)
         yield Attempt(self._light, BARE, 200, 4, 8)
         yield Attempt(self._select(self._likely, subgoal), BY_DEPTH, 250, 8, 12)
         yield Attempt(self._select(self._hints, subgoal), BARE, 200, 10)
         yield Attempt(self.query.hypotheses, BY_DEPTH, 200, 4, 12)
 
-    def _list_attempts(
-        self, subgoal: Subgoal, needed: Iterable[str] | None, effort: int
-    ) -> Iterator[Attempt]:
-        names = {self._own, *(needed or self._hints)}
+    def _list_attempts(self, subgoal: Subgoal, names: set[str], effort: int) -> Iterator[Attempt]:
         more = {*names, *self._cited} - self._later.keys()
         yield Attempt(self._select(more, subgoal), BARE, effort, 6, 12)
         yield Attempt(self._select(more, subgoal), replace(LOCAL, laws=True), effort, 8, 12)
@@ -308,7 +327,7 @@ class ProofSearch:
         encoder = self._encoders(style)
         query = replace(self.query, hypotheses=hypotheses, goal=goal)
         problem = hoist_closed_quantifiers(encoder.query_to_named_assertions(query))
-        problem, models = _embed_orders(problem, self._signature.laws), style == MODELS
+        problem, models = embed_orders(problem, self._signature.laws), style == MODELS
         resources, work = self._resources(effort), 0
         for limit in range(depth, max(depth, deepest) + 1, 2):
             given, spent = self._failed.get(key := (*problem, models, limit), (0, 0))
@@ -328,6 +347,35 @@ class ProofSearch:
                 break
             work = spent
         return False
+
+    def try_instances(self, subgoal: Subgoal, names: Iterable[str], effort: int) -> bool:
+        """Choose instances of these lemmas by models, and have a new solver confirm them."""
+        if self.is_late:
+            return False
+        attempt = Attempt(self._select(names), MODELS, effort, 2)
+        query = replace(self.query, hypotheses=attempt.hypotheses, goal=subgoal.formula)
+        problem = self._encoders(MODELS).query_to_named_assertions(query)
+        unlikely = {f"{LEMMA}{x}" for x in attempt.hypotheses.keys() - self._likely}
+        search = InstanceSearch(self._signature, self._model, problem, unlikely, self._seed)
+        answer = search.run(self._resources(effort))
+        self.work += search.work
+        if answer is not SolverAnswer.UNSATISFIABLE:
+            return False
+        facts = [(f"{LEMMA}{i}", x.formula) for i, x in enumerate(search.instances)]
+        ground = [(name, hide_quantifiers(f)) for name, f in (*search.problem, *facts)]
+        reply = solve_to_depth(
+            self._signature, embed_orders(ground, self._signature.laws),
+            depth=attempt.depth, resources=self._resources(10 * effort), seed=0, models=False,
+        )  # fmt: skip
+        self.work += reply.work
+        if reply.answer is SolverAnswer.UNSATISFIABLE:
+            core = {int(x) for x in reply.used if x.isdigit()}
+            used = tuple(x for x in reply.used if not x.isdigit())
+            kept = [(x, i in core) for i, x in enumerate(search.instances)]
+            problem += [(f"instance.{i}", facts[i][1]) for i in sorted(core)]
+            self.proved.append(ProvedSubgoal(subgoal, attempt, used, problem, kept))
+            self._hints.update(used)
+        return reply.answer is SolverAnswer.UNSATISFIABLE
 
     def _solve_small_world(self, bounds: Bounds, subgoal: Subgoal) -> Failure:
         if self.is_late:
@@ -356,44 +404,3 @@ def _weaken(f: Term, sorts: frozenset[str], polarity: bool | None) -> Term:
         return t.TRUE if polarity else t.FALSE
     signs = iter([polarity] if f.binders else t.argument_polarities(f, polarity))
     return t.map_direct_subterms(f, lambda x: _weaken(x, sorts, next(signs, None))) if f.args else f
-
-
-def _embed_orders(problem: Problem, laws: Mapping[Function, Sequence[Term]]) -> Problem:
-    """Replace each total order by an injection into the integers, which saves the instances of its
-    axioms. Every finite order has one."""
-    orders = dict.fromkeys(x for _, f in problem for x in _orders_in(f))
-    axioms = {t.alpha_normalise(x) for f in orders for x in laws[f]}
-    kept = (
-        x for x in problem if _has_more_than_orders(x[1]) or t.alpha_normalise(x[1]) not in axioms
-    )
-    made = [(name, _with_ranks(f) if _orders_in(f) else f) for name, f in kept]
-    for i, order in enumerate(orders):
-        x = t.variable("x", order.domain[0])
-        back = t.apply_function(Function(f"{x.sort}/unrank", (t.INT,), x.sort), (_rank(x),))
-        made.append((f"rank.{i}", t.forall((x,), t.TRUE, t.equal(back, x), [(_rank(x),)])))
-    return made
-
-
-@cache
-def _orders_in(f: Term) -> tuple[Function, ...]:
-    return tuple(filter(_is_order, t.function_symbols_in(f)))
-
-
-def _is_order(f: Function) -> bool:
-    return len(f.domain) == 2 and f.name == f"{f.domain[0]}.<="
-
-
-def _has_more_than_orders(f: Term) -> bool:
-    return len(_orders_in(f)) < len(t.function_symbols_in(f))
-
-
-@cache
-def _with_ranks(f: Term) -> Term:
-    if f.function is not None and _is_order(f.function):
-        low, high = (_rank(_with_ranks(x)) for x in f.args)
-        return t.compare("<=", low, high)
-    return t.map_direct_subterms(f, _with_ranks) if f.args else f
-
-
-def _rank(x: Term) -> Term:
-    return t.apply_function(Function(f"{x.sort}/rank", (x.sort,), t.INT), (x,))

@@ -6,12 +6,15 @@ checker's witnesses, and the refutations of its subgoals are joined by the cut r
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from itertools import product
 
+from ...backends.fol import terms as t
 from ...backends.fol.signature import EncodingOptions
+from ...backends.fol.terms import Term
+from ..argument.orders import is_order
 from ..argument.search import ALL_TERMS, MODELS, THOUSAND, WITNESSES, ProofSearch, ProvedSubgoal
 from ..obligations.proof_obligations import ProofObligation
 from ..solving.prover import RESOURCES, ProverSettings
@@ -25,6 +28,9 @@ from .quantifier_instances import QuantifierInstantiator
 __all__ = ["refute_by_subgoals", "refute_coverage", "refute_disorder"]
 
 Instantiators = Callable[[EncodingOptions], QuantifierInstantiator]
+
+BY_MODELS = 20_000
+"""The effort for choosing instances by models, where Z3's own proof does not give them."""
 
 
 def refute_by_subgoals(
@@ -53,6 +59,8 @@ def refute_by_subgoals(
     hypotheses = {**search.query.hypotheses, **after}
 
     def refute_subgoal(proved: ProvedSubgoal, given: Premises) -> list[Step] | None:
+        if proved.instances is not None:
+            return refute(main.terms, given, _translate_instances(main, proved, given))
         used, pinned = {x: hypotheses[x] for x in proved.used}, list[Instance]()
         if own in used and proved.attempt.hypotheses[own] is not used[own]:
             used[own], instances = search.instantiate_own(proved.subgoal)
@@ -65,15 +73,49 @@ def refute_by_subgoals(
             )  # fmt: skip
             if found is not None and (steps := refute(main.terms, given, [*pinned, *found])):
                 return steps
+        if search.try_instances(proved.subgoal, [own, *proved.used], BY_MODELS):
+            return refute_subgoal(search.proved.pop(), given)
         return None
 
     parts = {}
-    for proved in search.proved:
+    for proved in (*search.proved,):
         goal = main.translate(proved.subgoal.formula)
         if (steps := refute_subgoal(proved, {**premises, GOAL: -goal})) is None:
             return None
         parts[goal] = steps
     return join_refutations(main.terms, premises[GOAL], parts, premises, witnesses)
+
+
+def _translate_instances(
+    main: QuantifierInstantiator, proved: ProvedSubgoal, premises: Premises
+) -> list[Instance]:
+    """Return the instances that the prover has chosen by models, and those of the axioms of orders
+    for the elements that they compare."""
+    assert proved.instances is not None
+    translate, found = main.translate, list[Instance]()
+    origins: dict[Term, tuple[Term, dict[Term, int]]] = {}
+    formulas = [f for name, f in proved.problem if not name.startswith("instance.")]
+    for instance, is_needed in proved.instances:
+        q, chosen = instance.quantifier, instance.chosen
+        own = (main.name_witnesses if instance.is_witness else main.instantiate)(q, chosen)
+        values = dict(zip(q.binders, map(translate, chosen), strict=True))
+        for old, new in t.instantiate(q, chosen).items():
+            if old.binders and old.free:
+                source, outer = origins.get(old, (old, {}))
+                origins[new] = source, outer | {x: values[x] for x in old.free & values.keys()}
+                if not new.free:
+                    translate.record_instance(new, *origins[new])
+        if is_needed:
+            found += own
+            formulas.append(instance.body)
+    compared = {y for f in formulas for y in _list_compared_elements(f)}
+    return found + _instantiate_orders(main.terms, premises, sorted(map(translate, compared)))
+
+
+@cache
+def _list_compared_elements(f: Term) -> frozenset[Term]:
+    own = frozenset(f.args if is_order(f.function) else ())
+    return own.union(*map(_list_compared_elements, () if f.binders else f.args))
 
 
 def _list_variations(proved: ProvedSubgoal) -> Iterator[tuple[EncodingOptions, int, int, int]]:
@@ -113,16 +155,21 @@ def refute_coverage(terms: TermTable, premises: Premises, at: str) -> list[Step]
 
 def refute_disorder(terms: TermTable, premises: Premises) -> list[Step] | None:
     """Show that keys are strictly ordered, with the axioms of orders for three arbitrary keys."""
-    values = sorted(terms.free[premises[GOAL]])
+    keys = sorted(terms.free[premises[GOAL]])
+    return refute(terms, premises, _instantiate_orders(terms, premises, keys))
+
+
+def _instantiate_orders(
+    terms: TermTable, premises: Premises, values: Sequence[int]
+) -> list[Instance]:
     orders = (f for name, f in premises.items() if name.endswith(" is totally ordered"))
-    instances = [
+    return [
         (q, chosen)
         for q in _list_quantifiers(terms, orders)
         for chosen in product(
             *([x for x in values if terms.sort[x] == s] for s in _sorts_of(terms, q))
         )
     ]
-    return refute(terms, premises, instances)
 
 
 def _list_atoms(terms: TermTable, formulas: Iterable[int]) -> Iterator[int]:

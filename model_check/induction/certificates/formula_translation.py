@@ -172,6 +172,11 @@ class FormulaTranslator:
             made = terms.rename(made, self._renaming, self._renamed)
         return terms.substitute(made, replaced)
 
+    def record_instance(self, closed: Term, source: Term, values: Mapping[Term, int]) -> None:
+        """Translate a quantifier as the instance of another. By itself it could get another form,
+        because subterms that have become equal would share a parameter."""
+        self._done[closed] = self.translate_with_substitution(source, values)
+
     def translate_application(self, f: Function, arguments: Sequence[int]) -> int:
         """Translate the application of a function of this style."""
         if _is_always_true_hint_predicate(f):
