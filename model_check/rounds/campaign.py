@@ -48,7 +48,7 @@ __all__ = [
 ]
 
 PLAN = (
-    (3, 3), (5, 4), (4, 3), (2, 1), (3, 8), (5, 22), (4, 14), (3, 26), (6, 2), (7, 3), (5, 6),
+    (3, 3), (5, 4), (4, 3), (2, 1), (3, 8), (5, 19), (4, 14), (3, 26), (6, 2), (7, 6), (5, 6),
 )  # fmt: skip
 """The nodes and the work of each shard. Short ones come first, since they find most bugs. Six and
 seven nodes get little, since their runs are slow and few bugs need them."""

@@ -111,7 +111,8 @@ class _Search(ABC):
         self.close()
         self._sampler = self._make_sampler(_capacity_for(work))
         self._sampler.words[mem.RANDOM] = heap.mix(heap.mix(0, self._seed), self.runs)
-        self._sampler.words[mem.TRIES_TAKEOVERS] = self.tries_takeovers
+        has_liars = self._sampler.words[mem.OWN_ACTIONS]  # a takeover takes none of their steps
+        self._sampler.words[mem.TRIES_TAKEOVERS] = self.tries_takeovers and not has_liars
         call = self._sampler.machine.call
         call("mark_initial_state")
         for step in self.first_steps:
