@@ -236,14 +236,18 @@ class NodeRun:
                 if is_sequence(old) and is_sequence(new) and [*new][: len(old)] != [*old]:
                     yield me, name
 
+    def is_added(self, role: list[Any], name: str) -> bool:
+        """Whether a field is a variant's own."""
+        base = None if self._is_lab else base_of(type(self.nodes[0][role[0]]))
+        return base is not None and name.partition(".")[0] not in field_hints(base)
+
     def is_essential(self, role: list[Any], name: str) -> bool:
         """Whether a field is durable, a role or a log, is read by the property or a marked method,
         or is one that a variant adds."""
         cls = type(self.nodes[0][role[0]])
-        base = None if self._is_lab else base_of(cls)
         return (
             name in durable_fields(cls)
-            or (base is not None and name.partition(".")[0] not in field_hints(base))
+            or self.is_added(role, name)
             or name.rpartition(".")[2] in self.read
             or self.is_log(role, name)
             or any(isinstance(x, Enum) for x in self.list_values(role, name))

@@ -2,20 +2,22 @@
 
 **Source** The layout is that of Figure 8 in D. Ongaro and J. Ousterhout, "In Search of an
 Understandable Consensus Algorithm" (2014): a row for each node, a colour for each term, and a thick
-border for the leader. All lengths are in points, from the top left.
+border for the leader. The slots of Paxos are drawn like a log with gaps. All lengths are in points,
+from the top left.
 """
 
 from __future__ import annotations
 
 import re
 import textwrap
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum
 from html import escape
 from typing import Any, NamedTuple
 
+from ...spec.lang.values import Sort
 from ..support.latex_symbols import AMS_SIGNS, SIGNS
-from .node_run import NodeRun, Round
+from .node_run import Cell, NodeRun, Round
 from .node_values import format_value, is_sequence
 from .value_formatting import is_record, record_fields, render
 
@@ -30,6 +32,9 @@ TINTS = ("E3C8F2", "B5E3C4", "FFD699", "B8D7FF", "FFC2C2", "E8E8A8")
 INK, QUIET, MARK = "000000", "555555", "A8322A"
 MOST_FIELDS = 3
 """The number of fields that are shown if there is no log. Beside a log, one is shown."""
+MOST_OWN_FIELDS, MOST_SLOTS = 2, 8
+"""So many of a variant's own fields come on top, and a dict is drawn as cells if its keys span at
+most so many slots."""
 
 TEX_ESCAPES = {x: rf"\symbol{{{ord(x)}}}" for x in "\\{}$&#^_%~"}
 
@@ -85,12 +90,17 @@ def draw_rounds(run: NodeRun) -> Figure:
 
 
 def _list_captions(run: NodeRun, each: Round) -> Iterator[tuple[str, str]]:
+    """A log shows by itself what its messages have done, and the state of Paxos does not."""
     said: list[tuple[str, str]] = []
+    has_log = any(run.is_log(x, y) for x in run.list_roles() for y in run.list_changing_fields(x))
     for number in range(max(1, each.first), each.last + 1):
         step, me = run.behaviour.steps[number - 1], run.node_of(number)
         if step.action == "restart" or me is None:
             said.append((step.call(), QUIET))
-        for departure in run.departures[number]:
+        message = "" if has_log else _describe_decisive_message(run, number)
+        if message:
+            said.append((message, MARK if run.departures[number] else INK))
+        for departure in () if message else run.departures[number]:
             name = departure.text.partition(" ")[0]
             said.append((f"{render(me)}: {name} differs", MARK))
         for owner, verb, value in run.list_results(number):
@@ -98,6 +108,41 @@ def _list_captions(run: NodeRun, each: Round) -> Iterator[tuple[str, str]]:
     yield from dict.fromkeys(said)
     if run.behaviour.loop is not None and each.first > run.behaviour.loop:
         yield "repeats for ever", QUIET
+
+
+def _describe_decisive_message(run: NodeRun, number: int) -> str:
+    """Name a message that arrives late or again, or that the variant handles in its own way."""
+    arrival = run.describe_arrival(number).partition(",")[0]
+    given = run.behaviour.steps[number - 1].arguments
+    if number not in run.causes or not (arrival or run.departures[number]):
+        return ""
+    message = given["message"]
+    text = (
+        f"{type(message).__name__}({_abridge(message)})"
+        if is_record(message)
+        else _abridge(message)
+    )
+    return f"{render(given['sender'])}->{render(given['node'])} {text}" + f", {arrival}" * bool(
+        arrival
+    )
+
+
+def _abridge(value: Any) -> str:
+    """``Proposal(Ballot(1, n0), c1)`` becomes ``1.n0 c1``."""
+    if not is_record(value):
+        return format_value(value)
+    parts = [x for _, x in record_fields(value)]
+    is_ballot = len(parts) == 2 and type(parts[0]) is int and isinstance(parts[1], Sort)
+    return ("." if is_ballot else " ").join(map(_abridge, parts))
+
+
+def _as_slots(cell: Cell | None) -> dict[int, Any] | None:
+    """Return a dict whose keys are ints, which a state stores as a set of pairs; else None."""
+    if cell is None or not cell.text.startswith("{") or not isinstance(cell.value, Iterable):
+        return None
+    pairs = [*(cell.value.items() if hasattr(cell.value, "items") else cell.value)]
+    is_dict = all(type(x) is tuple and len(x) == 2 and type(x[0]) is int for x in pairs)
+    return dict(pairs) if is_dict and len(dict(pairs)) == len(pairs) else None
 
 
 class _Table:
@@ -109,11 +154,16 @@ class _Table:
         changing = run.list_changing_fields(role)
         shown = [x for x in changing if run.is_essential(role, x)] or changing
         logs = [x for x in shown if run.is_log(role, x)][:1]
-        others = [x for x in shown if not run.is_log(role, x)][: 1 if logs else MOST_FIELDS]
+        self._slots = range(0)
+        if not logs:
+            logs, self._slots = self._choose_slots(shown)
+        own = [x for x in shown if run.is_added(role, x) and x not in logs][:MOST_OWN_FIELDS]
+        others = [x for x in shown if not run.is_log(role, x) and x not in logs]
+        others = [*dict.fromkeys([*others[: 1 if logs else MOST_FIELDS], *own])]
         self._name_width = LETTER * (1 + max(len(render(x)) for x in role))
         self._widths = {
             name: LETTER
-            * (1 + max(len(name), *(len(run.text_of(x, me, name)) for x in ends for me in role)))
+            * (1 + max(len(name), *(len(self._format(x, me, name)) for x in ends for me in role)))
             for name in others
         }
         self._log = logs[0] if logs else ""
@@ -123,9 +173,30 @@ class _Table:
         self.width = self._name_width + sum(self._widths.values()) + log_width
         self.height = LINE + ROW * len(role) + 2
 
+    def _choose_slots(self, names: Sequence[str]) -> tuple[list[str], range]:
+        """Return the first field that is a dict of slots, if there is one, and those slots."""
+        for name in names:
+            dicts = [_as_slots(x[me].get(name)) for x in self._run.cells for me in self._role]
+            keys = [key for x in dicts for key in x or ()]
+            if None not in dicts and keys and max(keys) - min(keys) < MOST_SLOTS:
+                return [name], range(min(keys), max(keys) + 1)
+        return [], range(0)
+
+    def _format(self, number: int, me: Any, name: str) -> str:
+        """Beside slots, records lose the names of their classes, as the cells do."""
+        cell = self._run.cells[number][me].get(name)
+        if cell is None or not self._slots:
+            return self._run.text_of(number, me, name)
+        if (slots := _as_slots(cell)) is not None:
+            return ", ".join(f"{key}: {_abridge(slots[key])}" for key in sorted(slots))
+        return _abridge(cell.value) if is_record(cell.value) else cell.text
+
     def _list_entries(self, number: int, me: Any) -> list[str]:
-        """An entry such as ``Entry(1, c1)`` becomes ``1 c1``."""
+        """An entry such as ``Entry(1, c1)`` becomes ``1 c1``. An empty slot has no text."""
         cell = self._run.cells[number][me].get(self._log)
+        if self._slots:
+            slots = _as_slots(cell) or {}
+            return [_abridge(slots[x]) if x in slots else "" for x in self._slots]
         if cell is None or not is_sequence(cell.value):
             return []
         parts = ([y for _, y in record_fields(x)] if is_record(x) else [x] for x in cell.value)
@@ -146,8 +217,10 @@ class _Table:
                 yield Box(left - 1.5, y - 5, self._name_width - 1, 10, "FFFFFF", is_thick=True)
             yield Label(left, y, render(me))
             for x, name in zip(starts, self._widths, strict=False):
-                yield Label(x, y, self._run.text_of(number, me, name))
+                yield Label(x, y, self._format(number, me, name))
             for i, entry in enumerate(self._list_entries(number, me)):
+                if self._slots and not entry:
+                    continue
                 x, term = starts[-1] + i * self._cell_width, re.search(r"\d+", entry)
                 tint = TINTS[int(term[0]) % len(TINTS) if term else 0]
                 yield Box(x, y - 5, self._cell_width, 10, tint, leads)

@@ -54,6 +54,31 @@ def test_the_tikz_compiles_and_fits_a_column(tmp_path):
     assert [0 < float(x) <= COLUMN for x in widths] == [True, True]
 
 
+TRUSTING = """from ballotproof.spec.nodes.multi_paxos import Accept, Ballot, Id, MultiPaxos
+
+class Trusting(MultiPaxos):
+    trusted: int = 0
+
+    def may_join(self, ballot: Ballot) -> bool:
+        return True
+
+    def on_accept(self, sender: Id, m: Accept) -> None:
+        self.trusted = m.slot
+        super().on_accept(sender, m)
+"""
+
+
+@pytest.mark.costly
+def test_a_paxos_variant_has_its_slots_its_field_and_its_messages(tmp_path):
+    (tmp_path / "trusting.py").write_text(TRUSTING, "utf-8")
+    words = ["check", "trusting.py/3-nodes-2-ballots", "--no-grow", "--figure", "run.svg"]
+    assert run_here(words, tmp_path)[0] == 12
+    texts = [x.text for x in ElementTree.parse(tmp_path / "run.svg").getroot() if x.text]
+    assert {"accepted", "trusted"} <= {*texts}
+    assert len({x[-2:] for x in texts if re.fullmatch(r"\d\.n\d c\d", x)}) == 2
+    assert any(re.match(r"n\d->n\d Accept\(", x) for x in texts)
+
+
 def test_a_users_text_stays_text_in_svg():
     assert ElementTree.fromstring(render_figure_as_svg(ODD))[1].text == ODD.shapes[0].text
 
