@@ -370,7 +370,7 @@ class Campaign:
             for shard, result in zip(shards, results, strict=True):
                 self.take_result(shard, result)  # before the shard counts as done
                 self._waiting.pop(0)
-                if self.failing is not None:
+                if result.script is not None:
                     return True
                 done = self._planned_work - sum(x.work for x in self._waiting)
                 if self._waiting and done - shard.work < FIRST_ANSWER * WORK <= done:

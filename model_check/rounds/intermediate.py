@@ -21,12 +21,12 @@ __all__ = ["add_intermediate_properties"]
 def add_intermediate_properties(model: Model) -> Model | None:
     """Return the same instance of a cluster that has these invariants too, and selects only them.
     None if there are none, or if they do not fit the variant's names and types."""
-    variant = model.protocol
+    variant: Any = model.protocol
     base = next((x for x in variant.__mro__ if companions_of(x).intermediate), None)
     if base is None:
         return None
     declared = load_companion(base, companions_of(base).intermediate or "")
-    if not (isinstance(declared, type) and issubclass(declared, base)):  # a copy of a base
+    if base not in getattr(declared, "__mro__", ()):  # a copy of a base
         return None
     added = {x for x in dir(declared) if x[0] != "_"}.difference(dir(base))
     if added & {*dir(variant), *field_names(variant)}:

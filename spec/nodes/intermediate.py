@@ -64,7 +64,8 @@ class SnapshotsIntermediate(SnapshotsCluster, RaftIntermediate):
     """The same, where a snapshot stands for its entries."""
 
     def holds_entry(self, s: raft.Id, index: int, term: int) -> bool:
-        return index <= self.nodes[s].snapshot.index or self.nodes[s].term_at(index) == term
+        compacted: int = self.nodes[s].snapshot.index  # type: ignore[attr-defined]  # the nodes have snapshots
+        return index <= compacted or self.nodes[s].term_at(index) == term
 
 
 class PaxosIntermediate(paxos.PaxosCluster):

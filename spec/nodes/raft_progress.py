@@ -63,7 +63,7 @@ class MembersProgress(MembersCluster, RaftProgress):
     def commits_change_if_any_is_left(self) -> bool:
         """The same, unless a server that applies new entries may remove no voter any more."""
         return self.commits_new_change() or any(
-            not any(self.nodes[s].may_remove(x) for x in Id)
+            not any(self.nodes[s].may_remove(x) for x in Id)  # type: ignore[attr-defined]  # the nodes have members
             for s in self.have_applied(self.past_log + 1)
         )
 

@@ -62,7 +62,8 @@ def compile_watching(model: Model, extended: Model) -> StepProgram:
     """Return a program for a model that also watches the invariants which ``extended`` adds to it
     and selects. **Errors** SpecError, Unsupported."""
     fields = [*node_fields(roles_of(model.protocol)).values()]
-    program = lower_cluster(read(extended.protocol, extended), fields, extended.properties or ())
+    watched = [*(extended.properties or ())]
+    program = lower_cluster(read(extended.protocol, extended), fields, watched)
     for protocol in (model.protocol, extended.protocol):
         _watching_programs_of(protocol)[:] = [program]
     return program
