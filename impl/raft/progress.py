@@ -77,9 +77,10 @@ def room_in(p: Progress, window: int) -> int:
 
 def after_loss(p: Progress, window: int) -> Progress:
     """Halve a window that was full, as TCP does: it may be larger than the link's queue, and would
-    then lose a part of every burst. A window of two is left as it is."""
+    then lose a part of every burst. Until it has recovered, each further loss halves what was in
+    flight, since a few large messages can fill that queue too. Two are left as they are."""
     count = len(p.inflight)
-    if count <= 2 or room_in(p, window) > 0:
+    if count <= 2 or (p.backoff == 0 and room_in(p, window) > 0):
         return p
     return replace(p, backoff=REPLIES_PER_SLOT * (window - count // 2))
 

@@ -26,6 +26,10 @@ def test_proposals_do_not_compete_with_the_batches_of_a_laggard(seed):
     assert check_recovery("impl.paxos.multi", load=True, seed=seed, recoveries=1).stall is None
 
 
+def test_a_window_that_is_never_full_shrinks_to_a_queue_of_two_large_entries():
+    assert check_recovery("impl.raft", load=True, seed=7301322, recoveries=1).stall is None
+
+
 @pytest.mark.slow
 @pytest.mark.nightly
 @pytest.mark.parametrize("core", CORES)
