@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable
+from contextlib import suppress
 
 __all__ = ["estimate_size_bytes"]
 
@@ -20,7 +21,11 @@ SCALAR_BYTES = 2
 
 
 def estimate_size_bytes(attributes: Iterable[object]) -> int:
-    return sum(_estimate(x, MOST_VALUES) for x in attributes)
+    size = 0
+    for x in attributes:
+        with suppress(Exception):  # a user's object may raise anything; the audit reports it
+            size += _estimate(x, MOST_VALUES)
+    return size
 
 
 def _estimate(x: object, budget: int) -> int:
