@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 from ...spec.lang.classes import dataclass
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, Span, SpecError
+from ...spec.lang.loop_invariants import LoopOfMethod
 from ...spec.lang.network import Network
 from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.nodes.extensions import Extensions
@@ -77,6 +78,7 @@ class AnnotationTranslator:
     normal_forms: dict[Any, ast.FunctionDef | ast.AsyncFunctionDef] = field(default_factory=dict)
     """The methods that are translated in their :mod:`.normal_form`."""
     failed_methods: dict[Any, None] = field(default_factory=dict)  # those with an error
+    loop_invariants: dict[Any, LoopOfMethod] = field(default_factory=dict)  # only in a proof
     fixes_order: bool = False  # see `read_in_fixed_order`
     extensions: Extensions | None = None  # None outside node code, where no record extends another
     _open: list[type[Any]] = field(default_factory=list)  # records whose fields are being read

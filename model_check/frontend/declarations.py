@@ -13,6 +13,7 @@ from ...spec.lang import property as claims
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.lemmas import lemma
+from ...spec.lang.loop_invariants import loop_invariant
 from ...spec.lang.model import constants_of
 from ...spec.lang.network import BagNetwork, FifoNetwork
 from ...spec.lang.network import Network as NetworkField
@@ -255,6 +256,7 @@ def is_language_decorator(decorator: ast.expr, module: ModuleType) -> bool:
     called = (
         found is claims.refines
         or found is lemma
+        or found is loop_invariant
         or (found is recursive and ast.unparse(named).split(".")[-1] == "recursive")
     )
     return called if named is not decorator else found in DECORATORS

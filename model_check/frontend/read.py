@@ -20,6 +20,7 @@ from ...spec.lang.cluster import check_requests
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import ErrorCollector, SpecError
 from ...spec.lang.loaded_code import require_loaded_code
+from ...spec.lang.loop_invariants import loop_invariants_of
 from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
@@ -54,6 +55,7 @@ __all__ = [
     "list_strings",
     "read",
     "read_in_fixed_order",
+    "read_with_loop_invariants",
     "refinement_targets",
     "translate_single_helper",
 ]
@@ -96,6 +98,12 @@ def read_in_fixed_order(model: Model) -> n.Spec:
     matter. So this serves only to look for runs that plain Python confirms. **Errors** SpecError.
     """
     return erase_python_sorts(_translate_with_inference(model.protocol, model, fixes_order=True)[0])
+
+
+def read_with_loop_invariants(model: Model) -> n.Spec:
+    """Translate a protocol that :func:`read` accepts, with the arguments of each of its loop
+    invariants ahead of the loop. **Errors** SpecError."""
+    return erase_python_sorts(_translate_with_inference(model.protocol, model, is_proof=True)[0])
 
 
 def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
@@ -186,7 +194,7 @@ def _translate_in_run(protocol: type[Protocol], model: Model) -> tuple[n.Spec, P
 
 
 def _translate_with_inference(
-    protocol: type[Protocol], model: Model, *, fixes_order: bool = False
+    protocol: type[Protocol], model: Model, *, fixes_order: bool = False, is_proof: bool = False
 ) -> tuple[n.Spec, ProtocolContext]:
     """Translate a protocol; again, if that finds strings, which then form one sort, or the sorts of
     locals (:mod:`.analysis.local_type_inference`) or of :mod:`.analysis.signature_inference`. The
@@ -197,6 +205,7 @@ def _translate_with_inference(
     while True:
         found = AnnotationTranslator(strings=strings, local_sorts=local_sorts)
         found.normal_forms, found.fixes_order = normal_forms, fixes_order
+        found.loop_invariants = loop_invariants_of(protocol) if is_proof else {}
         if is_cluster(protocol):
             found.extensions = extensions_of(protocol)
         try:

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from .fairness import strongly_fair, weakly_fair
     from .fault_assumptions import fair_loss, faults_end, no_loss, random_timing
     from .lemmas import lemma
+    from .loop_invariants import loop_invariant
     from .model import AssumptionFails, Deadlocks, Holds, Model, Violated
     from .network import BagNetwork, FifoNetwork, Network, SetNetwork
     from .proof import Proof
@@ -80,6 +81,7 @@ __all__ = [
     "invariant",
     "leads_to",
     "lemma",
+    "loop_invariant",
     "majority",
     "reachable",
     "record",
@@ -110,6 +112,7 @@ if not TYPE_CHECKING:  # otherwise type checkers would accept any name
         "protocol",
         "property",
         "lemmas",
+        "loop_invariants",
         "quorum",
         "network",
         "fairness",

@@ -28,6 +28,7 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import split_object_fields
 from ...ir.sorts import BOOL, INT, ElementSort, SeqSort, SetSort
+from .assertions import Problem, fail
 from .entry_loops import change_entry_by_entry
 from .lists import elements_of
 from .loop_counters import bound_while, count_list_changes, remove_counters
@@ -284,7 +285,7 @@ def _split_at_trigger(s: n.Loop, variables: Variables) -> Block | None:
         tested = list_sources(rest, {name for x in tests for name in reads(x)})
         disabling = (tested & variables.keys() & list_targets(block)) - list_targets(rest)
         if disabling and _calls_for_same_effect(s, block):
-            never = n.SeqItem(n.Seq((), SeqSort(BOOL)), number(0), BOOL, span=branch.span)
+            never = fail(Problem.SECOND_TRIGGER, branch.span)
             again = _replace_blocks(s.body, block.__eq__, (n.Let("second trigger", never),))
             return _split(s, variables, block.__eq__, again)
     return None

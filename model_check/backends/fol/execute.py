@@ -16,10 +16,12 @@ from ....spec.lang.errors import InternalError, Unsupported
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.blame import blame_for_loop
+from ...ir.loop_invariants import split_invariants
 from ...ir.sorts import BOOL, BagSort, OptionSort, SeqSort, SetSort, Sort
 from . import terms as t
 from .dependent_loops import rewrite_dependent_loop, rewrite_sorted_loop
 from .evaluate import Fields, SymbolicEnvironment, SymbolicEvaluator
+from .invariant_rule import cut_loop
 from .lists import match_list_of_order
 from .loop_rewriting import rewrite_loop
 from .loop_updates import LoopUpdates
@@ -76,6 +78,8 @@ class SymbolicActionResult:
     constants: tuple[Term, ...] = ()
     branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
     """For each ``if``: the condition that it is reached, its test, and the source of that."""
+    is_exact: bool = True
+    """False if an invariant stands for a loop, so that there are more steps than Python takes."""
 
 
 @dropping_empty_sequences()
@@ -111,6 +115,7 @@ def execute_symbolically(
                 tuple(tests),
                 done.constants,
                 done.branches,
+                done.is_exact,
             )
         )
     return found
@@ -141,6 +146,7 @@ class _ExecutionState:
     tests: tuple[Term, ...]
     constants: tuple[Term, ...]
     branches: tuple[tuple[Term, Term, n.Expr], ...] = ()
+    is_exact: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -265,7 +271,7 @@ class _SymbolicExecutor:
     def execute_branch(self, s: n.Branch, run: _ExecutionState, path: Term) -> _ExecutionState:
         test = self.ev.evaluate_formula(s.test, run.env)
         run = replace(run, tests=(*run.tests, test), branches=(*run.branches, (path, test, s.test)))
-        before = run.env
+        before, guards = run.env, len(run.guard)
         ends: list[SymbolicEnvironment] = []
         for block, when in ((s.then, test), (s.orelse, t.negate(test))):
             run = replace(run, env=before)
@@ -274,8 +280,10 @@ class _SymbolicExecutor:
                     run = self.execute_statement(x, run, t.conjunction((path, when)))
             ends.append(run.env)
         then, orelse = ends
+        if not run.is_exact:  # what follows has only these guards to tell it the result of a loop
+            self.ev.context.append(((), t.conjunction(run.guard[guards:]), ()))
         names = self.merge_locals(test, then, orelse)
-        fields = {f: ite_value(test, v, orelse.fields[f]) for f, v in then.fields.items()}
+        fields = {f: ite_value(test, then.fields[f], orelse.fields[f]) for f in before.fields}
         return replace(run, env=replace(before, names=names, fields=fields))
 
     def merge_locals(
@@ -295,6 +303,9 @@ class _SymbolicExecutor:
     # ------------------------------------------------------------------------------- loops
     def execute_loop(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """Execute a loop as it is, or else the simpler statements to which it can be rewritten."""
+        invariants, body = split_invariants(s)
+        if invariants:
+            return self.execute_by_invariants(replace(s, body=body), invariants, run, path)
         self.depth += 1
         try:
             return self.execute_first_form(s, run, path)
@@ -304,6 +315,20 @@ class _SymbolicExecutor:
             raise
         finally:
             self.depth -= 1
+
+    def execute_by_invariants(
+        self, s: n.Loop, invariants: list[n.Expr], run: _ExecutionState, path: Term
+    ) -> _ExecutionState:
+        """Execute one arbitrary round. This is never within the variables of another loop, whose
+        rounds would share the arbitrary values."""
+        (arbitrary, block), env = cut_loop(s, invariants, run.env.names), run.env
+        for x in arbitrary:
+            name = self.ev.signature.fresh_name("loop")
+            try:
+                env = env.with_binding(x.name, self.ev.signature.uninterpreted_value(name, x.sort))
+            except NoFirstOrderEncodingError as error:
+                self.ev.raise_unsupported(s, str(error))
+        return self.execute_rewritten(block, replace(run, env=env, is_exact=False), path)
 
     def execute_first_form(self, s: n.Loop, run: _ExecutionState, path: Term) -> _ExecutionState:
         """An action is executed twice: for its effect, and to collect its obligations. Both must

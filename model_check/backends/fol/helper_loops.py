@@ -13,6 +13,7 @@ from functools import cache
 from ....spec.lang.errors import Unsupported
 from ...ir import nodes as n
 from ...ir import walk
+from ...ir.loop_invariants import is_arguments
 from ...passes.expand_helpers import expand_helpers
 from ...passes.inline import inline
 from ...passes.inline_effects import inline_effects
@@ -47,9 +48,18 @@ def inline_for_prover(spec: n.Spec) -> n.Spec:
     for action in (spec.init, *spec.actions) if evaluator.is_node_code else ():
         list_looping_calls(action.body)
     refused = {f.name for f in looping if not _has_formula(evaluator, f)}
-    if refused and not _has_formulas_for_actions(inline(spec)):  # arguments may help
-        spec = expand_helpers(spec, refused)
+    described = {f.name for f in looping if _has_loop_invariant(spec, f)}
+    if described or (refused and not _has_formulas_for_actions(inline(spec))):  # arguments may help
+        spec = expand_helpers(spec, refused | described)
     return inline(spec)
+
+
+def _has_loop_invariant(spec: n.Spec, f: n.Function) -> bool:
+    calls = (
+        spec.function(x.function) for x in walk.subexpressions(f.body) if isinstance(x, n.Call)
+    )
+    is_own = any(map(is_arguments, walk.statements_in(f.body)))
+    return is_own or any(_has_loop_invariant(spec, x) for x in calls)
 
 
 def _has_formulas_for_actions(spec: n.Spec) -> bool:

@@ -39,8 +39,8 @@ REFUSAL = (
 )
 NODE_LOOPS = (
     "a loop whose rounds depend on each other. The prover reads loops that send, output, count, "
-    "search, append to a log, or merge entries into a dict; otherwise handle one element in each "
-    "message or timeout, or use a slice or a comprehension"
+    "search, drain a queue, append to a log, or merge entries into a dict; for any other, write a "
+    "`@loop_invariant` among the lemmas"
 )
 
 Key = tuple[n.Expr, bool]

@@ -15,6 +15,7 @@ from ...ir import nodes as n
 from ...ir import walk
 from ...ir.object_fields import substitute
 from ...ir.sorts import BOOL, INT, SeqSort, SetSort, TupleSort
+from .assertions import Problem, fail
 from .loop_rewriting import FALSE, TRUE
 from .loop_summaries import inline_stable_locals, list_sources, move_to, slice_block, to_expression
 from .loop_variables import (
@@ -65,7 +66,7 @@ def require_distinct_keys(s: n.Loop, variables: Variables) -> Block | None:
             earlier = n.Generator(j.name, INT, replace(s.domain, high=i), None)
             each = n.Generator(i.name, INT, s.domain, None), earlier
             twice = n.Fold(n.FoldOp.ANY, n.Eq(key, substitute(key, i, j)), each, BOOL)
-            never = n.SeqItem(n.Seq((), SeqSort(BOOL)), number(0), BOOL, span=s.span)
+            never = fail(Problem.REPEATED_KEY, s.span)
             return n.Branch(twice, (n.Let("repeated key", never),), ()), *block
     return None
 

@@ -45,6 +45,7 @@ from ..jumps import (
     lower_search_loop_to_any,
     replace_jumps,
 )
+from ..loop_invariants import translate_arguments
 from ..python_sorts import ListSort, MutableSetSort, UnorderedListSort
 from ..scope import Scope
 from .best_loops import translate_best_loop
@@ -168,6 +169,7 @@ def _translate_for_without_else(
     found, containers = (pairs, []) if pairs else translate_loop_iterable(m, node, scope, before)
     note_stores_at_own_key(m, node, found, before)
     m.unknown_names -= {x.id for x in ast.walk(node.target) if isinstance(x, ast.Name)}
+    arguments = translate_arguments(m, node, scope)
     gaps = m.skipped_statements
     kept = _defined_locals(m, scope)
     loop = _translate_loop(m, node, node.target, node.body, found, scope)
@@ -193,7 +195,7 @@ def _translate_for_without_else(
             if isinstance(exits[0], Break):
                 raise Diagnostic.LOOP_JUMP.error(exits[0].span, domain=shown)
             raise Diagnostic.RETURN_IN_LOOP.error(exits[0].span, domain=shown)
-        return [*before, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
+        return [*before, *arguments, *lower_loop_with_exit_flags(loop, m.result, scope)[0]]
     loop = replace(loop, body=replace_jumps(loop.body, lambda _: ()))
     if not m.is_ordered(found.domain):
         if (reason := _explain_order_dependence(m, loop, kept)) is not None:
@@ -211,7 +213,7 @@ def _translate_for_without_else(
                     "own entry of a dict, or make the change in a method that is called once"
                 )
             raise error.advised(advise_on_unordered_loop(node, reason) or _advise_node(m, node))
-    return [*before, loop]
+    return [*before, *arguments, loop]
 
 
 def _explain_order_dependence(m: MethodContext, loop: n.Loop, kept: set[str]) -> str | None:
@@ -253,9 +255,10 @@ def translate_while(m: MethodContext, node: ast.While, scope: Scope) -> list[n.S
         node.body if endless else [ast.copy_location(ast.If(node.test, node.body, [leave]), node)]
     )
     counter = ast.copy_location(ast.Name("the iteration", ast.Store()), node.test)
+    arguments = translate_arguments(m, node, scope)
     loop = _translate_loop(m, node, counter, [*body], TranslatedIterable(rounds, ir.INT), scope)
     statements, running = lower_loop_with_exit_flags(loop, m.result, scope)
-    result = [*statements, make_assertion(scope, n.Not(running, span=at), at)]
+    result = [*arguments, *statements, make_assertion(scope, n.Not(running, span=at), at)]
     if m.result is not None and not any(isinstance(x, Break) for x in statements_in(loop.body)):
         result.append(_make_failing_return(m.result, at))  # the assertion has failed before
     return result

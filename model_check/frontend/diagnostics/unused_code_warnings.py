@@ -202,7 +202,7 @@ def _warn_of_uncalled_helpers(
 
 def _is_helper(name: str, member: object) -> bool:
     unmarked = inspect.isfunction(member) and getattr(member, "__kind__", None) is None
-    return unmarked and name not in ("init", RESTART_HOOK)
+    return unmarked and not hasattr(member, "__loop__") and name not in ("init", RESTART_HOOK)
 
 
 def _reachable_attributes(parts: list[tuple[str, set[str]]], helpers: set[str]) -> set[str]:

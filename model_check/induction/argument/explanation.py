@@ -11,6 +11,7 @@ from ....spec.lang.nodes.description import is_in_cluster_model
 from ....spec.lang.source import text_of
 from ...backends.fol import terms as t
 from ...backends.fol import values as v
+from ...backends.fol.assertions import describe_problem
 from ...backends.fol.evaluate import SymbolicEnvironment
 from ...backends.fol.execute import SymbolicActionResult
 from ...backends.fol.signature import strip_name_prefixes
@@ -76,7 +77,8 @@ def _find_conjunct(encoder: QueryEncoder, cell: ProofObligation, failure: Failur
         partial = {
             x: e for f, e in encoder.partial_expressions.items() for x in (f, *t.conjuncts(f))
         }
-        return next((_quote(partial[f].span, False) for f, _ in chain[::-1] if f in partial), None)
+        e = next((partial[f] for f, _ in chain[::-1] if f in partial), None)
+        return e and Quote(str(e.span), text_of(e.span), False, describe_problem(e) or "")
     own = {e.span for e in walk.subexpressions(cell.goal.body)}
     found = [
         (e, not is_true)

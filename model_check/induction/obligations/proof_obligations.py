@@ -30,13 +30,15 @@ from ....spec.lang.classes import dataclass
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Unsupported, UsageError
 from ....spec.lang.lemmas import Justification, lemmas_of
+from ....spec.lang.loop_invariants import loop_invariants_of
 from ....spec.lang.model import Model
 from ....spec.lang.network import SetNetwork
 from ....spec.lang.proof import Proof
 from ....spec.lang.protocol import Protocol
 from ...backends.fol.helper_loops import inline_for_prover
 from ...frontend.faults import remove_restart_limit
-from ...frontend.read import read
+from ...frontend.loop_invariants import misuse_of
+from ...frontend.read import read, read_with_loop_invariants
 from ...ir import nodes as n
 from ...ir import walk
 from ...ir.sorts import SeqSort, SubsetSort
@@ -46,6 +48,7 @@ from ...passes.substitute_sort import substitute_sort
 from .ghosts import check_only_ghost_state_added, forget_iteration_orders
 from .induction_rule import read_lemma_with_key
 from .lemma_order import check_citations, order_by_citations
+from .loop_invariants import attach_loop_invariants
 from .ranking_ir import RankingArgument, RankingRulePremise
 
 __all__ = [
@@ -392,6 +395,11 @@ def generate_obligations(proof: Proof) -> VerificationConditions:
         )
     if proof.protocol is not proof.of:
         check_only_ghost_state_added(proof, *map(forget_iteration_orders, (original, extended)))
+    if loops := loop_invariants_of(proof.protocol):
+        if proof.rankings:
+            fix = "remove it: an invariant does not show that its loop ends"
+            raise misuse_of(next(iter(loops)), "is a loop invariant in a proof of liveness", fix)
+        extended = read_inlined_protocol_ir(proof, proof.protocol, with_loop_invariants=True)
     candidates = _candidate_invariants(proof, original, extended)
     left = tuple(p for p in extended.properties if p not in candidates)
     extended = replace(extended, properties=left)
@@ -536,16 +544,21 @@ def model_without_sort_sizes(proof: Proof, protocol: type[Protocol]) -> Model:
     )
 
 
-def read_inlined_protocol_ir(proof: Proof, protocol: type[Protocol]) -> n.Spec:
+def read_inlined_protocol_ir(
+    proof: Proof, protocol: type[Protocol], *, with_loop_invariants: bool = False
+) -> n.Spec:
     """Read a protocol as IR with helpers inlined, the proof's network and unlimited restarts.
 
     **Errors** SpecError when the protocol cannot be read.
     """
-    spec = inline_for_prover(read(protocol, model_without_sort_sizes(proof, protocol)))
+    model = model_without_sort_sizes(proof, protocol)
+    spec = inline_for_prover(
+        read_with_loop_invariants(model) if with_loop_invariants else read(protocol, model)
+    )
     if proof.restarts:
         spec = remove_restart_limit(spec)
     for sort in () if proof.quorums_intersect else spec.sorts:
         if isinstance(sort, SubsetSort) and sort.intersecting:
             spec = substitute_sort(spec, sort, replace(sort, intersecting=False))
     check_wellformed(spec, LoweringStage.INLINED)
-    return spec
+    return attach_loop_invariants(model, spec) if with_loop_invariants else spec

@@ -27,6 +27,7 @@ class Quote(msgspec.Struct, frozen=True):
     place: str
     text: str
     value: bool
+    problem: str = ""  # of an expression that may be an error, if more is known
 
 
 class HandlerAnswer(msgspec.Struct, frozen=True):

@@ -20,6 +20,7 @@ from pathlib import Path
 
 from ....spec.lang.classes import dataclass
 from ....spec.lang.errors import InternalError, Unsupported
+from ...backends.fol.assertions import describe_problem
 from ...backends.fol.opaque_subformulas import abstract_shared_subformulas
 from ...backends.fol.seeded_triggers import with_seeded_triggers
 from ...backends.fol.signature import EncodingOptions
@@ -1017,6 +1018,8 @@ def _versions_of(
 
 
 def _describe_undefined(e: n.Expr) -> str:
+    if (problem := describe_problem(e)) is not None:
+        return f"this {problem}"
     match e:
         case n.Size() | n.Fold(n.FoldOp.SUM):
             return (

@@ -233,6 +233,8 @@ class FormulaValidator:
         steps: dict[Arguments, Step] = {}
         read, sorts = self.encoding.evaluate_symbolic_value, self.lowering.seal(action).parameters
         for case in self.lowering.action_cases(action):
+            if not case.is_exact:
+                raise FormulaNotEvaluableError
             enabled = t.conjunction((*case.facts, case.guard))
             for given in self.structure.find_solutions(enabled, case.constants, {}):
                 arguments = tuple(read(case.parameters[p.name], p.sort, given) for p in sorts)

@@ -128,7 +128,7 @@ def explain_lemma(row: LemmaRow, failure: HandlerAnswer, *, details: bool = Fals
     if (conjunct := failure.conjunct) is None:
         yield from [f"  {row.name} is at {row.place}"] if row.place else []
     elif not row.place:
-        yield f"{quote(conjunct)} may have no value"
+        yield f"{quote(conjunct)} {conjunct.problem or 'may have no value'}"
     elif is_refuted:
         yield f"{quote(conjunct)} is {conjunct.value}, which breaks it"
     else:

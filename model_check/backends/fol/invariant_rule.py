@@ -1,0 +1,134 @@
+"""Replace a loop by its invariant, with the usual rule for partial correctness::
+
+    assert invariant
+    give everything that the loop changes an arbitrary value, and assume the invariant
+    if there is another round:
+        run it
+        if it did not break: assert invariant, and stop this path
+
+Each assertion becomes a definedness obligation of the action, and assumes only what precedes it. So
+the invariant is proved, by induction on the rounds, wherever the action is shown to raise no error.
+
+**Source** M. Barnett and K. R. M. Leino, "Weakest-Precondition of Unstructured Programs" (2005).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from ...ir import nodes as n
+from ...ir import walk
+from ...ir.object_fields import split_object_fields
+from ...ir.sorts import BOOL, INT, SeqSort, SetSort, Sort, TupleSort
+from .assertions import Problem, fail
+from .loop_variables import (
+    ONE,
+    Block,
+    Variable,
+    assign,
+    carried_variables,
+    flag_of,
+    is_while,
+    number,
+    reads,
+    target_of,
+)
+
+__all__ = ["CutLoop", "cut_loop"]
+
+
+class CutLoop(NamedTuple):
+    """Statements without the loop, and the locals that must first get an arbitrary value."""
+
+    arbitrary: list[n.Var]
+    block: Block
+
+
+def cut_loop(s: n.Loop, invariants: Sequence[n.Expr], outer: Collection[str]) -> CutLoop:
+    """``outer`` are the locals in scope. The loop's body no longer has its invariants."""
+    arbitrary: list[n.Var] = []
+
+    def any_value(name: str, sort: Sort) -> n.Var:
+        arbitrary.append(n.Var(f"some {name} of {s.name}", sort))
+        return arbitrary[-1]
+
+    variables = carried_variables(s, outer)
+    flag, body = flag_of(s, variables) or (None, s.body)
+
+    def claims(progress: n.Expr) -> Iterator[n.Expr]:
+        for claim in invariants:
+            assert isinstance(claim, n.LetIn)
+            yield replace(claim, value=progress)
+
+    domain = n.Var(f"domain of {s.name}", s.domain.sort)
+    if isinstance(domain.sort, SeqSort):
+        done: n.Expr = any_value("count", INT)
+        first, after = number(0), n.Add(done, ONE)
+        if is_while(s) and flag is not None:  # its limit on the rounds is no part of the proof
+            known, has_more, element = n.Le(first, done), n.Literal(True, BOOL), done
+        else:
+            known = n.And((n.Le(first, done), n.Le(done, n.Size(domain))))
+            has_more, element = n.Lt(done, n.Size(domain)), n.SeqItem(domain, done, s.sort)
+    else:
+        done, element = any_value("set", SetSort(s.sort)), any_value("element", s.sort)
+        first, after = n.SetOf((), done.sort), n.WithElement(done, element, done.sort)
+        has_more = n.Not(n.IsSubset(domain, done))
+        is_new = n.And((n.In(element, domain), n.Not(n.In(element, done))))
+        known = n.And((n.IsSubset(done, domain), n.Implies(has_more, is_new)))
+    again: Block = (
+        *(_assert(x, Problem.INVARIANT_AFTER_ROUND) for x in claims(after)),
+        n.Require(n.Literal(False, BOOL)),
+    )
+    block = (
+        n.Let(domain.name, s.domain if isinstance(s.domain, n.Range) else _by_position(s.domain)),
+        *(_assert(x, Problem.INVARIANT_AT_ENTRY) for x in claims(first)),
+        *_forget(s, [x for x in variables.values() if x != flag], any_value),
+        n.Require(known),
+        *map(n.Require, claims(done)),
+        n.Branch(
+            has_more,
+            (
+                n.Let(s.name, element),
+                *body,
+                *(again if flag is None else [n.Branch(flag, again, ())]),
+            ),
+            (),
+        ),
+    )
+    return CutLoop(arbitrary, block if flag is None else (n.Branch(flag, block, ()),))
+
+
+def _by_position(e: n.Expr) -> n.Expr:
+    """Let a computed list have one value, whose length is that of its items."""
+    return n.TupleItem(n.Tuple((e,), TupleSort((e.sort,))), 0, e.sort)
+
+
+def _assert(claim: n.Expr, problem: Problem) -> n.Stmt:
+    never = fail(problem, claim.span)
+    return n.Let("asserted invariant", n.If(claim, n.Literal(True, BOOL), never, BOOL))
+
+
+def _forget(
+    s: n.Loop, variables: list[Variable], any_value: Callable[[str, Sort], n.Var]
+) -> Iterator[n.Stmt]:
+    """Assign an arbitrary value to each variable; of a node, only to the fields that change."""
+    if (split := split_object_fields(s)) is not None:
+        parts = [n.Field(x.field, x.value.sort) for x in split.load]
+        rest = [
+            x for x in variables if not (isinstance(x, n.Field) and x.name == split.store.field)
+        ]
+        yield from (*split.load, *_forget(split.loop, [*parts, *rest], any_value), split.store)
+        return
+    for x in variables:
+        new: n.Expr = any_value(f"{type(x).__name__} {x.name}", x.sort)
+        writes = (y for y in walk.statements_in(s.body) if target_of(y) in reads(x))
+        if isinstance(x.sort, SetSort) and all(_only_adds(y, x) for y in writes):
+            new = n.UnionOf(x, new, x.sort)
+        yield assign(x, new)
+
+
+def _only_adds(s: n.Stmt, x: Variable) -> bool:
+    (value,) = walk.direct_expressions(s)
+    return isinstance(value, n.WithElement | n.UnionOf) and walk.children(value)[0] == x

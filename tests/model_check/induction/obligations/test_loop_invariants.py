@@ -1,0 +1,116 @@
+"""A loop invariant is proved and never only assumed, so it proves nothing false.
+
+Each test edits one proved file, and reads the solver's answers, which no sampled run can hide.
+"""
+
+from pathlib import Path
+
+import pytest
+
+from ballotproof.model_check.discovery.written_arguments import build_proof_of_lemmas
+from ballotproof.model_check.induction.argument.prover import ArgumentProver
+from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
+from ballotproof.model_check.induction.solving.prover import ProverSettings
+from ballotproof.spec.lang.errors import SpecError
+from ballotproof.spec.lang.reflection_cache import caching_reflection
+from tests.agree.two_engines import compare, loaded
+
+pytestmark = pytest.mark.critical
+
+TEXT = (Path(__file__).parents[3] / "data/as_python/loop_invariants.py").read_text(encoding="utf-8")
+POWER, OUTPUTS = "return power > rounds", "return self.outputs_are_positive()"
+GAIN = "return gain >= 0 and all(gain >= x for x in visited)"
+DEFINED, POSITIVE = "request/defined", "request/outputs_are_positive"
+
+
+def list_open(*edits):
+    text = TEXT + "MODELS[0] = Model(name='m', protocol=Argument, sizes={Id: 1})\n"
+    for old, new in edits:
+        assert text.count(old) == 1
+        text = text.replace(old, new)
+    with loaded(text) as (model,), caching_reflection():
+        conditions = generate_obligations(build_proof_of_lemmas(model.protocol, [model]))
+        own = [x for x in conditions.obligations if x.action_name == "request"]
+        results = ArgumentProver(conditions, ProverSettings()).prove(own)
+    return {x.name for x in own if not results[x.name].status.holds}
+
+
+def test_true_invariants_prove_the_protocol():
+    assert list_open() == set()
+
+
+@pytest.mark.sampled(2, "false")
+@pytest.mark.parametrize(
+    "edit",
+    [
+        (POWER, "return False"),
+        (POWER, "return power > 1 or rounds > 0"),
+        (POWER, "return power == 1"),
+        (POWER, "return 0 < power and rounds < 40"),
+        (OUTPUTS, "return not self.outputs"),
+        (GAIN, "return gain == 0"),
+        (GAIN, "return gain >= 0 and all(gain > x for x in visited)"),
+        ("power *= 2", "power -= 2"),
+        ("self.output(self.round_up(x))", "self.output(self.round_up(x) - 1)"),
+        ("if x > 0:", "if x != 0:"),
+    ],
+    ids=[
+        "false", "not at entry", "not preserved", "a late round", "outputs", "before", "visited",
+        "a bug in a round", "a bug after an inner loop", "a bug for some elements",
+    ],
+)  # fmt: skip
+def test_an_invariant_that_fails_leaves_an_obligation_open(edit):
+    assert DEFINED in list_open(edit)
+
+
+@pytest.mark.sampled(1, "break")
+@pytest.mark.parametrize("exit_", ["break", "return"])
+def test_a_round_that_leaves_the_loop_is_followed(exit_):
+    """It need not restore the invariant, but what it does must keep the lemmas."""
+    first = "            if x not in self.unique:\n"
+    leave = (
+        "            if x == 7:\n                self.output({})\n                " + exit_ + "\n"
+    )
+    assert list_open((first, leave.format(1) + first)) == set()
+    assert list_open((first, leave.format(0) + first)) == {POSITIVE}
+
+
+@pytest.mark.sampled(1)
+@pytest.mark.parametrize(("old", "lost"), [(OUTPUTS, POSITIVE), (GAIN, "request/no_debt")])
+def test_nothing_but_the_invariant_is_known_after_the_loop(old, lost):
+    assert list_open((old, "return True")) == {lost}
+
+
+def test_an_outer_loop_cannot_share_the_values_of_an_inner_one():
+    """Each round would then output the same power."""
+    twice = "        for x in (*self.unique, amount):\n"
+    loop = "        for y in self.payers:\n            self.output(self.round_up(y))\n"
+    edits = (
+        (twice, loop + twice),
+        ("on_request, 2)", "on_request, 3)"),
+        ("on_request)", "on_request, 2)"),
+    )
+    assert list_open(*edits) == {DEFINED, POSITIVE, "request/no_debt"}
+
+
+@pytest.mark.sampled(2)
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        ("on_request, 2)", "on_request, 3)", r"names loop 3 of on_request\(\), which has 2"),
+        ("(Ledger.round_up)", "('round_up')", "names no method"),
+        ("power: int, rounds", "power: int, other: int, rounds", "other, which has no value"),
+        ("power: int, rounds", "power: int, limit: bool, rounds", "takes limit as bool, but"),
+        ("power: int, rounds", "power: int, visited: frozenset[int], rounds", "does not fit"),
+        ("self.round_up(x))", "1)", "is for a loop that takes no invariant"),
+    ],
+)
+def test_a_misuse_is_named(old, new, said):
+    with pytest.raises(SpecError, match=said):
+        list_open((old, new))
+
+
+def test_a_search_ignores_loop_invariants():
+    text = TEXT.replace(POWER, "return False").replace("protocol=Ledgers", "protocol=Argument")
+    with loaded(text) as (model,):
+        assert compare(model).codes == set()
