@@ -9,7 +9,10 @@ from typing import Any
 
 from ...spec.lang.callees import names_in
 from ...spec.lang.model import Model
+from ...spec.lang.node import durable_fields
 from ...spec.lang.nodes.description import description_of, is_cluster, is_model_method, roles_of
+from ...spec.lang.nodes.life_cycle import is_users
+from ...spec.lang.source import annotated_names
 from ...spec.lang.values import Universe
 from ..explore.property_checks import PropertyKind
 from . import terminal
@@ -85,7 +88,22 @@ def describe_cause(counterexample: Counterexample, model: Model | None) -> str:
     if claim.place is None and claim.doc:
         return f"{claim.doc.rstrip('.')}."
     said = _describe_witnesses(counterexample, run, model) or _describe_last_step(run)
-    return " ".join([f"{claim.name} is violated.", *said.split()])
+    return " ".join([f"{claim.name} is violated.", *said.split(), *_describe_lost_fields(run)])
+
+
+def _describe_lost_fields(run: NodeRun) -> list[str]:
+    """Name the user's own fields that the first such restart resets, since one may be the cause."""
+    for number, step in enumerate(run.behaviour.steps, 1):
+        if step.action == "restart" and (me := run.node_of(number)) is not None:
+            old, new = run.nodes[number - 1][me], run.nodes[number][me]
+            own = [x for cls in filter(is_users, type(old).__mro__) for x in annotated_names(cls)]
+            lost = [x for x in own if getattr(old, x, None) != getattr(new, x, None)]
+            if lost := [x for x in lost if x not in durable_fields(type(old))]:
+                return [
+                    f"The restart in step {number} resets {', '.join(dict.fromkeys(lost))}; a "
+                    "field survives only if its type is `Durable[...]`."
+                ]
+    return []
 
 
 def format_broken_invariant(

@@ -256,7 +256,10 @@ def import_with_diagnostics(load: Callable[[], ModuleType], path: Path | None = 
         span = Span(error.filename or str(path), line, column, line, column + 1)
         raise Diagnostic.NOT_PYTHON.error(span, error=error.msg) from None
     except ImportError as error:
-        raise Diagnostic.IMPORT_FAILS.error(_user_code_span(error), error=error) from None
+        from .import_advice import advise_on_import  # noqa: PLC0415  # only for an error
+
+        failure = Diagnostic.IMPORT_FAILS.error(at := _user_code_span(error), error=error)
+        raise failure.advised(advise_on_import(error, at)) from None
     except BaseException as error:  # SystemExit too: it is what the user's file does when imported
         raise _wrap_exception_as_spec_error(error) from None
     for observe in IMPORT_OBSERVERS:
@@ -268,9 +271,10 @@ def _wrap_exception_as_spec_error(error: BaseException) -> SpecError:
     said = f"{type(error).__name__}: {error}"
     span = _user_code_span(error)
     from ..frontend.diagnostics.advice import advise_on_import_error  # noqa: PLC0415  # only for an error
+    from .import_advice import advise_on_loading  # noqa: PLC0415  # as above
 
     return Diagnostic.LOADING_FAILS.error(span, error=said).advised(
-        advise_on_import_error(error, span)
+        advise_on_loading(error, span) or advise_on_import_error(error, span)
     )
 
 

@@ -13,12 +13,13 @@ from typing import Any
 
 from ...spec.lang.errors import SpecError
 from ...spec.lang.network import Network
+from ...spec.lang.nodes.description import is_node_class
 from ...spec.lang.values import Bag, Map, Set, Sort
 from .random_walk import generate_walk
 from .search import RuntimeErrorFound
 from .system import System
 
-__all__ = ["describe_unbounded_growth"]
+__all__ = ["advise_on_bound", "describe_unbounded_growth"]
 
 STEPS = 1_000
 WALKS = 3
@@ -42,9 +43,22 @@ def describe_unbounded_growth(system: System) -> tuple[str, ...]:
             return ()
         if len(path.steps) == STEPS:  # else it got stuck
             states = path.states()[:: STEPS // (PARTS * LOOKS)]
-            shown = [system.show(state) for state in states]
+            shown = [_split_nodes(system.show(state)) for state in states]
             return _format_growth_warning(*_find_growing_fields(shown), shown[-1])
     return ()
+
+
+def _split_nodes(state: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Put each field of a cluster's nodes first, as a variable such as ``nodes[n].log``."""
+    split: dict[str, Any] = {}
+    for name, value in state.items():
+        nodes = dict(value.items()) if isinstance(value, Map) else {}
+        if nodes and is_node_class(type(first := next(iter(nodes.values())))):
+            for x in fields(first):
+                split[f"{name}[n].{x.name}"] = Map(
+                    {k: getattr(v, x.name) for k, v in nodes.items()}
+                )
+    return {**split, **{k: x for k, x in state.items() if not any(f"{k}[" in y for y in split)}}
 
 
 def _find_growing_fields(
@@ -75,13 +89,24 @@ def _format_growth_warning(
     and_so = f", and so do {' and '.join(f'`{x}`' for x in others)}" if others else ""
     reached = f"{found[name]:,}{'' if ints else ' entries'} after {STEPS:,} random steps"
     read = f"self.{name}[...]" if isinstance(last[name], Map) else f"self.{name}"
-    if ints:
+    if "[n]." in name:
+        ids = type(next(iter(last[name].items()))[0]).__name__
+        ways = advise_on_bound(f"self.{name}" if ints else f"len(self.{name})", ids)
+    elif ints:
         ways = f"require({read} < 10), a @constraint, or integers=(0, 10) in the Model"
     else:
         ways = f"require(len({read}) < 4), a @constraint, or lengths=4 in the Model"
     return (
         f"`{name}` keeps growing ({reached}){and_so}: the search may never end",
         f"bound it with {ways}",
+    )
+
+
+def advise_on_bound(size: str, ids: str) -> str:
+    """Return the words after "bound it with", for an expression about the node ``n``."""
+    return (
+        "a method of the cluster: `@constraint` above `def is_short(self) -> bool: return "
+        f"all({size} <= 2 for n in {ids})`"
     )
 
 

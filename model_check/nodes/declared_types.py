@@ -72,12 +72,27 @@ class DeclaredTypes:
             cls = type(value)
             if is_dataclass(cls) and {*cls.__mro__}.isdisjoint(alternatives(self._kinds[effect])):
                 error = error.advised(f"add {cls.__name__} to that type, or give another value")
-                if effect == "send" and Node not in self._cls.__bases__:
+                if effect == "output":
+                    error.advice = (
+                        f"output a {show_type(self._kinds[effect])}, or add `| {cls.__name__}` to "
+                        "the third type in `Node[...]`"
+                    )
+                elif effect == "send" and Node in self._cls.__bases__:
+                    error.advice = (
+                        f"add `| {cls.__name__}` to the messages, the second type in `Node[...]`"
+                    )
+                elif effect == "send" and Node not in self._cls.__bases__:
                     error.advice = (
                         f"a variant declares a message by `def on_message(self, sender: "
                         f"{type(self._sender).__name__}, message: Message | {cls.__name__})`; "
                         "handle it there, and pass others to `super().on_message(sender, message)`"
                     )
+            elif effect == "set_timer" and type(value) in (int, float):
+                error.advice = 'write `self.set_timer("name", delay_ms)`, with the name first'
+            elif effect == "send" and not is_dataclass(cls) and not isinstance(value, type):
+                error.advice = (
+                    "send a record: declare `@record class Hello: ...`, and send `Hello()`"
+                )
             raise error
         given = self._classes, "on_message", self._sender, value
         if effect == "send" and not any(takes(x, *given) for x in self._classes):

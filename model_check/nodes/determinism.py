@@ -18,6 +18,7 @@ from ...spec.lang.callees import is_user_function, reachable_functions
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import Span, SpecError
 from ...spec.lang.instrumentation import instrumented_code
+from ...spec.lang.node import EFFECTS
 from ...spec.lang.nodes.description import roles_of
 from ...spec.lang.source import class_ast, class_span, span_in, span_of, suggest_close_name
 from .effects import Call, Effects, Fields, Surroundings
@@ -99,7 +100,9 @@ class DeterminismChecks:
         problem = f"assigns self.{name} in {handler}(), but declares no such field"
         declared = (x.name for x in dataclasses.fields(self.node_class))
         guess = suggest_close_name(name, declared, "did you mean `{}`? If not, ") or ""
-        advice = f"{guess}add `{name}: ... = ...` to the class"
+        advice = f"{guess}add `{name}: ... = ...` to the class, with a type and an initial value"
+        if name in EFFECTS:
+            advice = f"{name} is a method; write `self.{name}(...)`"
         return self.error(problem, advice, self._find_assignment(name) or self._span(handler))
 
     def _find_assignment(self, name: str) -> Span | None:

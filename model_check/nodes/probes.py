@@ -30,6 +30,7 @@ from typing import Any, Literal, Union, get_args, get_origin
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.nodes.life_cycle import field_hints
+from ...spec.lang.nodes.operand_advice import advise_on_comparison
 from ...spec.lang.source import span_in, tree_of
 from ...spec.lang.values import Set, Sort, SubsetOf
 from ..explore.system import UnusedCodeWarning
@@ -189,7 +190,8 @@ class Probes:
             if isinstance(node, ast.Call) and left == "tuple":
                 error = Diagnostic.MATCH_SUBJECT.error(at, type="this tuple", cls=right)
                 return error.advised("unpack it, as in `for node, value in self.outputs`")
-            return Diagnostic.INCOMPARABLE.error(at, left=left, right=right)
+            error = Diagnostic.INCOMPARABLE.error(at, left=left, right=right)
+            return error.advised(advise_on_comparison(*self._clashes[site]))
         return None
 
     def warn_of_misspelt_strings(self) -> Iterator[UnusedCodeWarning]:

@@ -88,7 +88,9 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
                     called_from(),
                     cls=f"{cls.__name__}[{', '.join(map(show_type, classes))}]",
                     problem="is not a cluster of a node class",
-                    advice="write `Cluster[Elector]`, with `class Elector(Node[Id, Message])`",
+                    advice=f"write two bases, `{cls.__name__}, Cluster[{show_type(classes[0])}]`"
+                    if are_nodes
+                    else "write `Cluster[Elector]`, with `class Elector(Node[Id, Message])`",
                 )
             return cluster_of(*classes)
 
@@ -100,6 +102,13 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
                 cls=cls.__name__,
                 problem="sets node_class, which does not change its nodes",
                 advice=f"add the base class `Cluster[{show_type(cls.node_class)}]` instead",
+            )
+        if node := next((x for x in cls.__bases__ if issubclass(x, Node)), None):
+            raise Diagnostic.NODE_CLASS.error(
+                called_from(),
+                cls=cls.__name__,
+                problem="is both a cluster and a node",
+                advice=f"write `Cluster[{node.__name__}]` in place of the base {node.__name__}",
             )
         if Cluster not in cls.__bases__ and is_cluster(cls):
             restrict(cls, conditions=list(_departures_from_model(cls)))

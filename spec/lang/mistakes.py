@@ -16,9 +16,11 @@ from .errors import Span, SpecError
 from .source import innermost_frame, node_at, span_in, suggest_close_name, text_of, tree_of
 
 __all__ = [
+    "UNKNOWN",
     "NegativeBound",
     "bag_lacks",
     "divided_by_zero",
+    "evaluate_in_frame",
     "explained",
     "index_outside",
     "innermost_span",
@@ -138,15 +140,12 @@ def _diagnose_exception(error: Exception, frame: FrameType, span: Span) -> SpecE
         case NegativeBound() if isinstance(node, ast.Subscript):
             if isinstance(node.slice, ast.Slice):
                 for position in (node.slice.lower, node.slice.upper):
-                    if (
-                        position is not None
-                        and _evaluate_in_frame(position, frame) == error.args[0]
-                    ):
+                    if position is not None and evaluate_in_frame(position, frame) == error.args[0]:
                         return negative_bound(span_in(span.file, position), bound=error.args[0])
         case IndexError() if isinstance(node, ast.Subscript):
             sequence, index = (
-                _evaluate_in_frame(node.value, frame),
-                _evaluate_in_frame(node.slice, frame),
+                evaluate_in_frame(node.value, frame),
+                evaluate_in_frame(node.slice, frame),
             )
             if isinstance(sequence, tuple | list) and isinstance(index, int):
                 return index_outside(
@@ -176,25 +175,25 @@ def _expression_at(span: Span) -> ast.expr | None:
     return max(ends, key=lambda e: e[:2])[2] if ends else None
 
 
-_UNKNOWN = object()
+UNKNOWN = object()
 
 
-def _evaluate_in_frame(node: ast.expr, frame: FrameType) -> Any:
-    """Return the value of an expression in a frame, or ``_UNKNOWN``."""
+def evaluate_in_frame(node: ast.expr, frame: FrameType) -> Any:
+    """Return the value of an expression in a frame, or ``UNKNOWN``."""
     try:
         if not isinstance(getattr(node, "ctx", ast.Load()), ast.Load):
-            return _UNKNOWN
+            return UNKNOWN
         code = compile(ast.Expression(node), "<explained>", "eval")
         return eval(code, {**frame.f_globals, **frame.f_locals})  # the specification's own code
     except Exception:
-        return _UNKNOWN
+        return UNKNOWN
 
 
 def _find_none_operand(node: ast.expr, frame: FrameType) -> ast.expr | None:
     """Find the operand whose value None made an operation fail."""
     match node:
         case ast.Call(func=ast.Name("min" | "max"), args=[ast.GeneratorExp() as all_]):
-            found = _evaluate_in_frame(
+            found = evaluate_in_frame(
                 ast.copy_location(ast.ListComp(all_.elt, all_.generators), all_), frame
             )
             return all_.elt if isinstance(found, list) and None in found else None
@@ -202,7 +201,7 @@ def _find_none_operand(node: ast.expr, frame: FrameType) -> ast.expr | None:
             pass
     for part in (*_operands(node), node):
         written = isinstance(part, ast.Constant | ast.Slice)
-        if not written and _evaluate_in_frame(part, frame) is None:
+        if not written and evaluate_in_frame(part, frame) is None:
             return part
     return None
 

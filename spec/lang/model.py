@@ -222,9 +222,11 @@ class Model:
         """Return the number of elements of a sort. **Errors** BP601, BP602."""
         size = self.sizes.get(sort)
         if size is None:
+            from .nodes.variants import advise_on_missing_base  # noqa: PLC0415  # only for an error
+
             raise Diagnostic.SORT_WITHOUT_SIZE.error(
                 self.at("sizes"), sort=sort.__name__, size=suggested_size(self.protocol, sort)
-            )
+            ).advised(None if self.sizes else advise_on_missing_base(self.protocol))
         if type(size) is not int or size < 1:
             raise Diagnostic.EMPTY_SORT.error(
                 self.at("sizes", sort.__name__), sort=sort.__name__, size=size

@@ -34,6 +34,7 @@ from .source import (
     member_span,
     method_ast,
     methods_in_class_body,
+    show_type,
     span_of,
     valid_hints_and_errors,
     written_hints_of,
@@ -74,6 +75,12 @@ HANDLERS = {
 
 EFFECTS = ("send", "broadcast", "set_timer", "cancel_timer", "output", "reply")
 """The methods of a node that only call the host's method of the same name."""
+
+
+INSTEAD_OF_INIT = (
+    "remove it; declare each field in the class, as in `count: int = 0`, and do the rest in "
+    "on_start(). The node's own name is `self.me`"
+)
 
 
 class Host(typing.Protocol):
@@ -229,16 +236,25 @@ def _is_class_variable(cls: type[Any], name: str) -> bool:
     return typing.ClassVar in (hint, typing.get_origin(hint))
 
 
+def _show_annotation(cls: type[Any], name: str) -> str:
+    kind = cls.__dataclass_fields__[name].type
+    return kind if isinstance(kind, str) else show_type(kind)
+
+
 def _declare_fields(cls: type[Any]) -> None:
     """Make a node class a dataclass, in which each node gets its own copy of a mutable default."""
     own = annotated_names(cls)
     for name in sorted(vars(cls).keys() & cls.__dataclass_fields__.keys() - set(own)):
-        raise _error(cls, f"redefines the field {name} without a type", "repeat its type", name)
+        if isinstance(vars(cls)[name], FunctionType):
+            raise _error(cls, f"has a field and a method called {name}", "rename the method", name)
+        advice = f"repeat its type: `{name}: {_show_annotation(cls, name)} = ...`"
+        raise _error(cls, f"redefines the field {name} without a type", advice, name)
     for name in own:
         if name in ("me", *EFFECTS, *HANDLERS) and name != "reply":  # few nodes need that method
             raise _error(cls, f"declares {name}, which every node has", "rename the field", name)
         if name not in vars(cls):
-            raise _error(cls, f"gives {name} no initial value", "add `= ...` after the type", name)
+            advice = "add one after the type, such as `= 0`, `= frozenset()` or `= None`"
+            raise _error(cls, f"gives {name} no initial value", advice, name)
         default = vars(cls)[name]
         if _is_class_variable(cls, name):
             continue
@@ -255,7 +271,7 @@ def _declare_fields(cls: type[Any]) -> None:
         elif factory := _copy_of_object(default):
             setattr(cls, name, dataclasses.field(default_factory=factory))
     if "__init__" in vars(cls):
-        raise _error(cls, "defines __init__()", "use field defaults and on_start()", "__init__")
+        raise _error(cls, "defines __init__()", INSTEAD_OF_INIT, "__init__")
     dataclasses.dataclass(cls)
 
 
@@ -281,7 +297,10 @@ def node_types(cls: type[Any]) -> NodeTypes:
         (get_args(x) for x in bases if typing.get_origin(x) is Node), (None, None, None)
     )
     if not (isinstance(ids, type) and issubclass(ids, Sort)) or issubclass(ids, SubsetOf):
-        advice = f"write `class Id(Sort)` and `class {cls.__name__}(Node[Id, Message])`"
+        advice = (
+            f"write `class Id(Sort): ...` and `class {cls.__name__}(Node[Id, Message, Output])`, "
+            "with the types of the nodes, the messages and the outputs in that order"
+        )
         raise _error(cls, "does not name the sort of its nodes", advice)
     for name, parameters in HANDLERS.items():
         code = getattr(unwrap(getattr(cls, name)), "__code__", None)
@@ -369,6 +388,9 @@ def _guess_handler(cls: type[Any], name: str) -> str:
         x: getattr(y, x) for y in cls.__bases__ for x in dir(y) if x.startswith("on_")
     }
     inherited.pop(name, None)
+    if any(isinstance(getattr(x, name[3:], None), FunctionType) for x in cls.__bases__):
+        if name[3:] not in EFFECTS:
+            return name[3:]  # as for `on_become_leader`
 
     def count_parameters(method: Any) -> int | None:
         return getattr(getattr(method, "__code__", None), "co_argcount", None)

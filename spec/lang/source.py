@@ -498,7 +498,8 @@ def _is_user_frame(frame: FrameType) -> bool:
     name = frame.f_code.co_filename
     if name.startswith("<") and not name.startswith("<ipython-input-"):
         return False
-    return not name.startswith(_MACHINE) and frame.f_globals.get("__name__") != "dataclasses"
+    is_library = frame.f_globals.get("__name__") in ("dataclasses", "enum")
+    return not name.startswith(_MACHINE) and not is_library
 
 
 def _span_of_frame(frame: FrameType, instruction: int) -> Span | None:

@@ -7,6 +7,7 @@ functions here give more specific advice for common Python idioms, or return Non
 from __future__ import annotations
 
 import ast
+import inspect
 import linecache
 import re
 import typing
@@ -18,6 +19,8 @@ from typing import Any
 from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import Span
 from ....spec.lang.network import Network
+from ....spec.lang.nodes.description import is_node_class
+from ....spec.lang.nodes.operand_advice import advise_on_element, name_members
 from ....spec.lang.protocol import Protocol
 from ....spec.lang.source import annotated_names, show_type, suggest_import, text_of
 from ....spec.lang.values import Bag, Const, Map, Set, Sort, TotalOrder
@@ -475,8 +478,14 @@ def _advise_on_missing_total_order(node: ast.AST, values: Values, ask: Ask) -> s
 def _advise_on_incomparable_types(node: ast.AST, values: Values, ask: Ask) -> str | None:
     for one, other in (("left", "right"), ("right", "left")):
         cls = ask(values[one])
+        if values[other] in ("str", "int") and isinstance(cls, type) and issubclass(cls, Sort):
+            if any(map(is_node_class, getattr(inspect.getmodule(cls), "__dict__", {}).values())):
+                return advise_on_element(cls)
         if values[other] == "int" and isinstance(cls, type) and issubclass(cls, Sort):
             return f"an element is not a number: compare it with another {values[one]}"
+        if values[other] in ("str", "int") and isinstance(cls, type) and issubclass(cls, Enum):
+            texts = (x.value for x in ast.walk(node) if isinstance(x, ast.Constant))
+            return name_members(cls, str(next(texts, "")))
     return None
 
 

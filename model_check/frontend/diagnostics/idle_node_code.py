@@ -15,12 +15,14 @@ from pathlib import Path
 from typing import Any
 
 from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.contract import Contract
 from ....spec.lang.errors import Span, SpecError
-from ....spec.lang.node import EFFECTS, may_be_called_back
+from ....spec.lang.node import EFFECTS, HANDLERS, may_be_called_back, overrides
 from ....spec.lang.nodes.description import LOG_METHODS, is_layer, is_node_class, roles_of
-from ....spec.lang.nodes.handler_advice import is_users
+from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.source import class_ast, name_span, span_in, tree_of
 from ...explore.system import UnusedCodeWarning
+from .lost_effects import warn_of_lost_effects
 from .unchecked_code_warnings import is_used_in_sibling_file
 
 __all__ = ["warn_of_idle_node_code"]
@@ -69,6 +71,8 @@ def _warn_of_members(
     inherited = {name: x for c in reversed(others) for name, x in vars(c).items()}
     is_variant = sum(map(is_node_class, role.__mro__)) > 2  # itself, a base and `Node`
     for member in tree.body:
+        if isinstance(member, ast.FunctionDef | ast.AsyncFunctionDef):
+            yield from warn_of_lost_effects(role, cls, file, member)
         match member:
             case ast.FunctionDef(name) if not name.startswith("__"):
                 yield from _warn_of_statements(role, file, member)
@@ -77,14 +81,18 @@ def _warn_of_members(
                 if name in inherited or member.decorator_list:
                     continue
                 at, is_of_cluster = name_span(file, member), hasattr(cluster, name)
-                if name in named and not (is_of_cluster and is_variant):
+                is_step = is_of_cluster and not _is_called_on_self(role, name)
+                if name in named and not (is_of_cluster and is_variant) and not is_step:
                     continue
                 meant = _guess_method(member, inherited) if is_variant else None
+                handler = None if is_variant else _guess_missing_handler(role, member)
                 is_override = f"super().{name}(" in ast.unparse(member)
                 is_callback = not is_override and may_be_called_back(role, name, named)
                 if is_callback or _is_used_nearby(name, file):
                     continue
-                if is_of_cluster:
+                if handler:
+                    advice = f"rename it to {handler}, which the host calls"
+                elif is_of_cluster:
                     advice = _advise_moving(cluster)
                 elif meant:
                     advice = f"write `def {meant}(...)` to override that method"
@@ -94,7 +102,8 @@ def _warn_of_members(
                     continue  # a library's class has methods for other callers
                 yield _warning(f"{name}() is never called, so it was not checked", at, advice)
             case ast.Assign([ast.Name(name)]) | ast.AnnAssign(ast.Name(name)):
-                if name not in inherited and (advice := _advise_on_setting(cluster, role, name)):
+                is_new = name not in inherited or isinstance(vars(cls).get(name), type)
+                if is_new and (advice := _advise_on_setting(cluster, role, name)):
                     if not _is_used_nearby(name, file):
                         at = span_in(file, member)
                         yield _warning(f"{name} has no effect in {cls.__name__}", at, advice)
@@ -110,6 +119,7 @@ def _warn_of_replaced_handler(
     if not (isfunction(theirs) and isfunction(mine)) or is_users(theirs):
         return
     calls = {x for x in names_in(theirs.__code__) if isfunction(inherited.get(x))}
+    calls = {x for x in calls if x.startswith("on_")} or calls  # those of a dispatch
     helpers = {k for k, x in vars(cls).items() if isfunction(x) and k not in inherited}
     if calls and {"super", handler.name, *calls, *helpers}.isdisjoint(names_in(mine.__code__)):
         call = f"super().{handler.name}({', '.join(x.arg for x in handler.args.args[1:])})"
@@ -125,7 +135,9 @@ def _advise_moving(cluster: type[Any]) -> str:
 def _advise_on_setting(cluster: type[Any], role: type[Any], name: str) -> str:
     """Say where an attribute of a node class belongs, if its name has a meaning elsewhere."""
     shipped = [x for x in (*role.__mro__, *cluster.__mro__) if not is_users(x) and not is_layer(x)]
-    if name == "PROGRESS":
+    if isinstance(value := getattr(role, name, None), type) and issubclass(value, Contract):
+        return f"name its classes: `{value.__name__}(request=..., output=...)`"
+    if name in ("PROGRESS", "MODELS"):
         return "write it outside the class"
     if name in ("restart", "timeout", "loses_outputs") and not getattr(role, name, True):
         return _advise_moving(cluster)
@@ -137,6 +149,18 @@ def _advise_on_setting(cluster: type[Any], role: type[Any], name: str) -> str:
     fields = {k for x in bases for k in x.__dataclass_fields__}
     close = get_close_matches(name, fields, 1, 0.8)
     return f"write `{close[0]}` to change that field of the base" if close else ""
+
+
+def _is_called_on_self(role: type[Any], name: str) -> bool:
+    return any(name in names_in(x.__code__) for x in reachable_functions(role))
+
+
+def _guess_missing_handler(role: type[Any], mine: ast.FunctionDef) -> str | None:
+    """Return a handler that the class lacks, and that takes as many parameters as this method."""
+    count = len(mine.args.args) - 1
+    fitting = [k for k, x in HANDLERS.items() if len(x) == count and not overrides(role, k)]
+    words = {*mine.name.split("_"), *(x.arg for x in mine.args.args)}
+    return next((x for x in fitting if count == 2 or words & {x[3:], *HANDLERS[x]}), None)
 
 
 def _guess_method(mine: ast.FunctionDef, inherited: dict[str, Any]) -> str | None:

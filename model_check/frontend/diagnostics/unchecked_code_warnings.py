@@ -23,8 +23,9 @@ from ....spec.lang.nodes.description import (
     is_node_class,
     roles_of,
 )
+from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
-from ....spec.lang.nodes.variants import implying_node
+from ....spec.lang.nodes.variants import implying_node, variants_in
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
@@ -46,6 +47,7 @@ __all__ = [
     "warn_of_method_errors",
     "warn_of_overwritten_model_list",
     "warn_of_unchecked_methods",
+    "warn_of_unchecked_variants",
     "warn_of_unlisted_models",
     "warn_of_unselected_properties",
     "warn_of_unused_network",
@@ -108,6 +110,30 @@ def _warn_of_nodes_without_cluster(
             ):
                 advice = f"add `Cluster[{listed}]` as the last base of {protocol.__name__}"
             yield UnusedCodeWarning(f"no cluster checks {name}", class_span(x), advice, urgent=True)
+
+
+def warn_of_unchecked_variants(model: Model) -> Iterator[UnusedCodeWarning]:
+    """Warn if a file's models run only the base of its variant, or are not called ``MODELS``."""
+    if (node := implying_node(model.protocol)) and (module := sys.modules.get(node.__module__)):
+        for statement in () if hasattr(module, "MODELS") else tree_of(class_ast(node)[0]).body:
+            match statement:
+                case ast.Assign([ast.Name(name)], value) if _creates_model(value):
+                    if name.upper() in ("MODEL", "MODELS"):
+                        at, advice = span_in(class_ast(node)[0], value), "write `MODELS = [...]`"
+                        message = f"{name} is not called MODELS, so the base's models were checked"
+                        yield UnusedCodeWarning(message, at, advice, urgent=True)
+                case _:
+                    pass
+    if model.span is None or not is_cluster(model.protocol) or is_users(model.protocol):
+        return
+    files = {getattr(x, "__file__", None): x for x in [*sys.modules.values()]}
+    if (module := files.get(model.span.file)) is None:
+        return
+    protocols = [*vars(module).values(), *(x.protocol for x in getattr(module, "MODELS", ()))]
+    run = {cls for x in protocols for role in roles_of(x) for cls in role.__mro__}
+    for x in (x for x in variants_in(module) if x not in run and is_users(x)):
+        advice = f"write `protocol={x.__name__}` in a model"
+        yield UnusedCodeWarning(f"no model runs {x.__name__}", class_span(x), advice, urgent=True)
 
 
 def warn_of_method_errors(model: Model) -> Iterator[UnusedCodeWarning]:

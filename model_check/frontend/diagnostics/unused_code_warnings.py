@@ -46,6 +46,7 @@ from .node_code_warnings import warn_of_node_code
 from .unchecked_code_warnings import (
     is_used_in_sibling_file,
     warn_of_unchecked_methods,
+    warn_of_unchecked_variants,
     warn_of_unlisted_models,
     warn_of_unselected_properties,
     warn_of_unused_network,
@@ -65,6 +66,7 @@ def warn_of_unused_code(model: Model) -> Iterator[UnusedCodeWarning]:
     yield from warn_of_cross_step_aliases(model)
     if model.span is not None:
         yield from warn_of_unlisted_models(model.span.file)
+    yield from warn_of_unchecked_variants(model)
     sorts = sorts_of(model.protocol)
     for argument, given in (("sizes", model.sizes), ("quorums", model.quorums)):
         for sort in given:
@@ -122,7 +124,11 @@ def _warn_of_dedented_methods(protocol: type[Protocol], file: str) -> Iterator[U
         if isinstance(node, ast.FunctionDef) and [a.arg for a in node.args.args[:1]] == ["self"]:
             if not any(isinstance(x, ast.Name) and x.id == node.name for x in ast.walk(tree)):
                 message = f"{node.name}() is outside the class, so it is not part of the protocol"
-                advice = f"indent it like the methods of {protocol.__name__}"
+                above = [
+                    x for x in tree.body if isinstance(x, ast.ClassDef) and x.lineno < node.lineno
+                ]
+                owner = above[-1].name if above and is_cluster(protocol) else protocol.__name__
+                advice = f"indent it like the methods of {owner}"
                 yield UnusedCodeWarning(message, name_span(file, node), advice, urgent=True)
 
 
@@ -192,6 +198,8 @@ def _warn_of_uncalled_helpers(
                 method,
                 [x for base in classes[i + 1 :] for x in methods_in_class_body(base).items()],
             )
+            if is_cluster(protocol) and hasattr(getattr(protocol, meant or "", None), "__kind__"):
+                meant = None  # without a decorator, it would only switch that property off
             advice = (
                 f"write `def {meant}(...)` to override that method"
                 if meant

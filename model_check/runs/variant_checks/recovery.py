@@ -116,6 +116,8 @@ def check_recovery_on_a_clock(
 ) -> Outcome:
     """``base`` is the cluster that declares the goal. Only its requests must be served."""
     outcome: Outcome = Passed()
+    for found in list_tested(subject):
+        found.model.universe()  # this raises the error of a wrong size or constant
     for origin in _choose_origins(list_tested(subject)):
         try:
             model = choose_instance(origin.model, 1 if subject.keeps_nodes else NODES)

@@ -11,8 +11,9 @@ import inspect
 import re
 import sys
 import traceback
-from dataclasses import FrozenInstanceError
+from dataclasses import FrozenInstanceError, is_dataclass
 from difflib import get_close_matches
+from enum import EnumType
 from types import FrameType
 from typing import Any
 
@@ -20,37 +21,58 @@ from ..callees import names_in
 from ..diagnostics import Diagnostic
 from ..errors import Span, SpecError
 from ..node import node_types
-from ..source import member_span, node_at, span_of, text_of
-from .description import is_node_class, roles_of
-from .life_cycle import is_user_module
+from ..source import (
+    annotated_names,
+    innermost_frame,
+    member_span,
+    method_ast,
+    node_at,
+    span_of,
+    text_of,
+)
+from .description import is_cluster, is_node_class, roles_of
+from .life_cycle import field_hints, is_users
+from .operand_advice import advise_on_operands
 
-__all__ = ["advise_on_constant", "advise_on_missing_name", "fit_to_handler", "is_users"]
+__all__ = ["advise_on_constant", "advise_on_missing_name", "fit_to_handler"]
 
 PACKAGE = __name__.partition(".")[0]
-
-
-def is_users(definition: object) -> bool:
-    """Return whether a class or function is neither ours nor of the standard library."""
-    module = getattr(definition, "__module__", "")
-    return is_user_module(module) and not module.startswith(f"{PACKAGE}.")
+OWN_NAMES = ("id", "node_id", "server_id", "my_id", "name", "node", "pid")
+OTHERS_NAMES = ("nodes", "peers", "servers", "others", "cluster", "members", "n", "num_nodes")
+"""What other frameworks call a node itself, and the nodes or their number."""
 
 
 def fit_to_handler(error: SpecError, raised: BaseException) -> SpecError:
-    """Return the error, changed if a method of a node has raised it."""
-    frames = [x for x, _ in traceback.walk_tb(raised.__traceback__)]
-    frames = [x for x in frames if is_node_class(type(x.f_locals.get("self")))]
-    if not frames or error.span is None:
+    """Return the error, changed if a method of a node or of a cluster has raised it."""
+    every = [x for x, _ in traceback.walk_tb(raised.__traceback__)]
+    frames = [x for x in every if is_node_class(type(x.f_locals.get("self")))]
+    clusters = [x.f_locals["self"] for x in every if is_cluster(type(x.f_locals.get("self")))]
+    if error.span is None or not (frames or clusters) or not (inner := innermost_frame(raised)):
         return error
+    me = frames[-1].f_locals["self"] if frames else clusters[-1]
+    by_operands = None
+    if isinstance(raised, TypeError | AttributeError | KeyError) and not _is_about_none(error):
+        by_operands = advise_on_operands(inner[1], inner[0], me)
+    if not frames:
+        return error.advised(by_operands)
     if error.code == Diagnostic.PYTHON_ERROR.code:
         error.advice = "correct the expression, or guard it with an `if`"
+    elif error.code == Diagnostic.NONE_USED.code:
+        error.advice = error.advice.partition("; in an action")[0]
+    elif error.code == Diagnostic.ASSERTION_FAILS.code:
+        error.advice = "if it is meant as a guard, write `if not ...: return` instead of `assert`"
     cls = type(frames[-1].f_locals["self"])
     own = [x for c in filter(is_users, cls.__mro__) for x in vars(c).values()]
     methods = [x for x in own if inspect.isfunction(x) and not x.__name__.startswith("__")]
-    error.advised(_advise(error, raised, cls, frames[-1]))
+    error.advised(by_operands or _advise(error, raised, cls, frames[-1]))
     ours = (x for x in frames if x.f_globals["__name__"].startswith(f"{PACKAGE}."))
     if methods and any(x.f_code.co_filename == error.span.file for x in ours):
         _blame_variant(error, raised, cls, methods)
     return error
+
+
+def _is_about_none(error: SpecError) -> bool:
+    return error.code == Diagnostic.NONE_USED.code
 
 
 def advise_on_missing_name(name: str, cls: type[Any]) -> str | None:
@@ -58,8 +80,17 @@ def advise_on_missing_name(name: str, cls: type[Any]) -> str | None:
     if hasattr(cls, name) or name in cls.__dataclass_fields__:
         return f"write `self.{name}`"
     homes = [PACKAGE, *(x.__module__ for x in reversed(cls.__mro__[1:]) if is_node_class(x))]
-    home = next((x for x in homes if hasattr(sys.modules.get(x), name) and ".lang" not in x), None)
-    return home and f"add `from {home} import {name}`"
+    homes = [x for x in (*homes, "dataclasses") if ".lang" not in x]
+    if home := next((x for x in homes if hasattr(sys.modules.get(x), name)), None):
+        return f"add `from {home} import {name}`"
+    for kind in (x for x in field_hints(cls).values() if isinstance(x, EnumType)):
+        if name in kind.__members__:
+            enum = kind.__name__
+            return f"write `{enum}.{name}`, with `from {kind.__module__} import {enum}` if needed"
+    if name in sys.stdlib_module_names:
+        return f"add `import {name}`"
+    close = get_close_matches(name, cls.__dataclass_fields__, 1, 0.8)
+    return f"write `self.{close[0]}`" if close else None
 
 
 def advise_on_constant(error: SpecError, name: str, cluster: type[Any]) -> SpecError:
@@ -94,30 +125,45 @@ def _advise(
         case KeyError(), ast.Subscript(value, key) if error.code == Diagnostic.KEY_MISSING.code:
             table, name = ast.unparse(value), ast.unparse(key)
             return f"test `{name} in {table}` first, or write `{table}.get({name}, default)`"
+        case UnboundLocalError(), ast.Name(name):
+            if isinstance(frame.f_globals.get(name), type):
+                return f"`case {name}:` assigns that name; write `case {name}():`"
+            is_field = name in cls.__dataclass_fields__
+            return f"write `self.{name}`" if is_field else f"assign {name} on every path to here"
+        case NotImplementedError(), _:
+            return "write the method, or remove it if the base has it"
         case NameError(name=str(name)), _:
             return advise_on_missing_name(name, cls)
-        case AttributeError(name="append", obj=tuple()), _:
-            return "a tuple cannot change; assign a longer one, as in `self.log += (entry,)`"
-        case AttributeError(name="add" | "remove" | "discard", obj=frozenset()), _:
-            return "a frozenset cannot change; assign another, with `|= {x}` or `-= {x}`"
         case FrozenInstanceError(), ast.Attribute(record, name):
-            copy = f"dataclasses.replace({ast.unparse(record)}, {name}=...)"
-            return f"a record cannot change; make another, with `{copy}`"
+            old = ast.unparse(record)
+            copy = f"{old} = replace({old}, {name}=...)"
+            return f"a record cannot change; write `{copy}`, and `from dataclasses import replace`"
         case AttributeError(name=str(name), obj=owner), _:
+            if name in ("sender", "source", "src") and "sender" in frame.f_locals:
+                return "a message does not name its sender; use the handler's parameter `sender`"
             return _advise_on_attribute(name, owner, cls)
         case RuntimeError(), _ if "during iteration" in str(raised):
             return "loop over a copy, as in `for key in list(self.table):`"
-        case RecursionError(), ast.Call(ast.Attribute(ast.Name("self"), name)):
-            return f"to call the method of the base, write `super().{name}(...)`"
+        case RecursionError(), _:
+            return _advise_on_recursion(frame.f_code.co_name, cls)
         case TypeError(), ast.Call() as call if error.code == Diagnostic.PYTHON_ERROR.code:
             return _advise_on_call(call, cls, frame)
         case TypeError(), ast.Subscript(value, position, ast.Store()) if "tuple" in str(raised):
             old, i = ast.unparse(value), ast.unparse(position)
             return f"a tuple cannot change; write `{old} = {old}[: {i}] + (x,) + {old}[{i} + 1 :]`"
-        case TypeError(), _ if "concatenate tuple" in str(raised):
-            return "a tuple of one item needs a comma, as in `self.log += (entry,)`"
         case _:
             return None
+
+
+def _advise_on_recursion(name: str, cls: type[Any]) -> str:
+    """The stack may overflow in any method of the cycle, or in a helper."""
+    own = {k: x for c in filter(is_users, cls.__mro__[::-1]) for k, x in vars(c).items()}
+    bases = [x for x in cls.__mro__ if not is_users(x)]
+    for key, method in own.items():
+        if inspect.isfunction(method) and any(key in vars(x) for x in bases):
+            if f"self.{key}(" in ast.unparse(method_ast(method)):
+                return f"to call the method of the base, write `super().{key}(...)`"
+    return f"{name}() is part of a cycle of calls that never ends; guard one of them with an `if`"
 
 
 def _advise_on_attribute(name: str, owner: Any, cls: type[Any]) -> str | None:
@@ -133,8 +179,18 @@ def _advise_on_attribute(name: str, owner: Any, cls: type[Any]) -> str | None:
     if isinstance(owner, super):
         return f"{guess}The base has no method {name}(), and a field is read from `self`"
     if not is_node:
-        return None if hasattr(owner, "__record__") else guess.strip()
+        if not hasattr(owner, "__record__"):
+            return guess.strip()
+        listed = f"its fields are {', '.join(fields)}" if fields else "it has no field"
+        return f"{guess}{listed}; if other classes come here too, test with `isinstance` first"
     ids = node_types(cls).id.__name__
+    if name in OWN_NAMES:
+        return "a node's own name is `self.me`"
+    if name in OTHERS_NAMES:
+        return (
+            f"all nodes are `{ids}`: write `len({ids})`, or `for peer in {ids}` with `if peer != "
+            "self.me`. A node cannot read the fields of another"
+        )
     return (
         f"{guess}A node sees only its own fields: {', '.join(fields)}. All nodes are `{ids}`, as "
         f"in `len({ids})`. Declare a new field in the class, as in `{name}: int = 0`"
@@ -146,13 +202,15 @@ def _advise_on_call(call: ast.Call, cls: type[Any], frame: FrameType) -> str | N
     match call.func:
         case ast.Attribute(ast.Name("self") | ast.Call(ast.Name("super")), name):
             if not inspect.isfunction(callee := getattr(cls, name, None)):
-                return f"{name} is no method; leave out the parentheses"
+                return f"{name} is no method; leave out the parentheses, wherever it is read"
             parameters = [*inspect.signature(callee).parameters]
             if parameters[:1] != ["self"]:
                 return f"write `def {name}({', '.join(['self', *parameters])})`"
             return f"write `{ast.unparse(call.func)}({', '.join(parameters[1:])})`"
         case ast.Name(name) if isinstance(record := frame.f_globals.get(name), type):
             if "__dataclass_fields__" in vars(record):
+                if not vars(record)["__dataclass_fields__"] and (call.args or call.keywords):
+                    return f"{name} has no fields; declare each with its type, as in `term: int`"
                 return f"write `{name}({', '.join(inspect.signature(record).parameters)})`"
             is_bare = is_users(record) and "__init__" not in vars(record)
             return f"write `@record`, from ballotproof, above `class {name}`" if is_bare else None
@@ -167,6 +225,28 @@ def _blame_variant(
     that leaves out what the base does to the field, or else the last call of the user's."""
     assert error.span is not None
     used = set(re.findall(r"self\.(\w+)", text_of(error.span)))
+    shipped = {k: x for c in cls.__mro__ if not is_users(c) for k, x in vars(c).items()}
+    for owner in filter(is_users, cls.__mro__):
+        for name in sorted(used & {*vars(owner), *annotated_names(owner)}):
+            mine = vars(owner).get(name)
+            if inspect.isfunction(shipped.get(name)) and not inspect.isfunction(mine):
+                is_decorated = isinstance(mine, staticmethod | classmethod | property)
+                inner = getattr(mine, "__func__", None) or getattr(mine, "fget", None)
+                error.blamed = (
+                    span_of(inner) if is_decorated and inner else member_span(owner, name)
+                )
+                error.advice = f"this hides the base's method {name}(); " + (
+                    f"remove `@{type(mine).__name__}`" if is_decorated else "rename the field"
+                )
+                return
+    given = getattr(raised, "obj", None)
+    if isinstance(raised, AttributeError) and is_dataclass(given) and is_users(type(given)):
+        if not is_node_class(type(given)):
+            new = type(given).__name__
+            error.advice = (
+                f"the base does not know {new}; handle it under `if isinstance(message, {new}):`, "
+                "and call `super()` only in the `else`"
+            )
     for method in methods:
         name = method.__name__
         base = next(

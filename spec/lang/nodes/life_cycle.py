@@ -25,6 +25,7 @@ __all__ = [
     "find_mistyped_part",
     "global_objects",
     "is_user_module",
+    "is_users",
     "nested_hints",
     "stored_copy",
 ]
@@ -121,6 +122,12 @@ def nested_hints(*kinds: Any) -> list[Any]:
         inner = () if get_origin(kind) is Literal else get_args(kind)
         found += [x for x in (*inner, *field_hints(kind).values()) if x not in found]
     return found
+
+
+def is_users(definition: object) -> bool:
+    """Return whether a class or function is neither ours nor of the standard library."""
+    module = getattr(definition, "__module__", "")
+    return is_user_module(module) and not module.startswith(__name__.partition(".")[0] + ".")
 
 
 def field_hints(cls: Any) -> Mapping[str, Any]:

@@ -11,11 +11,13 @@ from types import ModuleType
 from typing import Any
 
 from ..cluster import cluster_of
+from ..contract.binding import find_declaration
 from ..diagnostics import Diagnostic
-from ..source import class_span, place_class_at
+from ..node import Node
+from ..source import annotated_names, class_span, place_class_at
 from .description import is_layer, is_node_class, roles_of
 
-__all__ = ["as_protocol", "cluster_for", "implying_node", "variants_in"]
+__all__ = ["advise_on_missing_base", "as_protocol", "cluster_for", "implying_node", "variants_in"]
 
 _IMPLIED: dict[type[Any], type[Any]] = {}
 """The implied cluster of each node class for which one was needed."""
@@ -29,7 +31,7 @@ def as_protocol(given: Any) -> Any:
 def cluster_for(node: type[Any]) -> type[Any]:
     """Return the cluster that the file of a node class has for it, or else the implied one.
 
-    **Errors** BP150 if no cluster has properties for it or for one of its bases.
+    **Errors** BP150 if it has no contract, and no cluster has properties for it or for a base.
     """
     if node not in _IMPLIED:
         if (written := _find_own_cluster(node)) is not None:
@@ -47,6 +49,18 @@ def variants_in(module: ModuleType) -> list[type[Any]]:
     """Return the node classes that a module defines, and that can have an implied cluster."""
     nodes = dict.fromkeys(filter(is_node_class, vars(module).values()))
     return [x for x in nodes if x.__module__ == module.__name__ and _list_base_clusters(x)]
+
+
+def advise_on_missing_base(cluster: type[Any]) -> str | None:
+    """Return advice for a cluster of a variant that does not extend the cluster of its base."""
+    bases = [x for role in roles_of(cluster) for x in _list_base_clusters(role)]
+    if not bases or issubclass(cluster, bases[0]):
+        return None
+    name, listed = bases[0].__name__, ", ".join(x.__name__ for x in cluster.__bases__)
+    return (
+        f"to get the models and properties of the base, write `class {cluster.__name__}({name}, "
+        f"{listed}):`, with `from {bases[0].__module__} import {name}`"
+    )
 
 
 def _find_own_cluster(node: type[Any]) -> type[Any] | None:
@@ -67,17 +81,22 @@ def _list_base_clusters(node: type[Any]) -> list[type[Any]]:
 
 def _imply_cluster(node: type[Any]) -> type[Any]:
     name = f"{node.__name__}Cluster"
-    if not (bases := _list_base_clusters(node)):
+    if not (bases := _list_base_clusters(node)) and find_declaration((node,)) is None:
+        advice = f"add `class {name}(Cluster[{node.__name__}]):` with an `@invariant`"
+        if any(hasattr(x, "__kind__") for x in vars(node).values()):
+            advice = f"move its properties to `class {name}(Cluster[{node.__name__}]):`"
+            if not annotated_names(node) and Node not in node.__bases__:
+                advice = f"write `class {node.__name__}(Cluster[{node.__bases__[0].__name__}]):`"
         raise Diagnostic.NODE_CLASS.error(
             class_span(node),
             cls=node.__name__,
             problem="has no properties to check",
-            advice=f"add `class {name}(Cluster[{node.__name__}]):` with an `@invariant`",
+            advice=advice,
         )
     while any(x.__name__ == name for base in bases for x in base.__mro__):
         name = f"My{name}"  # as for `class Raft(raft.Raft)`: a written proof names both clusters
     inherited = (x for base in bases for x in roles_of(base))
-    roles = dict.fromkeys(node if issubclass(node, x) else x for x in inherited)
+    roles = [*dict.fromkeys(node if issubclass(node, x) else x for x in inherited)] or [node]
     cluster = type(name, (*bases, cluster_of(*roles)), {"__module__": node.__module__})
     place_class_at(cluster, node)
     return cluster

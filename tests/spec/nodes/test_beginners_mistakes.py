@@ -7,8 +7,11 @@ import pytest
 from ballotproof import check
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.diagnostics.idle_node_code import warn_of_idle_node_code
+from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.nodes.description import description_of
+
+from ...docs.command import run_here
 
 HEAD = """\
 from ballotproof import Cluster, Const, Durable, invariant, record
@@ -19,6 +22,7 @@ class Mine(Raft):
     """
 CLUSTER = "pass\nclass Mines(RaftCluster, Cluster[Mine]):\n    "
 STANDS = "def start_election(self) -> None:\n        "
+INVARIANT = f"{CLUSTER}@invariant\n    def mine(self) -> bool: return "
 IDLE = {
     "def is_uptodate(self, m): return True": "def is_up_to_date(",
     "def can_commit(self, index): return super().can_commit(index)": "def may_commit(",
@@ -33,6 +37,19 @@ IDLE = {
     f"{STANDS}def may_commit(self, index): return True": "indent it",
     f"{CLUSTER}def may_commit(self, index): return True": "move it to Mine",
     "def may_commit(self, index) -> bool: index > 0 and self.log": "write `return` before it",
+    "def may_commit(self, index): super().may_commit(index)": "write `return` before it",
+    "async def on_vote(self, sender): super().on_vote(sender)": "remove `async`",
+    "def on_request_vote(self, m, sender): pass": "def on_request_vote(self, sender, m)",
+    "def on_vote(self, sender): return Vote(1)": "self.send(sender, Vote(1))",
+    "def on_message(self, sender, message): self.enter_term(1)": "super().on_message(",
+    "def on_request_vote(self, sender, m): assert m != Vote": "isinstance(m, Vote)",
+    "def on_timeout(self, timer: str): timer == 'vote' and super().on_timeout(timer)": "test for 'timer'",
+    f"{STANDS}self.set_timer('ping', 9)": "handle `timer == 'ping'` there",
+    f"{STANDS}Vote(1)": "self.broadcast(...)",
+    f"{STANDS}self.votes.union({{self.me}})": "self.votes = self.votes.union(",
+    f"{STANDS}self.role = 'leader'": "Role.LEADER",
+    f"{STANDS}match self.role:\n            case Vote: pass": "case Vote():",
+    "promise = type(Raft.contract)": "ReplicatedLog(request=",
 }
 ERRORS = {
     f"{CLUSTER}max_faulty_nodes = 1": "move that line to the node class Mine",
@@ -51,6 +68,35 @@ ERRORS = {
     f"{STANDS}self.start_election()": "super().start_election(",
     "def on_hello(self, sender: Id, m: Hello) -> None: pass": "call it from on_message()",
     f"{STANDS}for x in (table := {{1: 1, 2: 2}}): del table[x]": "loop over a copy",
+    f"{STANDS}self.voted_for = max(Id)": "key=lambda x: x.index",
+    f"{STANDS}self.send(self.me + 1, Vote(1))": "for x in Id",
+    f"{STANDS}self.send(Id, Vote(1))": "self.broadcast(message)",
+    f"{STANDS}self.votes += {{self.me}}": "self.votes |= {self.me}",
+    f"{STANDS}self.votes.add(self.me)": "self.votes |= {x}",
+    f"{STANDS}self.log += [None]": "self.log += (None,)",
+    f"{STANDS}self.log.pop()": "self.log = self.log[:-1]",
+    f"{STANDS}self.commit_index = int(self.votes > 1)": "len(self.votes)",
+    f"{STANDS}self.role = LEADER": "Role.LEADER",
+    f"{STANDS}self.commit_index = len(self.peers)": "len(Id)",
+    f"{STANDS}self.voted_for = self.id": "self.me",
+    f"{STANDS}self.set_timer(100)": "with the name first",
+    f"seen: set[Id] = {{}}\n    {STANDS}self.seen.add(self.me)": "write `= set()`",
+    "enter_term: int = 0": "rename the field",
+    "def log(self): pass": "rename the method",
+    "commit_index = 0": "commit_index: int = ...",
+    "def on_become_leader(self): pass": "rename it to become_leader",
+    f"{INVARIANT}self.commit_index >= 0": "self.nodes[n].commit_index",
+    f"{INVARIANT}all(n.commit_index >= 0 for n in Id)": "self.nodes[n].commit_index",
+    f"{INVARIANT}all(n.commit_index >= 0 for n in self.nodes)": "for n in Id",
+    "pass\nclass Mines(Cluster[Mine]): ...": "class Mines(RaftCluster, Cluster[Mine])",
+    "pass\nclass Mines(RaftCluster, Mine): ...": "Cluster[Mine]",
+    "pass\nfrom ballotproof import Paxos": "from ballotproof.spec.nodes.paxos import Paxos",
+    "pass\nfrom ballotproof.nodes.raft import Role": "from ballotproof.spec.nodes.raft import Role",
+    "pass\nfrom ballotproof.spec.nodes.raft import Votes": "did you mean `Vote`",
+    "entry: Entry | None = None": "from ballotproof.spec.nodes.raft import Entry",
+    "later: Later | None = None\n@record\nclass Later: ...": "move it above",
+    "count: int = Durable(0)": "Durable[int]",
+    "pass\nclass Both(Raft, Mine): ...": "leave out Raft",
 }
 numbers = itertools.count()
 
@@ -74,6 +120,44 @@ def test_an_error_begins_with_the_users_line(text, advice, tmp_path):
         check(first_model(tmp_path, text), max_states=200)
     assert "mistake_" in str(caught.value).partition(": error")[0]
     assert advice in caught.value.advice
+
+
+MODEL = (
+    "[Model(name='a', protocol={}, sizes={{Id: 2, Command: 1}}, constants={{{}: 1, 'max_log': 1}})]"
+)
+IMPORTS = "pass\nfrom ballotproof import Model\nfrom ballotproof.spec.nodes.raft import Command\n"
+
+
+@pytest.mark.critical
+@pytest.mark.parametrize(
+    ("name", "protocol", "advice"),
+    [("MODELS", "RaftCluster", "protocol=Mine"), ("models", "Mine", "MODELS = ")],
+)
+def test_a_variant_or_model_that_is_not_checked_is_named(name, protocol, advice, tmp_path):
+    model = first_model(tmp_path, f"{IMPORTS}{name} = {MODEL.format(protocol, repr('max_term'))}")
+    assert [advice in x.advice for x in warn_of_unused_code(model) if x.urgent] == [True]
+
+
+@pytest.mark.costly
+def test_a_misspelt_constant_is_no_internal_error(tmp_path):
+    text = f"{HEAD}{IMPORTS}MODELS = {MODEL.format('Mine', repr('max_terms'))}\n"
+    (tmp_path / "typo.py").write_text(text, "utf-8")
+    code, said = run_here(["check", "typo.py", "--jobs", "1"], tmp_path)
+    assert (code, "has no constant max_terms" in said) == (65, True), said
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "def on_vote(self, sender): return super().on_vote(sender)",
+        "def on_vote(self, voter): return None",
+        f"{STANDS}self.set_timer('timer', 9)",
+        f"{STANDS}self.set_timer('ping', 9)\n    def on_timeout(self, timer: str) -> None:\n"
+        "        if timer != 'ping': super().on_timeout(timer)",
+    ],
+)
+def test_correct_code_that_resembles_a_mistake_gets_no_warning(text, tmp_path):
+    assert not [*warn_of_idle_node_code(first_model(tmp_path, text).protocol)]
 
 
 @pytest.mark.parametrize(

@@ -41,6 +41,7 @@ CHECKS = {
     "plain Python": ([PLAIN_PYTHON], 0, "no sampled run breaks order and validity"),
     "order in plain Python": ([PLAIN_PYTHON, TWICE], 12, "applies_in_order violated"),
     "agreement": ([FORGETS], 12, "agreement violated"),
+    "cause": ([FORGETS], 12, "resets numbered; a field survives only if its type is `Durable"),
     "validity": ([ORDERED, INVENTS], 12, "applies_only_submitted violated"),
     "progress": ([PROMISES_PROGRESS], 13, "recovers violated"),
     "dropped": ([TWICE, DROPS_ORDER], 0, "the contract drops order"),

@@ -1,0 +1,187 @@
+"""Warn of node code that runs without an error, and cannot do what its text suggests.
+
+Each rule reads one method of a user's node class. A check would otherwise pass, or show only a
+distant symptom, such as a cluster that never commits.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from dataclasses import is_dataclass, replace
+from enum import EnumType
+from inspect import getattr_static, isfunction
+from typing import Any
+
+from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.node import HANDLERS
+from ....spec.lang.nodes.life_cycle import field_hints, is_users
+from ....spec.lang.nodes.operand_advice import advise_on_comparison
+from ....spec.lang.source import method_ast, name_span, span_in
+from ...explore.system import UnusedCodeWarning
+
+__all__ = ["warn_of_lost_effects"]
+
+Finding = tuple[ast.AST, str, str]
+"""The place, the message and the advice."""
+
+PURE_METHODS = ("union", "difference", "intersection")
+
+
+def warn_of_lost_effects(
+    role: type[Any], cls: type[Any], file: str, method: ast.FunctionDef | ast.AsyncFunctionDef
+) -> Iterator[UnusedCodeWarning]:
+    """``method`` is in the body of ``cls``, which is the node class ``role`` or a base of it."""
+    own = vars(cls).get(method.name)
+    names = getattr(getattr(own, "__func__", own), "__globals__", {})
+    others = (vars(x).get(method.name) for x in role.__mro__ if not is_users(x))
+    base = next(filter(isfunction, others), None)
+    found = [*_find_in_statements(role, method, names)]
+    if base is not None:
+        found += _find_in_override(method, base)
+    found += _find_unknown_timers(role, method)
+    for node, message, advice in found:
+        at = name_span(file, node) if node is method else span_in(file, node)  # type: ignore[arg-type]  # both have a place
+        yield UnusedCodeWarning(message, at, advice, urgent=True)
+
+
+def _walk_body(method: ast.FunctionDef | ast.AsyncFunctionDef) -> Iterator[ast.AST]:
+    """Yield the nodes of a method, without those of the functions inside it."""
+    nodes: list[ast.AST] = [*method.body]
+    for node in nodes:  # the list grows during iteration
+        yield node
+        if not isinstance(node, ast.FunctionDef | ast.Lambda):
+            nodes += ast.iter_child_nodes(node)
+
+
+def _find_in_override(
+    method: ast.FunctionDef | ast.AsyncFunctionDef, base: Any
+) -> Iterator[Finding]:
+    name, code = method.name, base.__code__
+    wanted, given = code.co_varnames[: code.co_argcount], [x.arg for x in method.args.args]
+    if isinstance(method, ast.AsyncFunctionDef):
+        yield method, f"{name}() is async, so its body never runs", "remove `async` and `await`"
+    if sorted(given) == sorted(wanted) and given != [*wanted]:
+        advice = f"write `def {name}({', '.join(wanted)})`, with the types"
+        yield method, f"{name}() gets its arguments in another order", advice
+    has_no_result = base.__annotations__.get("return", "") in (None, "None")
+    for node in _walk_body(method) if has_no_result else ():
+        match node:
+            case ast.Yield(value) | ast.Return(value) if value and not _may_be_none(value):
+                text = ast.unparse(value)
+                advice = f"write `self.output({text})` for a client"
+                if name == "on_message" or "sender" in given:
+                    advice += f", or `self.send({given[1]}, {text})` to answer the sender"
+                if name not in HANDLERS and not name.startswith("on_"):
+                    advice = "assign it to a field, or leave it out"
+                yield node, f"nothing reads the result of {name}()", advice
+            case _:
+                pass
+    if base.__annotations__.get("return") in (bool, "bool") and method.returns is None:
+        last = method.body[-1]
+        has_result = any(isinstance(x, ast.Return) for x in _walk_body(method))
+        if not has_result and isinstance(last, ast.Expr) and isinstance(last.value, ast.Call):
+            yield last, "this value is not used", "write `return` before it"
+
+
+def _may_be_none(value: ast.expr) -> bool:
+    """``return self.helper()`` and ``return False`` only end a handler."""
+    match value:
+        case ast.Constant():
+            return True
+        case ast.Call(ast.Attribute()):
+            return True
+        case ast.Call(ast.Name(name)):
+            return not name[0].isupper()
+        case _:
+            return not isinstance(value, ast.Name | ast.Attribute)
+
+
+def _find_in_statements(role: type[Any], method: Any, names: dict[str, Any]) -> Iterator[Finding]:
+    def is_record(e: ast.expr) -> bool:
+        value = names.get(e.id) if isinstance(e, ast.Name) else None
+        return isinstance(value, type) and is_dataclass(value)
+
+    for node in _walk_body(method):
+        match node:
+            case ast.Expr(ast.Call(made)) if is_record(made):
+                advice = (
+                    "pass it to `self.send(to, ...)`, `self.broadcast(...)` or `self.output(...)`"
+                )
+                yield node, f"this {ast.unparse(made)} goes nowhere", advice
+            case ast.Expr(ast.Call(ast.Name(name), [old, *_])) if names.get(name) is replace:
+                yield _unused_copy(node, old)
+            case ast.Expr(ast.BinOp(ast.Attribute() as old)):
+                yield _unused_copy(node, old)
+            case ast.Expr(ast.Call(ast.Attribute(old, name))) if name in PURE_METHODS:
+                if isinstance(old, ast.Attribute) and _is_set(field_hints(role).get(old.attr)):
+                    yield _unused_copy(node, old)
+            case ast.Compare(left, [ast.Eq() | ast.NotEq() | ast.Is() | ast.IsNot()], [right]):
+                if is_record(right) and isinstance(left, ast.Name) and _is_parameter(left, method):
+                    test = f"isinstance({left.id}, {ast.unparse(right)})"
+                    yield node, "a value never equals its class", f"test `{test}`"
+            case ast.match_case(ast.MatchAs(None, str(name)) as pattern):
+                if isinstance(names.get(name), type):
+                    yield pattern, "this pattern matches everything", f"write `case {name}():`"
+            case ast.Assign([ast.Attribute(ast.Name("self"), name)], ast.Constant(str(text))):
+                if isinstance(kind := field_hints(role).get(name), EnumType):
+                    if not issubclass(kind, str) and (member := next(iter(kind), None)):  # type: ignore[var-annotated]  # any member
+                        advice = advise_on_comparison(member, text) or ""
+                        yield node, f"{name} is a {kind.__name__}, and no text", advice
+            case _:
+                pass
+
+
+def _is_set(kind: Any) -> bool:
+    return getattr(kind, "__origin__", kind) in (set, frozenset)
+
+
+def _is_parameter(name: ast.Name, method: ast.FunctionDef) -> bool:
+    """Whether it is one that cannot hold a class."""
+    hints = {x.arg: ast.unparse(x.annotation) if x.annotation else "" for x in method.args.args}
+    return name.id in hints and "type" not in hints[name.id]
+
+
+def _unused_copy(statement: ast.Expr, old: ast.expr) -> Finding:
+    advice = f"assign it: `{ast.unparse(old)} = {ast.unparse(statement.value)}`"
+    return statement, f"this makes a new value, and leaves {ast.unparse(old)} as it is", advice
+
+
+def _list_set_timers(node: ast.AST) -> list[ast.expr]:
+    calls = (x for x in ast.walk(node) if isinstance(x, ast.Call))
+    calls = (x for x in calls if getattr(x.func, "attr", "") == "set_timer")
+    return [x.args[0] if x.args else x for x in calls]
+
+
+def _find_unknown_timers(role: type[Any], method: Any) -> Iterator[Finding]:
+    """Compare the names that ``on_timeout`` tests with those that are set, if all are literals."""
+    own = _list_set_timers(method)
+    if method.name != "on_timeout" and not own:
+        return
+    setters = [x for x in reachable_functions(role) if "set_timer" in names_in(x.__code__)]
+    each = {f: [getattr(x, "value", x) for x in _list_set_timers(method_ast(f))] for f in setters}
+    each = {f: x for f, x in each.items() if f.__name__ != "set_timer"}
+    known = {x for timers in each.values() for x in timers}
+    if not all(isinstance(x, str) for x in known):
+        return
+    if method.name == "on_timeout" and known and method.args.args[1:]:
+        listed = " or ".join(map(repr, sorted(known)))
+        for test in ast.walk(method):
+            match test:
+                case ast.Compare(ast.Name(name), [_], [ast.Constant(str(text))]):
+                    if name == method.args.args[1].arg and text not in known:
+                        advice = (
+                            f"test for {listed}, or start it with `self.set_timer({text!r}, 100)`"
+                        )
+                        yield test, f"no timer is called {text!r}", advice
+                case _:
+                    pass
+    handler = getattr_static(role, "on_timeout")
+    of_base = {x for f, timers in each.items() if not is_users(f) for x in timers}
+    for timer in own if of_base and isfunction(handler) and not is_users(handler) else ():
+        if isinstance(timer, ast.Constant) and timer.value not in of_base:
+            advice = (
+                f"override on_timeout(), handle `timer == {timer.value!r}` there, and pass the "
+                "others to `super().on_timeout(timer)`"
+            )
+            yield timer, f"the base takes the timer {timer.value!r} for its own", advice
