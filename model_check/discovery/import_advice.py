@@ -89,7 +89,7 @@ def _list_bases() -> list[str]:
 def _find_home(name: str, file: str, others: list[str]) -> str | None:
     """Return the module to import a name from: the package, a base that the file imports already or
     one that it extends, or else one of some ``others``."""
-    if name in import_module(PACKAGE).__all__:
+    if name in (*import_module(PACKAGE).__all__, "Node", "Cluster"):
         return PACKAGE
     imported = (getattr(x, "module", None) or "" for x in tree_of(file).body)
     homes = [x for x in imported if x.startswith(f"{bases.__name__}.") and x in sys.modules]

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import reprlib
 from dataclasses import is_dataclass
+from types import NoneType
 from typing import Any
 
 from ...spec.lang.diagnostics import Diagnostic
 from ...spec.lang.errors import SpecError
 from ...spec.lang.node import Node, node_types, operation_types
-from ...spec.lang.nodes.life_cycle import find_mistyped_part, stored_copy
+from ...spec.lang.nodes.life_cycle import field_hints, find_mistyped_part, stored_copy
 from ...spec.lang.nodes.objects import find_path
 from ...spec.lang.nodes.roles import cluster_types, takes
 from ...spec.lang.nodes.shapes import NotUnderstood
 from ...spec.lang.source import show_type
 from ...spec.lang.stored_types import alternatives
+from ...spec.lang.values import Sort
 from .values import Values
 
 __all__ = ["DeclaredTypes", "find_type_error"]
@@ -32,7 +34,19 @@ def find_type_error(value: Any, kind: Any) -> SpecError | None:
     shown = f"the {type(part).__name__} {reprlib.repr(part)}"
     if is_dataclass(part):  # its text names its class
         shown = reprlib.repr(part)
-    return Diagnostic.EXPECTED.error(expected=show_type(expected), found=shown)
+    error = Diagnostic.EXPECTED.error(expected=show_type(expected), found=shown)
+    return error.advised(_advise_on_type(part, alternatives(expected)))
+
+
+def _advise_on_type(value: Any, kinds: tuple[Any, ...]) -> str | None:
+    for name, kind in field_hints(type(value)).items():
+        if {*alternatives(kind)} & {*kinds} - {NoneType}:
+            return f"give its field `.{name}`, and not the whole {type(value).__name__}"
+    if len(records := [x for x in kinds if field_hints(x)]) == 1 and not is_dataclass(value):
+        return f"write `{records[0].__name__}({', '.join(field_hints(records[0]))})`"
+    if NoneType in kinds and any(isinstance(x, type) and issubclass(x, Sort) for x in kinds):
+        return "such a value comes only from a request or a message; write `None` for no value"
+    return None
 
 
 class DeclaredTypes:
@@ -89,6 +103,10 @@ class DeclaredTypes:
                     )
             elif effect == "set_timer" and type(value) in (int, float):
                 error.advice = 'write `self.set_timer("name", delay_ms)`, with the name first'
+            elif effect == "set_timer":
+                error.advice = (
+                    f"write `timer: {cls.__name__}` in on_timeout(), or give its type here"
+                )
             elif effect == "send" and not is_dataclass(cls) and not isinstance(value, type):
                 error.advice = (
                     "send a record: declare `@record class Hello: ...`, and send `Hello()`"

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, TypeVarTuple
 
 from .contract.binding import bind_contract
 from .diagnostics import Diagnostic
-from .node import Node
+from .node import HANDLERS, Node
 from .nodes.description import description_of, is_cluster, is_in_cluster_model, roles_of
 from .nodes.extensions import extensions_of
 from .nodes.inheritance import ClusterMeta
@@ -90,7 +90,7 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
                     problem="is not a cluster of a node class",
                     advice=f"write two bases, `{cls.__name__}, Cluster[{show_type(classes[0])}]`"
                     if are_nodes
-                    else "write `Cluster[Elector]`, with `class Elector(Node[Id, Message])`",
+                    else _advise_on_node_class(classes[0]),
                 )
             return cluster_of(*classes)
 
@@ -113,6 +113,14 @@ class Cluster(_Base[N_co, *Roles], metaclass=ClusterMeta):
         if Cluster not in cls.__bases__ and is_cluster(cls):
             restrict(cls, conditions=list(_departures_from_model(cls)))
             _apply_contract(cls)
+
+
+def _advise_on_node_class(given: Any) -> str:
+    if isinstance(given, type) and any(hasattr(given, x) for x in HANDLERS):
+        return (
+            f"write `class {given.__name__}(Node[Id, Message])`, and add the outputs' type if any"
+        )
+    return "write `Cluster[Elector]`, with `class Elector(Node[Id, Message])`"
 
 
 def _apply_contract(cluster: type[Any]) -> None:

@@ -254,6 +254,8 @@ def _declare_fields(cls: type[Any]) -> None:
             raise _error(cls, f"declares {name}, which every node has", "rename the field", name)
         if name not in vars(cls):
             advice = "add one after the type, such as `= 0`, `= frozenset()` or `= None`"
+            if "Const[" in str(cls.__annotations__[name]):
+                advice = f"write `{name} = Const[...]()`, with `=` and parentheses"
             raise _error(cls, f"gives {name} no initial value", advice, name)
         default = vars(cls)[name]
         if _is_class_variable(cls, name):
@@ -418,6 +420,8 @@ def _input_type(cls: type[Any], handler: str) -> Any:
     name = method.__code__.co_varnames[1]
     if name not in (hints := written_hints_of(method)):
         advice = f"annotate `{name}` with a sort, an enumeration, a record or str"
+        if handler == "on_timeout":
+            advice = f"write `{name}: str`, or the type that set_timer() is given"
         raise _error(cls, f"gives the parameter of {handler}() no type", advice, handler)
     return hints[name]
 

@@ -417,6 +417,13 @@ class LoadedCluster(LoadedProtocol):
             error = exact if exact.span == error.span or self._refusal is None else error
         return RuntimeErrorFound(error, found.path)
 
+    def restore_error_path(self, error: RuntimeErrorFound) -> RuntimeErrorFound:
+        if self._refusal is not None:
+            from .untranslated import blame_type_error  # noqa: PLC0415  # only for such code
+
+            blame_type_error(self.model, error.error, self._refusal)
+        return super().restore_error_path(error)
+
     def describe_failing_step(self, path: Path, error: SpecError) -> str | None:
         from .failing_step import find_in_model, find_in_tables  # noqa: PLC0415  # only after an error
 

@@ -8,12 +8,13 @@ from contextlib import suppress
 from operator import itemgetter
 from typing import NamedTuple
 
+from ....spec.lang.diagnostics import Diagnostic
 from ....spec.lang.errors import ErrorCollector, SpecError
 from ....spec.lang.model import Model
 from ....spec.lang.node import durable_fields
 from ....spec.lang.nodes.description import description_of, is_in_cluster_model
-from ....spec.lang.nodes.life_cycle import nested_hints
-from ....spec.lang.source import class_span, member_span
+from ....spec.lang.nodes.life_cycle import is_users, nested_hints
+from ....spec.lang.source import class_ast, class_span, member_span
 from ...explore.search import Exploration
 from ...explore.system import UnusedCodeWarning
 from ...frontend.annotations import AnnotationTranslator, error_factory
@@ -26,7 +27,7 @@ from ...nodes.any_python import PythonChecks, own_files
 from ...nodes.declared_types import find_type_error
 from ...nodes.local_graph import LocalGraph
 
-__all__ = ["Review", "describe_clocks", "raise_mistakes", "review_search"]
+__all__ = ["Review", "blame_type_error", "describe_clocks", "raise_mistakes", "review_search"]
 
 TYPED_VALUES = 100
 """This many values of a durable field are compared with its type."""
@@ -58,6 +59,20 @@ def raise_mistakes(model: Model, refusal: SpecError) -> None:
             if x.is_mistake and (is_own or not is_outside_language):
                 mistakes.add(x)
     mistakes.raise_if_any()
+
+
+def blame_type_error(model: Model, error: SpecError, refusal: SpecError) -> None:
+    """A value of the wrong type fails where the base uses it. If the front end has seen it in the
+    user's own code, begin the error with that place."""
+    roles = description_of(model.protocol).roles
+    files = {class_ast(x)[0] for role in roles for x in role.__mro__ if is_users(x)}
+    if error.blamed is None and error.span is not None and error.span.file not in files:
+        for x in refusal.each:
+            if x.code == Diagnostic.EXPECTED.code and x.span is not None and x.span.file in files:
+                error.blamed = x.span
+                if error.code != x.code:
+                    error.advice = f"{x.message}; {x.advice}"
+                return
 
 
 class Review(NamedTuple):

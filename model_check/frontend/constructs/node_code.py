@@ -55,7 +55,7 @@ def translate_node_method(
         return [n.Let(scope.names.fresh("ignored"), x, span=x.span) for x in values]
     if not inspect.isfunction(target):
         is_node_code = is_cluster(protocol)
-        needed = "define `on_timeout(self, timer: ...)`"
+        needed = "define `on_timeout(self, timer: str)`"
         if name == "reply":
             needed = "write `linearizable_as = ...`"
         raise m.make_error(

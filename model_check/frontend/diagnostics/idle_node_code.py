@@ -9,6 +9,7 @@ import ast
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import is_dataclass
 from difflib import SequenceMatcher, get_close_matches
 from inspect import getattr_static, isfunction
 from pathlib import Path
@@ -20,7 +21,7 @@ from ....spec.lang.errors import Span, SpecError
 from ....spec.lang.node import EFFECTS, HANDLERS, may_be_called_back, overrides
 from ....spec.lang.nodes.description import LOG_METHODS, is_layer, is_node_class, roles_of
 from ....spec.lang.nodes.life_cycle import is_users
-from ....spec.lang.source import class_ast, name_span, span_in, tree_of
+from ....spec.lang.source import annotated_names, class_ast, method_ast, name_span, span_in, tree_of
 from ...explore.system import UnusedCodeWarning
 from .lost_effects import warn_of_lost_effects
 from .unchecked_code_warnings import is_used_in_sibling_file
@@ -76,8 +77,8 @@ def _warn_of_members(
         match member:
             case ast.FunctionDef(name) if not name.startswith("__"):
                 yield from _warn_of_statements(role, file, member)
-                if name in NEEDED_HANDLERS and is_variant:
-                    yield from _warn_of_replaced_handler(cls, inherited, file, member)
+                if is_variant:
+                    yield from _warn_of_replaced_method(role, inherited, file, member)
                 if name in inherited or member.decorator_list:
                     continue
                 at, is_of_cluster = name_span(file, member), hasattr(cluster, name)
@@ -111,20 +112,56 @@ def _warn_of_members(
                 pass
 
 
-def _warn_of_replaced_handler(
-    cls: type[Any], inherited: dict[str, Any], file: str, handler: ast.FunctionDef
+def _warn_of_replaced_method(
+    role: type[Any], inherited: dict[str, Any], file: str, mine: ast.FunctionDef
 ) -> Warnings:
-    """Warn of a handler that calls nothing of what the base's does, and no method of its own."""
-    theirs, mine = inherited[handler.name], vars(cls)[handler.name]
-    if not (isfunction(theirs) and isfunction(mine)) or is_users(theirs):
+    """Warn of an override that lacks ``super()``, if no code of the user's does the base's work."""
+
+    def is_method(name: str) -> bool:
+        return isfunction(inherited.get(name))
+
+    name, theirs = mine.name, inherited.get(mine.name)
+    if not isfunction(theirs) or is_users(theirs):
         return
-    calls = {x for x in names_in(theirs.__code__) if isfunction(inherited.get(x))}
-    calls = {x for x in calls if x.startswith("on_")} or calls  # those of a dispatch
-    helpers = {k for k, x in vars(cls).items() if isfunction(x) and k not in inherited}
-    if calls and {"super", handler.name, *calls, *helpers}.isdisjoint(names_in(mine.__code__)):
-        call = f"super().{handler.name}({', '.join(x.arg for x in handler.args.args[1:])})"
-        message = f"{handler.name}() replaces that of the base, which calls {min(calls)}()"
-        yield _warning(message, name_span(file, handler), f"call `{call}` in it")
+    members = (x for c in filter(is_users, role.__mro__) for x in vars(c).items())
+    own = {k: x for k, x in members if isfunction(x) and not k.startswith("__")}
+    here = {x.attr for x in ast.walk(mine) if isinstance(x, ast.Attribute)}
+    anywhere = {x for f in own.values() for x in names_in(f.__code__)}
+    calls = {*filter(is_method, names_in(theirs.__code__))}
+    stored = _list_stored_fields(method_ast(theirs))
+    if name in here:
+        return
+    if name == "on_message":  # its work is to pass on each class of message
+        calls = {x for x in calls if x.startswith("on_")} or calls
+        kinds = {x for x in names_in(theirs.__code__) if is_dataclass(theirs.__globals__.get(x))}
+        tested = {x for k, f in own.items() if k in (name, *here) for x in names_in(f.__code__)}
+        is_lost = anywhere.isdisjoint({name, *calls}) and tested.isdisjoint(kinds)
+    elif name in NEEDED_HANDLERS:
+        is_lost = here.isdisjoint({*calls, *own.keys() - inherited.keys()})
+    else:  # it only keeps a record in new fields
+        written = _list_stored_fields(mine)
+        new_fields = {x for c in filter(is_users, role.__mro__) for x in annotated_names(c)}
+        is_record = (
+            bool(written)
+            and written <= new_fields
+            and here.isdisjoint({*own, *filter(is_method, inherited)})
+        )
+        moved = {x for f in own.values() for x in _list_stored_fields(method_ast(f))} & stored
+        is_lost = is_record and not moved and anywhere.isdisjoint(calls - {*EFFECTS})
+    if is_lost and (calls or stored):
+        call = f"super().{name}({', '.join(x.arg for x in mine.args.args[1:])})"
+        work = f"calls {min(calls)}()" if calls and not stored else f"sets {min(stored)}"
+        message = f"{name}() replaces that of the base, which {work}"
+        where = "for the base's messages" if name == "on_message" else "in it"
+        yield _warning(message, name_span(file, mine), f"call `{call}` {where}")
+
+
+def _list_stored_fields(method: ast.AST) -> set[str]:
+    return {
+        x.attr
+        for x in ast.walk(method)
+        if isinstance(x, ast.Attribute) and type(x.ctx) is ast.Store
+    }
 
 
 def _advise_moving(cluster: type[Any]) -> str:

@@ -14,10 +14,11 @@ from inspect import getattr_static, isfunction
 from typing import Any
 
 from ....spec.lang.callees import names_in, reachable_functions
-from ....spec.lang.node import HANDLERS
+from ....spec.lang.node import HANDLERS, durable_fields, node_types
 from ....spec.lang.nodes.life_cycle import field_hints, is_users
 from ....spec.lang.nodes.operand_advice import advise_on_comparison
-from ....spec.lang.source import method_ast, name_span, span_in
+from ....spec.lang.source import method_ast, name_span, show_type, span_in
+from ....spec.lang.stored_types import alternatives
 from ...explore.system import UnusedCodeWarning
 
 __all__ = ["warn_of_lost_effects"]
@@ -40,6 +41,10 @@ def warn_of_lost_effects(
     if base is not None:
         found += _find_in_override(method, base)
     found += _find_unknown_timers(role, method)
+    if method.name == "on_start":
+        found += _find_lost_durable_fields(role, method)
+    if method.name == "on_request" and getattr_static(role, "on_request") is own:
+        found += _find_unsent_requests(role, method, names)
     for node, message, advice in found:
         at = name_span(file, node) if node is method else span_in(file, node)  # type: ignore[arg-type]  # both have a place
         yield UnusedCodeWarning(message, at, advice, urgent=True)
@@ -120,6 +125,10 @@ def _find_in_statements(role: type[Any], method: Any, names: dict[str, Any]) -> 
                 if is_record(right) and isinstance(left, ast.Name) and _is_parameter(left, method):
                     test = f"isinstance({left.id}, {ast.unparse(right)})"
                     yield node, "a value never equals its class", f"test `{test}`"
+            case ast.Attribute(ast.Call(ast.Name("super")), name) if name in field_hints(role):
+                yield node, f"this is the initial value of {name}", f"write `self.{name}`"
+            case ast.Set([ast.Name("self")]) | ast.Assign([ast.Attribute()], ast.Name("self")):
+                yield node, "`self` is the whole node", "its name is `self.me`"
             case ast.match_case(ast.MatchAs(None, str(name)) as pattern):
                 if isinstance(names.get(name), type):
                     yield pattern, "this pattern matches everything", f"write `case {name}():`"
@@ -145,6 +154,65 @@ def _is_parameter(name: ast.Name, method: ast.FunctionDef) -> bool:
 def _unused_copy(statement: ast.Expr, old: ast.expr) -> Finding:
     advice = f"assign it: `{ast.unparse(old)} = {ast.unparse(statement.value)}`"
     return statement, f"this makes a new value, and leaves {ast.unparse(old)} as it is", advice
+
+
+def _find_lost_durable_fields(role: type[Any], on_start: Any) -> Iterator[Finding]:
+    """Find where a durable field is set to its initial value, or one of the base's to a constant,
+    before it is read."""
+    read: set[str] = set()
+    for statement in on_start.body:
+        parts = [*ast.walk(statement)]
+        read |= {x.attr for x in parts if isinstance(x, ast.Attribute) and type(x.ctx) is ast.Load}
+        if any(isinstance(x, ast.Return) for x in parts):
+            return
+        match statement:
+            case ast.Assign([ast.Attribute(ast.Name("self"), name)], value):
+                if name in read or name not in durable_fields(role):
+                    continue
+                field, text = role.__dataclass_fields__[name], ast.unparse(value)
+                initial = (
+                    field.default_factory() if callable(field.default_factory) else field.default
+                )
+                is_of_base = any(name in field_hints(x) for x in role.__mro__ if not is_users(x))
+                is_constant = "self." not in text.replace("self.me", "")
+                if text == repr(initial) or (is_of_base and is_constant):
+                    message = f"on_start() also runs after each restart, so this erases {name}"
+                    advice = "remove it, and give the initial value where the field is declared"
+                    if initial is None and text != "None":
+                        advice = f"assign it only `if self.{name} is None:`"
+                    yield statement, message, advice
+            case _:
+                pass
+
+
+def _find_unsent_requests(
+    role: type[Any], on_request: Any, names: dict[str, Any]
+) -> Iterator[Finding]:
+    """Clients send only what the annotation of the request allows."""
+    declared = node_types(role).request
+    kinds = alternatives(declared)
+    if not on_request.args.args[1:] or not all(
+        isinstance(x, type) and is_dataclass(x) for x in kinds
+    ):
+        return
+    request = on_request.args.args[1].arg
+    for node in _walk_body(on_request):
+        match node:
+            case ast.Call(ast.Name("isinstance"), [ast.Name(name), tested]) if name == request:
+                classes = [tested]
+            case ast.Match(ast.Name(name), cases) if name == request:
+                classes = [x.pattern.cls for x in cases if isinstance(x.pattern, ast.MatchClass)]
+            case _:
+                continue
+        for written in classes:
+            cls = names.get(ast.unparse(written))
+            if isinstance(cls, type) and not any(
+                issubclass(x, cls) or issubclass(cls, x) for x in kinds
+            ):
+                advice = (
+                    f"write `{request}: {show_type(declared)} | {cls.__name__}` in on_request()"
+                )
+                yield written, f"no client sends {cls.__name__}", advice
 
 
 def _list_set_timers(node: ast.AST) -> list[ast.expr]:

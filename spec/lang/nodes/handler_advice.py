@@ -78,7 +78,7 @@ def _is_about_none(error: SpecError) -> bool:
 def advise_on_missing_name(name: str, cls: type[Any]) -> str | None:
     """Return the import or the ``self.`` that gives a method of a node class some name."""
     if hasattr(cls, name) or name in cls.__dataclass_fields__:
-        return f"write `self.{name}`"
+        return f"write `self.{name}{'(...)' * inspect.isfunction(getattr(cls, name, None))}`"
     homes = [PACKAGE, *(x.__module__ for x in reversed(cls.__mro__[1:]) if is_node_class(x))]
     homes = [x for x in (*homes, "dataclasses") if ".lang" not in x]
     if home := next((x for x in homes if hasattr(sys.modules.get(x), name)), None):
@@ -184,6 +184,8 @@ def _advise_on_attribute(name: str, owner: Any, cls: type[Any]) -> str | None:
         listed = f"its fields are {', '.join(fields)}" if fields else "it has no field"
         return f"{guess}{listed}; if other classes come here too, test with `isinstance` first"
     ids = node_types(cls).id.__name__
+    if name.startswith("max_") and name not in known:
+        return f"a bound of the search is the cluster's; give the node its own, as in `{name} = 2`"
     if name in OWN_NAMES:
         return "a node's own name is `self.me`"
     if name in OTHERS_NAMES:
@@ -191,6 +193,8 @@ def _advise_on_attribute(name: str, owner: Any, cls: type[Any]) -> str | None:
             f"all nodes are `{ids}`: write `len({ids})`, or `for peer in {ids}` with `if peer != "
             "self.me`. A node cannot read the fields of another"
         )
+    if alike and inspect.isfunction(getattr(cls, alike[0], None)):
+        return guess.strip()
     return (
         f"{guess}A node sees only its own fields: {', '.join(fields)}. All nodes are `{ids}`, as "
         f"in `len({ids})`. Declare a new field in the class, as in `{name}: int = 0`"
@@ -203,6 +207,8 @@ def _advise_on_call(call: ast.Call, cls: type[Any], frame: FrameType) -> str | N
         case ast.Attribute(ast.Name("self") | ast.Call(ast.Name("super")), name):
             if not inspect.isfunction(callee := getattr(cls, name, None)):
                 return f"{name} is no method; leave out the parentheses, wherever it is read"
+            if name == "__init__":
+                return "remove this call; the host creates the node, and then calls on_start()"
             parameters = [*inspect.signature(callee).parameters]
             if parameters[:1] != ["self"]:
                 return f"write `def {name}({', '.join(['self', *parameters])})`"
@@ -244,7 +250,7 @@ def _blame_variant(
         if not is_node_class(type(given)):
             new = type(given).__name__
             error.advice = (
-                f"the base does not know {new}; handle it under `if isinstance(message, {new}):`, "
+                f"the base does not know {new}; handle it under `if isinstance(..., {new}):`, "
                 "and call `super()` only in the `else`"
             )
     for method in methods:

@@ -7,6 +7,7 @@ are in a cluster, and how such a value is used.
 from __future__ import annotations
 
 import ast
+import re
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import Enum, EnumType
@@ -16,9 +17,10 @@ from typing import Any, get_origin
 
 from ..errors import Span, SpecError
 from ..mistakes import UNKNOWN, evaluate_in_frame
+from ..model import is_class
 from ..node import node_types
 from ..source import show_type, span_in, tree_of, written_hints_of
-from ..values import Map, Sort, TotalOrder
+from ..values import Const, Map, Sort, TotalOrder
 from .description import is_cluster, is_node_class, roles_of
 from .life_cycle import find_mistyped_part, is_users
 
@@ -36,7 +38,14 @@ def advise_on_operands(at: Span, frame: FrameType, me: Any) -> str | None:
         calls = (x.func for x in ast.walk(e) if isinstance(x, ast.Call))
         if not all(isinstance(x, ast.Name) and x.id in ("len", "min", "max") for x in calls):
             return UNKNOWN
-        return evaluate_in_frame(ast.parse(ast.unparse(e), mode="eval").body, frame)
+        copy = ast.parse(ast.unparse(e), mode="eval").body
+        if (
+            isinstance(e, ast.Attribute)
+            and ast.unparse(e.value) == "self"
+            and "self" not in frame.f_locals
+        ):
+            return getattr(me, e.attr, UNKNOWN)  # a generator expression has a frame of its own
+        return evaluate_in_frame(copy, frame)
 
     operation = _find_operation(at)
     if (
@@ -49,9 +58,15 @@ def advise_on_operands(at: Span, frame: FrameType, me: Any) -> str | None:
         if isinstance(part, ast.Attribute) and ast.unparse(part.value) == "self":
             if advice := _advise_on_wrong_default(type(me), part.attr):
                 return advice
+    if advice := operation and _advise_on_loop_over_dict(at, operation, value_of):
+        return advice
     match operation:
         case ast.Call(ast.Attribute(_, "send"), [to, _]):
             return _advise_on_recipient(value_of(to))
+        case ast.Call(ast.Name() as sort) | ast.Subscript(ast.Name() as sort) if is_class(
+            value_of(sort), Sort
+        ):
+            return advise_on_element(value_of(sort))
         case ast.Call(ast.Name("min" | "max" | "sorted"), [first, *_]):
             return _advise_on_order(_find_element(value_of(first)), "key=lambda x: x.index")
         case ast.Compare(left, [op], [right]) if isinstance(op, ORDERINGS):
@@ -77,6 +92,10 @@ def advise_on_operands(at: Span, frame: FrameType, me: Any) -> str | None:
 def _advise_on_wrong_default(cls: type[Any], name: str) -> str | None:
     """Return advice if the initial value of a node's field does not have the field's type."""
     with suppress(SpecError):  # an invalid annotation has its own error
+        if get_origin(alias := getattr_static(cls, name, None)) is not None:
+            if get_origin(alias) is Const:
+                return f"write `{name} = Const[...]()` in the class, with parentheses"
+            return f"write `{name}: ... = ...` in the class, with the type after a colon"
         if name == "me" or name not in cls.__dataclass_fields__:
             return None
         field, kind = cls.__dataclass_fields__[name], written_hints_of(cls)[name]
@@ -86,6 +105,8 @@ def _advise_on_wrong_default(cls: type[Any], name: str) -> str | None:
         said = f"{name} is declared as {show_type(kind)}, but starts as {value!r}"
         if empty := EMPTY.get(get_origin(kind) or kind):
             return f"{said}, which is a {type(value).__name__}; write `= {empty}` in the class"
+        if type(value) is tuple and len(value) == 1:
+            return f"{said}; remove the comma after its value in the class"
         if value is None:
             return f"{said}; declare it as `{show_type(kind)} | None`, and test it before each use"
         return f"{said}; change one of the two in the class"
@@ -107,6 +128,29 @@ def _find_operation(at: Span) -> ast.AST | None:
     kinds = (ast.expr, ast.AugAssign)
     nodes = (x for x in ast.walk(tree_of(at.file)) if isinstance(x, kinds))
     return next((x for x in nodes if x.lineno == at.line and span_in(at.file, x) == at), None)
+
+
+def _advise_on_loop_over_dict(at: Span, operation: ast.AST, value_of: Any) -> str | None:
+    """Return advice if the operation takes the keys of a dict of nodes for its values or items."""
+    used = {x.id for x in ast.walk(operation) if isinstance(x, ast.Name)}
+    for loop in ast.walk(tree_of(at.file)):
+        if isinstance(loop, ast.For):
+            first, last, loops = loop.lineno, loop.end_lineno, [(loop.target, loop.iter)]
+        elif isinstance(loop, ast.GeneratorExp | ast.ListComp | ast.SetComp):
+            first, last = loop.lineno, loop.end_lineno
+            loops = [(x.target, x.iter) for x in loop.generators]
+        else:
+            continue
+        for target, source in loops if first <= at.line <= (last or first) else ():
+            if isinstance(table := value_of(source), dict) and isinstance(
+                _find_element(table), Sort
+            ):
+                text = ast.unparse(source)
+                is_number = isinstance(operation, ast.Compare | ast.BinOp)
+                if operation is target or (is_number and ast.unparse(target) in used):
+                    form = "items" if operation is target else "values"
+                    return f"a loop over {text} gives its keys; write `{text}.{form}()`"
+    return None
 
 
 def _find_element(value: Any) -> Any:
@@ -198,6 +242,10 @@ def _advise_on_update(
 def _advise_on_recipient(to: Any) -> str | None:
     if isinstance(to, type | tuple | list | set | frozenset):
         return "send() takes one node; loop over the recipients, or write `self.broadcast(message)`"
+    if is_node_class(type(to)):
+        return "a node's own name is `self.me`"
+    if is_dataclass(to):
+        return "the recipient comes first: `self.send(to, message)`"
     if isinstance(to, int | str):
         return "a recipient is a node, such as `sender`, `self.me` or `x` in `for x in Id`"
     return None
@@ -220,7 +268,7 @@ def _advise_on_subscript(
 
 
 def _advise_on_member(text: str, owner: Any, name: str, context: ast.expr_context) -> str | None:
-    if isinstance(owner, type) and hasattr(owner, name):
+    if isinstance(owner, type) and hasattr(owner, name) and not is_node_class(owner):
         return None
     if isinstance(owner, EnumType):
         return name_members(owner, name)
@@ -228,9 +276,17 @@ def _advise_on_member(text: str, owner: Any, name: str, context: ast.expr_contex
         return advise_on_element(owner)
     if isinstance(owner, Sort) and not hasattr(owner, name):
         return (
-            f"{text} is only the name of a node, whose fields no other node can read; let it send "
-            f"its {name} in a message"
+            f"{text} is only a name, without fields or methods. Nodes share nothing: send a "
+            "message, and read its fields in on_message()"
         )
+    if isinstance(owner, tuple | list | set | frozenset | dict) and name in (
+        "size",
+        "length",
+        "len",
+    ):
+        return f"write `len({text})`"
+    if is_node_class(owner):
+        return f"write `super().{name}(...)`"
     if isinstance(context, ast.Store) and isinstance(
         derived := getattr_static(type(owner), name, None), property
     ):
@@ -282,6 +338,11 @@ def _advise_in_cluster(operation: ast.AST, cluster: Any, value_of: Any) -> str |
             return f"read each node, as in {loop(name if is_field else 'field')}"
         if is_node_class(type(owner)) and name in ("outputs", "sent", "timers"):
             return f"the cluster has them, with their node: `for node, ... in self.{name}`"
+    if re.search(r"self\.(outputs|sent)(\[|\.(values|items|keys|get)\b)", ast.unparse(operation)):
+        return (
+            "that is a set of tuples; write `for node, value in self.outputs`, or `for sender, to, "
+            "message in self.sent`"
+        )
     if "self.nodes" in ast.unparse(operation) and not isinstance(operation, ast.Attribute):
         return f"the keys of `self.nodes` are the elements of {ids}; write {loop('field')}"
     return None

@@ -22,6 +22,7 @@ class Mine(Raft):
     """
 CLUSTER = "pass\nclass Mines(RaftCluster, Cluster[Mine]):\n    "
 STANDS = "def start_election(self) -> None:\n        "
+LEADS = "def become_leader(self) -> None:\n        super().become_leader()\n        "
 INVARIANT = f"{CLUSTER}@invariant\n    def mine(self) -> bool: return "
 IDLE = {
     "def is_uptodate(self, m): return True": "def is_up_to_date(",
@@ -43,12 +44,17 @@ IDLE = {
     "def on_vote(self, sender): return Vote(1)": "self.send(sender, Vote(1))",
     "def on_message(self, sender, message): self.enter_term(1)": "super().on_message(",
     "def on_request_vote(self, sender, m): assert m != Vote": "isinstance(m, Vote)",
-    "def on_timeout(self, timer: str): timer == 'vote' and super().on_timeout(timer)": "test for 'timer'",
+    "def on_timeout(self, t: str): t == 'vote' and super().on_timeout(t)": "test for 'timer'",
     f"{STANDS}self.set_timer('ping', 9)": "handle `timer == 'ping'` there",
     f"{STANDS}Vote(1)": "self.broadcast(...)",
     f"{STANDS}self.votes.union({{self.me}})": "self.votes = self.votes.union(",
     f"{STANDS}self.role = 'leader'": "Role.LEADER",
     f"{STANDS}match self.role:\n            case Vote: pass": "case Vote():",
+    "last: int = 0\n    def commit(self, index): self.last = index": "super().commit(index)",
+    "def on_start(self): super().on_start(); self.voted_for = None": "where the field is declared",
+    "def on_request(self, r: Vote): assert not isinstance(r, Hello)": "r: Vote | Hello",
+    "def may_commit(self, index): return super().current_term > 0": "self.current_term",
+    f"{STANDS}self.votes |= {{self}}": "self.me",
     "promise = type(Raft.contract)": "ReplicatedLog(request=",
 }
 ERRORS = {
@@ -81,6 +87,14 @@ ERRORS = {
     f"{STANDS}self.voted_for = self.id": "self.me",
     f"{STANDS}self.set_timer(100)": "with the name first",
     f"seen: set[Id] = {{}}\n    {STANDS}self.seen.add(self.me)": "write `= set()`",
+    f"{STANDS}self.voted_for = Id[0]": "for x in Id",
+    f"{STANDS}self.commit_index = self.log.length": "len(self.log)",
+    f"{STANDS}Raft.enter_term(1)": "super().enter_term(",
+    f"{STANDS}self.broadcast(Vote(Vote(1)))": "its field `.term`",
+    f"{LEADS}self.append('noop')": "write `None`",
+    f"{LEADS}assert all(x >= 0 for x in self.match_index)": "self.match_index.values()",
+    f"n: int = 0,\n    {STANDS}self.n += 1": "remove the comma",
+    f"n = Const[int]\n    {STANDS}self.commit_index += self.n": "with parentheses",
     "enter_term: int = 0": "rename the field",
     "def log(self): pass": "rename the method",
     "commit_index = 0": "commit_index: int = ...",
@@ -151,6 +165,8 @@ def test_a_misspelt_constant_is_no_internal_error(tmp_path):
     [
         "def on_vote(self, sender): return super().on_vote(sender)",
         "def on_vote(self, voter): return None",
+        "held: int = 0\n    def append(self, command): self.held = 1\n"
+        "    def become_leader(self): super().become_leader(); self.log += ()",
         f"{STANDS}self.set_timer('timer', 9)",
         f"{STANDS}self.set_timer('ping', 9)\n    def on_timeout(self, timer: str) -> None:\n"
         "        if timer != 'ping': super().on_timeout(timer)",
