@@ -26,6 +26,7 @@ from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
 from ...spec.lang.nodes.extensions import extensions_of
 from ...spec.lang.nodes.handler_advice import advise_on_missing_name
+from ...spec.lang.nodes.inheritance import ClusterMeta
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
 from ...spec.lang.reflection_cache import cached_during_run
@@ -304,6 +305,8 @@ def _translate_init(d: ProtocolContext) -> n.Action | None:
         at = class_span(d.protocol)
         missing = Diagnostic.NO_INIT.error(at, protocol=d.protocol.__name__)
         misnamed = "__init__" in vars(d.protocol)
+        if isinstance(d.protocol, ClusterMeta):
+            missing.advice = "name its node class, as in `Cluster[Server]`"
         d.errors.add(missing.advised("rename `__init__` to `init`" if misnamed else None))
         return None
     try:

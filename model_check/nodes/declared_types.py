@@ -93,7 +93,7 @@ class DeclaredTypes:
                     )
                 elif effect == "send" and Node in self._cls.__bases__:
                     error.advice = (
-                        f"add `| {cls.__name__}` to the messages, the second type in `Node[...]`"
+                        f"add {cls.__name__} to that type, the second in `Node[...]`, with `|`"
                     )
                 elif effect == "send" and Node not in self._cls.__bases__:
                     error.advice = (

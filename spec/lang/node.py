@@ -78,7 +78,7 @@ EFFECTS = ("send", "broadcast", "set_timer", "cancel_timer", "output", "reply")
 
 
 INSTEAD_OF_INIT = (
-    "remove it; declare each field in the class, as in `count: int = 0`, and do the rest in "
+    "remove it; use field defaults, as in `count: int = 0` in the class, and do the rest in "
     "on_start(). The node's own name is `self.me`"
 )
 

@@ -16,7 +16,7 @@ from typing import Any
 from ....spec.lang.callees import names_in, reachable_functions
 from ....spec.lang.node import HANDLERS, durable_fields, node_types
 from ....spec.lang.nodes.life_cycle import field_hints, is_users
-from ....spec.lang.nodes.operand_advice import advise_on_comparison
+from ....spec.lang.nodes.operand_advice import name_members
 from ....spec.lang.source import method_ast, name_span, show_type, span_in
 from ....spec.lang.stored_types import alternatives
 from ...explore.system import UnusedCodeWarning
@@ -46,7 +46,7 @@ def warn_of_lost_effects(
     if method.name == "on_request" and getattr_static(role, "on_request") is own:
         found += _find_unsent_requests(role, method, names)
     for node, message, advice in found:
-        at = name_span(file, node) if node is method else span_in(file, node)  # type: ignore[arg-type]  # both have a place
+        at = name_span(file, node) if node is method else span_in(file, node)
         yield UnusedCodeWarning(message, at, advice, urgent=True)
 
 
@@ -134,8 +134,8 @@ def _find_in_statements(role: type[Any], method: Any, names: dict[str, Any]) -> 
                     yield pattern, "this pattern matches everything", f"write `case {name}():`"
             case ast.Assign([ast.Attribute(ast.Name("self"), name)], ast.Constant(str(text))):
                 if isinstance(kind := field_hints(role).get(name), EnumType):
-                    if not issubclass(kind, str) and (member := next(iter(kind), None)):  # type: ignore[var-annotated]  # any member
-                        advice = advise_on_comparison(member, text) or ""
+                    if str not in kind.__mro__:
+                        advice = name_members(kind, text)
                         yield node, f"{name} is a {kind.__name__}, and no text", advice
             case _:
                 pass
@@ -233,7 +233,7 @@ def _find_unknown_timers(role: type[Any], method: Any) -> Iterator[Finding]:
     if not all(isinstance(x, str) for x in known):
         return
     if method.name == "on_timeout" and known and method.args.args[1:]:
-        listed = " or ".join(map(repr, sorted(known)))
+        listed = " or ".join(map(repr, sorted(known, key=str)))
         for test in ast.walk(method):
             match test:
                 case ast.Compare(ast.Name(name), [_], [ast.Constant(str(text))]):

@@ -12,6 +12,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, get_origin
 
+from ....spec.lang.contract.binding import lacks_agreement
 from ....spec.lang.errors import SpecError
 from ....spec.lang.model import PROPERTY_KINDS, Model, is_class
 from ....spec.lang.network import Network
@@ -25,7 +26,7 @@ from ....spec.lang.nodes.description import (
 )
 from ....spec.lang.nodes.life_cycle import is_users
 from ....spec.lang.nodes.roles import roles_with_unrecorded_outputs
-from ....spec.lang.nodes.variants import implying_node, variants_in
+from ....spec.lang.nodes.variants import advise_on_missing_base, implying_node, variants_in
 from ....spec.lang.protocol import Protocol, fields_of, methods_of, persistence
 from ....spec.lang.source import (
     class_ast,
@@ -66,6 +67,10 @@ def warn_of_unchecked_methods(protocol: type[Protocol]) -> Iterator[UnusedCodeWa
         yield from _warn_of_nodes_without_cluster(protocol, module)
     yield from _warn_of_overrides_changing_decorator(classes)
     yield from _warn_of_unlisted_requests(protocol)
+    if lacks_agreement(protocol):
+        message = f"{protocol.__name__} does not check the agreement that its nodes promise"
+        advice = advise_on_missing_base(protocol) or "leave out `agreement=` in the contract"
+        yield UnusedCodeWarning(message, class_span(protocol), advice, urgent=True)
     for role in roles_with_unrecorded_outputs(protocol):
         own, output = node_types(role), show_type(description_of(protocol).types.output)
         yield UnusedCodeWarning(

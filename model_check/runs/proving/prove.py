@@ -13,7 +13,7 @@ from dataclasses import field, replace
 from functools import cached_property
 
 from ....spec.lang.classes import dataclass
-from ....spec.lang.contract.binding import contract_of
+from ....spec.lang.contract.binding import contract_of, lacks_agreement
 from ....spec.lang.errors import Unsupported, UsageError
 from ....spec.lang.proof import Proof
 from ....spec.lang.reflection_cache import caching_reflection
@@ -146,6 +146,7 @@ class ProofResult:
         scope = compute_proof_scope(self.conditions, cache=self.uses_cache)
         contract = contract_of(self.conditions.proof.of)
         promised = [x for x in ("order", "validity") if contract and contract.promises(x)]
+        promised += ["agreement"] * lacks_agreement(self.conditions.proof.of)
         unproved = {x: "contract" for x in promised if x not in self.proved_clauses}
         return replace(scope, left_out=unproved | scope.left_out)
 

@@ -20,7 +20,7 @@ from ...explore.search import StopReason
 from ...explore.system import UnusedCodeWarning
 from ...rounds.instances import Growth, is_admissible, overrides_between, safety_names
 from ..options import Options
-from .long_searches import LEAST
+from .long_searches import LEAST, advise_on_growing_field
 
 __all__ = ["complete_model", "search_largest_fit"]
 
@@ -65,7 +65,9 @@ def search_largest_fit(
             message = f"the search of `{model.name}` was too long, so a smaller one took its place"
             advice = "to search an instance to its end, write it in a list MODELS"
             return smaller, _warn(verdict, message, advice)
-    advice = "bound what grows by a @constraint, or write an instance in a list MODELS"
+    advice = advise_on_growing_field(model.protocol) or (
+        "bound what grows by a @constraint, or write an instance in a list MODELS"
+    )
     return model, _warn(first, "no instance that `check` chose fits its budget of work", advice)
 
 

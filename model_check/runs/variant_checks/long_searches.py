@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from dataclasses import replace
-from inspect import getsource
 from typing import Any
 
-from ....spec.lang.callees import names_in, reachable_functions
+from ....spec.lang.callees import names_in
 from ....spec.lang.model import Model
 from ....spec.lang.node import node_types
 from ....spec.lang.nodes.description import is_layer, roles_of
 from ....spec.lang.nodes.life_cycle import field_hints, is_users
 from ....spec.lang.nodes.variants import implying_node
 from ....spec.lang.protocol import methods_of
-from ....spec.lang.source import annotated_names
+from ....spec.lang.source import annotated_names, class_ast
 from ...answers.progress import estimate_remaining_states
 from ...explore.search import Report, SearchProgress
 from ...explore.unbounded_growth import advise_on_bound
 from ...rounds.instances import Growth
 
-__all__ = ["LongSearchNotice"]
+__all__ = ["LongSearchNotice", "advise_on_growing_field"]
 
 LONG_S = 10.0
 """A search whose end cannot be estimated after this time seldom ends within a minute."""
@@ -48,7 +48,7 @@ class LongSearchNotice:
         """The highest bound usually costs most, since each multiplies the states."""
         constants = self._model.constants
         said = f"note: the search of `{self._model.name}` is unlikely to end soon"
-        if advice := _advise_on_growing_field(self._model.protocol):
+        if advice := advise_on_growing_field(self._model.protocol):
             return f"{said}; {advice}"
         if bounds := [x for x in Growth(self._model).bounds if constants[x] > LEAST.get(x, 1)]:
             name = max(bounds, key=constants.__getitem__)
@@ -56,13 +56,14 @@ class LongSearchNotice:
         return f"{said}; lower its sizes, or bound what grows by a @constraint"
 
 
-def _advise_on_growing_field(cluster: type[Any]) -> str | None:
+def advise_on_growing_field(cluster: type[Any]) -> str | None:
     """Guess a field of the user's that handlers add to, and that no constraint reads."""
     role, *others = roles_of(cluster)
     bounds = [x.__code__ for x in methods_of(cluster, "constraint").values()]
     bounded = {x for code in bounds for x in names_in(code)}
-    text = "".join(getsource(x) for x in reachable_functions(role) if is_users(x))
-    for name in (x for cls in filter(is_users, role.__mro__) for x in annotated_names(cls)):
+    own = [*filter(is_users, role.__mro__)]
+    text = "".join(ast.unparse(class_ast(x)[1]) for x in own)
+    for name in (x for cls in own for x in annotated_names(cls)):
         grows = re.search(rf"self\.{name}( \+= | = self\.{name} \+ |\.append\()", text)
         if grows and name not in bounded and not others:
             size = f"self.nodes[n].{name}"

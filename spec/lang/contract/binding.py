@@ -17,7 +17,7 @@ from ..source import class_span, member_span, show_type
 from ..stored_types import alternatives
 from . import Contract, ReplicatedLog
 
-__all__ = ["Binding", "bind_contract", "contract_of", "find_declaration"]
+__all__ = ["Binding", "bind_contract", "contract_of", "find_declaration", "lacks_agreement"]
 
 Path = tuple[str, ...]
 """The attributes that lead from a record to a part of it."""
@@ -81,6 +81,13 @@ def contract_of(protocol: type[Any]) -> Contract | None:
     """Return the contract of a cluster's nodes, and None for any other protocol."""
     declared = find_declaration(roles_of(protocol))
     return declared.contract if declared else None
+
+
+def lacks_agreement(protocol: type[Any]) -> bool:
+    """Return whether a contract leaves agreement to an invariant that its cluster does not have."""
+    contract = contract_of(protocol)
+    name = contract.agreement if contract and contract.promises("agreement") else None
+    return name is not None and not hasattr(protocol, name)
 
 
 def _merge(found: list[Declaration]) -> Declaration:

@@ -58,7 +58,7 @@ def advise_on_operands(at: Span, frame: FrameType, me: Any) -> str | None:
         if isinstance(part, ast.Attribute) and ast.unparse(part.value) == "self":
             if advice := _advise_on_wrong_default(type(me), part.attr):
                 return advice
-    if advice := operation and _advise_on_loop_over_dict(at, operation, value_of):
+    if operation and (advice := _advise_on_loop_over_dict(at, operation, value_of)):
         return advice
     match operation:
         case ast.Call(ast.Attribute(_, "send"), [to, _]):

@@ -7,7 +7,11 @@ import pytest
 from ballotproof import check
 from ballotproof.model_check.discovery.discover import find_models
 from ballotproof.model_check.frontend.diagnostics.idle_node_code import warn_of_idle_node_code
-from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import warn_of_unused_code
+from ballotproof.model_check.frontend.diagnostics.unused_code_warnings import (
+    warn_of_unused_code,
+    warn_of_unused_parts,
+)
+from ballotproof.model_check.runs.variant_checks.long_searches import advise_on_growing_field
 from ballotproof.spec.lang.errors import SpecError
 from ballotproof.spec.lang.nodes.description import description_of
 
@@ -150,6 +154,23 @@ IMPORTS = "pass\nfrom ballotproof import Model\nfrom ballotproof.spec.nodes.raft
 def test_a_variant_or_model_that_is_not_checked_is_named(name, protocol, advice, tmp_path):
     model = first_model(tmp_path, f"{IMPORTS}{name} = {MODEL.format(protocol, repr('max_term'))}")
     assert [advice in x.advice for x in warn_of_unused_code(model) if x.urgent] == [True]
+
+
+@pytest.mark.critical
+def test_a_cluster_without_that_of_the_base_does_not_drop_agreement_quietly(tmp_path):
+    cluster = first_model(tmp_path, "pass\nclass Mines(Cluster[Mine]): ...").protocol
+    (warning,) = (x for x in warn_of_unused_parts(cluster) if "agreement" in x.message)
+    assert "class Mines(RaftCluster, Cluster[Mine])" in warning.advice
+
+
+@pytest.mark.parametrize(
+    ("field", "size"), [("n: int = 0", "self.nodes[n].n <="), ("n: tuple[int, ...] = ()", "len(")]
+)
+def test_a_field_that_grows_gets_a_constraint(field, size, tmp_path):
+    cluster = first_model(tmp_path, f"{field}\n    {STANDS}self.n += self.n").protocol
+    advice = advise_on_growing_field(cluster)
+    assert size in advice
+    assert "class MineCluster(RaftCluster, Cluster[Mine])" in advice
 
 
 @pytest.mark.costly

@@ -21,6 +21,11 @@ ORDERED = "class Command(Sort)", "class Command(TotalOrder)"
 PLAIN_PYTHON = "self.applied += 1", "self.applied += int('{}'.format(1))"
 PROMISES_PROGRESS = '.without("progress")', ""
 DROPS_ORDER = '"progress"', '"progress", "order"'
+WITHOUT_CLUSTER = (
+    FORGETS,
+    (SEQUENCER[SEQUENCER.index("class Sequencers") : SEQUENCER.index("MODELS")], ""),
+    ("protocol=Sequencers", "protocol=Sequencer"),
+)
 COUNTS_FROM_ONE = (
     ("applied: Durable[int] = 0", "applied: Durable[int] = 1"),
     (".applied + 1", ".applied"),
@@ -44,6 +49,7 @@ CHECKS = {
     "cause": ([FORGETS], 12, "resets numbered; a field survives only if its type is `Durable"),
     "validity": ([ORDERED, INVENTS], 12, "applies_only_submitted violated"),
     "progress": ([PROMISES_PROGRESS], 13, "recovers violated"),
+    "no cluster": (WITHOUT_CLUSTER, 12, "agreement violated"),
     "dropped": ([TWICE, DROPS_ORDER], 0, "the contract drops order"),
 }
 
