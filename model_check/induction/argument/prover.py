@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import field, replace
 from functools import cached_property, partial
 from graphlib import CycleError, TopologicalSorter
 
@@ -23,7 +23,7 @@ from ..bounded.cores import NOT_INDUCTIVE
 from ..obligations.proof_obligations import ObligationKind, ProofObligation, VerificationConditions
 from ..solving.cache import CachedProof, JsonCache, hash_obligation_inputs, hash_property
 from ..solving.handler_answers import Answer, HandlerAnswer
-from ..solving.prover import TIME_LIMIT, ObligationResult, Problem, ProofStatus, Prover
+from ..solving.prover import RESOURCES, TIME_LIMIT, ObligationResult, Problem, ProofStatus, Prover
 from ..solving.queries import Query
 from ..solving.strategies import BY_DEPTH
 from .explanation import explain_failure, name_handler
@@ -56,6 +56,11 @@ class ArgumentProver(Prover):
     """The prover for a class with a ``@lemma``, and for ``Proof(triggers="automatic")``."""
 
     uses_cache: bool = False
+    _is_brief: bool = False
+    _held: Mapping[str, ObligationResult] = field(default_factory=dict)
+    """The results of the first round, during the second."""
+    _begun: dict[tuple[object, ...], ProofSearch] = field(default_factory=dict)
+    """The searches of the first round for the obligations that it has left open."""
 
     def prove(
         self,
@@ -64,9 +69,48 @@ class ArgumentProver(Prover):
         is_refuted: Callable[[Sequence[str]], bool] | None = None,  # it is quick
     ) -> dict[str, ObligationResult]:
         """Return the result of each obligation, and of each implication that matters. A derived
-        lemma that does not follow has only the latter."""
-        found: dict[str, ObligationResult] = {}
+        lemma that does not follow has only the latter.
+
+        The first round is brief. If it finds a counterexample, the author must change the draft,
+        and a long search for the other proofs would only delay that.
+        """
         self._in_haste = True  # so that workers start only if there is enough to do
+        self._is_brief, self._held = True, {}
+        found = self._prove_round(cells, report)
+        self._is_brief = False
+        if self._needs_second_round(found):
+            self._held, self._implied, self._positions = found, {}, {}
+            found = self._prove_round(cells, report)
+        self._held, self._begun = {}, {}
+        return found
+
+    def _needs_second_round(self, found: Mapping[str, ObligationResult]) -> bool:
+        """Whether more effort may complete the proof. An invariant that is not declared to follow
+        from others has two ways to hold, so it takes a counterexample to each."""
+        ways: dict[str, dict[bool, set[Answer]]] = {}
+        for result in (x for x in found.values() if x.handlers):
+            action, _, name = result.name.partition("/")
+            is_implication = action == "any state" and name in self.conditions.invariants_by_name
+            own = ways.setdefault(name, {}).setdefault(is_implication, set())
+            own.update(x.answer for x in result.handlers)
+        is_wrong = any(all(Answer.NOT_INDUCTIVE in x for x in y.values()) for y in ways.values())
+        is_doubted = self.settings.resources > RESOURCES
+        return self.settings.thorough and bool(ways) and (is_doubted or not is_wrong)
+
+    def trivial_or_cached_result(self, cell: ProofObligation) -> ObligationResult | None:
+        held = self._held.get(cell.name)
+        if (
+            held
+            and held.status is ProofStatus.PROVED
+            and self.is_lemma_use_non_circular(cell, held.lemmas)
+        ):
+            return held
+        return super().trivial_or_cached_result(cell)
+
+    def _prove_round(
+        self, cells: Sequence[ProofObligation], report: Callable[[ObligationResult], None] | None
+    ) -> dict[str, ObligationResult]:
+        found: dict[str, ObligationResult] = {}
 
         def add(result: ObligationResult) -> None:
             found[result.name] = result
@@ -203,6 +247,7 @@ class ArgumentProver(Prover):
         cited += [f"{x}'" for x in cited]
         answers: dict[str, HandlerAnswer] = {}
         used, work, problems = set[str](), 0, list[Problem]()
+        begun: dict[tuple[object, ...], ProofSearch] = {}
         seeds = [*range(1, settings.seeds + 1)]
         for query in queries:
             case = self._case_of(cell, query)
@@ -223,8 +268,11 @@ class ArgumentProver(Prover):
                     own=cell.property_name, cited=[*cited, *lemmas], hints=used, later=later,
                     induction=encoder.induction_of(cell), model=self._model,
                 )  # fmt: skip
-                search = start()
-                failure = search.run(is_guess=is_guess)
+                key = (cell.name, query.case, *before, *later)
+                search = begun[key] = self._begun.get(key) or start()
+                failure = search.run(
+                    is_brief=self._is_brief or not settings.thorough, is_guess=is_guess
+                )
                 work += search.work
                 if failure is not None:
                     if search.is_late and failure.world is None:
@@ -237,6 +285,7 @@ class ArgumentProver(Prover):
                 seeds = [x for x in seeds if start(seed=x).run() is None]
             used.update(lemmas)
         if kinds := {x.answer for x in answers.values()} - {Answer.HOLDS}:
+            self._begun |= begun
             reason = NOT_INDUCTIVE if Answer.NOT_INDUCTIVE in kinds else Answer.UNDECIDED.value
             handlers = (*answers.values(),)
             return ObligationResult(

@@ -127,7 +127,8 @@ class ProofSearch:
             lower = induction.hypothesis
             facts = tuple(x for x in query.facts if x is not lower)
             query = replace(query, hypotheses={**query.hypotheses, own: lower}, facts=facts)
-        self._induction, self._doubts_worlds = induction, False
+        self._induction, self._doubts_worlds = induction, settings.resources > RESOURCES
+        self._left: list[Failure] | None = None
         self._encoders, self.query, self._settings, self._seed = encoders, query, settings, seed
         self._own, self._later, self._model = own, later, model or PartialModel()
         self._cited = {own, *cited}
@@ -143,35 +144,36 @@ class ProofSearch:
         names = {name for x in self.proved for name in x.used}
         return sorted(names if self._induction is None else names - {self._own})
 
-    def run(self, *, is_guess: bool = False) -> Failure | None:
-        """Prove the query, or return what fails. If it ``is_guess``, only try it briefly.
+    def run(self, *, is_brief: bool = False, is_guess: bool = False) -> Failure | None:
+        """Prove the query, or return what fails. A run that ``is_brief`` leaves the hard subgoals
+        for the next call. If the query ``is_guess``, no counterexample is looked for.
 
         A counterexample may be spurious. With raised limits, it stands only if all attempts fail.
         """
-        failure = self._search(is_guess=is_guess)
-        if failure and failure.world and self._settings.resources > RESOURCES:
-            self._doubts_worlds, self.proved = True, []
-            return self._search(is_guess=is_guess) and failure
-        return failure
+        if self._left is None:
+            self._left = self._list_failures(is_guess=is_guess)
+        refuted = next((x for x in self._left if x.world is not None), None)
+        if is_brief or is_guess or (refuted and not self._doubts_worlds):
+            return refuted or next(iter(self._left), None)
+        failure = next(filter(None, map(self._decide, self._left)), None)
+        return failure and (refuted or failure)
 
-    def _search(self, *, is_guess: bool) -> Failure | None:
-        whole = Subgoal(self.query.goal)
-        if self._try(whole, self._list_first_attempts()):
-            return None
-        hard = []
+    def _list_failures(self, *, is_guess: bool) -> list[Failure]:
+        """Prove the easy subgoals, and look for a small counterexample to each other one."""
+        left: list[Failure] = []
+        if self._try(Subgoal(self.query.goal), self._list_first_attempts()):
+            return left
         for subgoal in self._list_subgoals():
             if self._try_briefly(subgoal):
                 continue
             if is_guess:
-                return Failure(subgoal)
+                return [Failure(subgoal)]
             failure = self._look_for_counterexample(TINY, subgoal)
-            if failure.world is not None:
-                return failure
-            if not self._try_with(subgoal, failure.needed, 400):
-                hard.append(failure)  # a counterexample to another subgoal would say more
-        if not self._settings.thorough:
-            return next(iter(hard), None)
-        return next(filter(None, map(self._decide_by_paths, hard)), None)
+            if failure.world is not None and not self._doubts_worlds:
+                return [failure]
+            if failure.needed is None or not self._try_with(subgoal, failure.needed, 400):
+                left.append(failure)  # a counterexample to another subgoal would say more
+        return left
 
     def _try_briefly(self, subgoal: Subgoal) -> bool:
         return (
@@ -198,27 +200,28 @@ class ProofSearch:
                 if len(batch) <= 2 or not self._try(joined, [attempt]):
                     yield from batch
 
-    def _decide_by_paths(self, failure: Failure) -> Failure | None:
-        self._hints.update(failure.needed or ())
-        if self.try_instances(failure.subgoal, self.query.hypotheses, 5_000):
+    def _decide(self, failure: Failure) -> Failure | None:
+        subgoal, _, needed = failure
+        self._hints.update(needed or ())
+        if needed is None and self._try_with(subgoal, None, 400):
             return None
-        for path in self._list_hard_paths(failure.subgoal):
-            if path.path and self._try_briefly(path):
-                continue
-            tiny = self._look_for_counterexample(TINY, path) if path.path else failure
-            if tiny.world is not None:
-                return tiny
-            needed = tiny.needed or failure.needed
-            if self._try_with(path, needed, 1_200) or self._try(
-                path, self._list_last_attempts(path)
+        if self.try_instances(subgoal, self.query.hypotheses, 4_000):
+            return None
+        small = self._look_for_counterexample(SMALL, subgoal)
+        if small.world is not None and not self._doubts_worlds:
+            return small
+        needed = small.needed or needed
+        for path in self._list_hard_paths(subgoal):
+            if not (
+                (path.path and self._try_briefly(path))
+                or self._try_with(path, self._find_needed_lemmas(path) or needed, 1_200)
+                or self._try(path, self._list_last_attempts(path))
             ):
-                continue
-            small = self._look_for_counterexample(SMALL, path)
-            if small.world is not None:
-                return small
-            if small.needed is None or not self._try_with(path, small.needed, 1_200):
-                return Failure(path, None, small.needed or needed)
+                return small if small.world is not None else Failure(path, None, needed)
         return None
+
+    def _find_needed_lemmas(self, path: Subgoal) -> tuple[str, ...] | None:
+        return self._solve_small_world(TINY, path).needed if path.path else None
 
     def _list_hard_paths(self, subgoal: Subgoal) -> Iterator[Subgoal]:
         """Split a subgoal by paths, prove the easy ones, and yield the others."""
@@ -233,8 +236,6 @@ class ProofSearch:
         """Solve a subgoal with the prover's own quorums. Those may be single nodes, so few messages
         show which lemmas it needs. Only a world with real quorums counts as a counterexample."""
         found = self._solve_small_world(bounds, subgoal)
-        if found.world is not None and self._doubts_worlds:
-            return Failure(subgoal)
         if found.world is None or not self._encoders(MODELS).thresholds.sizes:
             return found
         real = (self._solve_small_world(x, subgoal) for x in REAL_WORLDS[bounds])
@@ -386,7 +387,7 @@ class ProofSearch:
         )
         world, resources = (
             SmallWorld(encoder, problem, bounds),
-            self._resources(500 * bounds.rows**2),
+            self._resources(750 * bounds.rows**2),
         )
         answer, work = world.solve(resources)
         self.work += work

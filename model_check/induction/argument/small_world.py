@@ -2,7 +2,9 @@
 
 Each sort has a few elements, and each set of messages a few symbolic rows, so the size of the
 formula does not depend on how many messages are possible. The answer is a counterexample, or else
-the lemmas that exclude one, which are then the premises to try for every size.
+the lemmas that exclude one, which are then the premises to try for every size. A lemma joins the
+query only once a model violates it, and integers are bit vectors; each makes Z3 several times
+faster on logs.
 
 The prover knows only axioms about a threshold such as a majority. For a counterexample, its sort
 has the sets that really meet it. Integers range over a short interval, so a counterexample may be
@@ -36,6 +38,12 @@ LONG_TEXT = 1_500
 """A subformula of more characters gets a name, which keeps the text linear in the formula."""
 SHRINKING_RESOURCES = 200_000
 LEMMA = "lemma."
+NARROW = 4
+"""The bits of a stored integer. Arithmetic has more, so that it does not overflow."""
+BIT_VECTOR_OPERATORS = {
+    "implies": "=>", "<=": "bvsle", "<": "bvslt", "+": "bvadd", "-": "bvsub", "*": "bvmul",
+    "mod": "bvsmod",
+}  # fmt: skip
 
 Binding = Mapping[Term, Term]
 
@@ -69,6 +77,10 @@ class SmallWorld:
         self._solver: Any = z3.SimpleSolver(ctx=self._context)
         self._model: Any = None
         self._assumed: list[Any] = []
+        self._lemmas: list[tuple[str, str]] = []
+        self._waiting: list[tuple[Any, Any]] = []
+        """The switch and the formula of each lemma that no model has violated yet."""
+        self._constant_bits, self._bits = _choose_widths(f for _, f in problem)
         sorts = {sort for _, f in problem for sort in sorts_in(f) if bounds.voters}
         self._found = {x: y for x, y in self._thresholds.found.items() if x in sorts}
         claims = self._thresholds.intersections() if self._found else ()
@@ -76,11 +88,10 @@ class SmallWorld:
         for name, f in problem:
             if f in implied:  # by the real counts
                 continue
-            is_on = t.TRUE
             if name.startswith(LEMMA):
-                is_on = t.apply_function(Function(name, (), t.BOOL))
-                self._assumed.append(z3.Bool(name, self._context))
-            self._assert(t.implies(is_on, f))
+                self._lemmas.append((name, self._text(f)))
+            else:
+                self._assert(f)
         for f in self._count_for_real() if bounds.voters else ():
             self._assert(f)
 
@@ -88,12 +99,37 @@ class SmallWorld:
     def solve(self, resources: int) -> tuple[SolverAnswer, int]:
         """Return the answer, and the work that it took."""
         solver = self._solver
-        solver.set(rlimit=fit_resource_limit(resources), relevancy=0, ctrl_c=False)
-        solver.set("arith.solver", 2)
+        solver.set(relevancy=0, ctrl_c=False)
         for x in self._parse("true"):
             z3.Z3_solver_assert(self._context.ref(), solver.solver, x.as_ast())
-        answer = SolverAnswer(str(solver.check(self._assumed)))
-        return answer, int(solver.statistics().get_key_value("rlimit count"))
+        formulas = self._parse(*(text for _, text in self._lemmas))
+        switches = (z3.Bool(name, self._context) for name, _ in self._lemmas)
+        self._waiting = [*zip(switches, formulas, strict=True)]
+        return self._check(resources), self._work
+
+    @property
+    def _work(self) -> int:
+        statistics = self._solver.statistics()
+        return int(statistics.get_key_value("rlimit count")) if len(statistics) else 0
+
+    def _check(self, resources: int, *assumed: Any) -> SolverAnswer:
+        """Look for a model of all lemmas and of these formulas, and keep it."""
+        most = self._work + resources
+        while (left := most - self._work) > 0:
+            self._solver.set(rlimit=fit_resource_limit(left))
+            if (answer := self._solver.check(*assumed, *self._assumed)) != z3.sat:
+                return SolverAnswer(str(answer))
+            model = self._solver.model()
+            wrong = (
+                i for i, x in enumerate(self._waiting) if not z3.is_true(model.eval(x[1], True))
+            )
+            if (first := next(wrong, None)) is None:
+                self._model = model
+                return SolverAnswer.SATISFIABLE
+            switch, formula = self._waiting.pop(first)
+            self._solver.add(z3.Implies(switch, formula))
+            self._assumed.append(switch)
+        return SolverAnswer.UNKNOWN
 
     def find_needed_lemmas(self, resources: int) -> list[str]:
         """Return an unsat core, minimised with this much work for each lemma."""
@@ -107,14 +143,12 @@ class SmallWorld:
 
     def shrink(self) -> None:
         """Remove from the counterexample the elements of sets that it does not need."""
-        self._model = self._solver.model()
-        self._solver.set(rlimit=SHRINKING_RESOURCES)
         for absent in self._parse(*(self._text(t.negate(x)) for x in self._switches)):
-            if z3.is_false(self._model.eval(absent, True)):
-                if self._solver.check(absent, *self._assumed) != z3.sat:
-                    continue
-                self._model = self._solver.model()
-            self._solver.add(absent)
+            if (
+                z3.is_true(self._model.eval(absent, True))
+                or self._check(SHRINKING_RESOURCES, absent) is SolverAnswer.SATISFIABLE
+            ):
+                self._solver.add(absent)
 
     def evaluate(self, f: Term) -> Term | None:
         """Return the value of a closed term as a literal; None if the query does not mention it."""
@@ -127,7 +161,7 @@ class SmallWorld:
         if f.sort == t.BOOL:
             return t.TRUE if z3.is_true(value) else t.FALSE
         if f.sort == t.INT:
-            return t.int_literal(value.as_long()) if z3.is_int_value(value) else None
+            return t.int_literal(value.as_signed_long()) if z3.is_bv_value(value) else None
         return t.enum_member(value.decl().name(), f.sort)
 
     def _parse(self, *formulas: str) -> Any:
@@ -167,15 +201,23 @@ class SmallWorld:
         if is_set and t.INT in f.domain:
             self._declare_by_rows(f)
             return
-        sorts = " ".join(f"|{x}|" for x in f.domain)
-        self._lines.append(f"(declare-fun |{f.name}| ({sorts}) |{f.range}|)")
+        sorts = " ".join(map(self._format_sort, f.domain))
+        if f.range == t.INT:
+            bits = self._constant_bits if f.name.startswith("const.") else NARROW
+            self._lines.append(f"(declare-fun |{f.name}#| ({sorts}) (_ BitVec {bits}))")
+            xs = [t.variable(f"x{i}", sort) for i, sort in enumerate(f.domain)]
+            stored = _call(f"|{f.name}#|", [*map(self._text, xs)])
+            self._define(f.name, xs, t.INT, f"((_ sign_extend {self._bits - bits}) {stored})")
+        else:
+            self._lines.append(f"(declare-fun |{f.name}| ({sorts}) |{f.range}|)")
         every = (t.apply_function(f, x) for x in product(*domains))
         if is_set:
             self._switches += every
         elif f.range == t.INT and f.domain.count(t.INT) < 2 and f.name[:1] != "%":
             most = LONGEST if f.name.endswith("/len") else HIGH - f.name.startswith("$")
             for x in () if f.name.startswith("const.") else every:
-                self._lines.append(f"(assert (<= (- {-LOW}) {self._text(x)} {most}))")
+                self._assert(t.compare("<=", t.int_literal(LOW), x))
+                self._assert(t.compare("<=", x, t.int_literal(most)))
         elif f.name.endswith(".<="):
             for x in every:
                 low, high = map(domains[0].index, x.args)
@@ -267,7 +309,7 @@ class SmallWorld:
             self.elements(f.sort)
             return f"|{f.name}|"
         if f.op == "number":
-            return str(f.value) if f.value >= 0 else f"(- {-f.value})"
+            return f"(_ bv{f.value % (1 << self._bits)} {self._bits})"
         if f.binders:
             body, is_all = f.args[0], f.op == "forall"
             name, xs = self._define_macro(body, self._text(body))
@@ -277,8 +319,11 @@ class SmallWorld:
         elif f.function is not None:
             self._declare(f.function)
             text = _call(f"|{f.name}|", [*map(self._text, f.args)])
+        elif f.op == "div":  # that of bit vectors rounds towards zero
+            multiple = t.add(f.args[0], t.remainder(*f.args), -1)
+            text = _call("bvsdiv", [self._text(multiple), self._text(f.args[1])])
         else:
-            text = _call("=>" if f.op == "implies" else f.op, [*map(self._text, f.args)])
+            text = _call(BIT_VECTOR_OPERATORS.get(f.op, f.op), [*map(self._text, f.args)])
         if len(text) <= LONG_TEXT:
             return text
         name, xs = self._define_macro(f, text)
@@ -291,8 +336,25 @@ class SmallWorld:
         return name, xs
 
     def _define(self, name: str, xs: Sequence[Term], sort: str, text: str) -> None:
-        head = " ".join(f"(|{x.name}| |{x.sort}|)" for x in xs)
-        self._lines.append(f"(define-fun |{name}| ({head}) |{sort}| {text})")
+        head = " ".join(f"(|{x.name}| {self._format_sort(x.sort)})" for x in xs)
+        self._lines.append(f"(define-fun |{name}| ({head}) {self._format_sort(sort)} {text})")
+
+    def _format_sort(self, sort: str) -> str:
+        return f"(_ BitVec {self._bits})" if sort == t.INT else f"|{sort}|"
+
+
+def _choose_widths(formulas: Iterable[Term]) -> tuple[int, int]:
+    """Return the bits of a constant, which must reach past each literal, and of arithmetic."""
+    terms = [x for f in formulas for x in _list_arithmetic(f)]
+    constant = max([NARROW, *(x.value.bit_length() + 1 for x in terms)])
+    small = [*map(t.int_literal, range(LOW, HIGH))]
+    has_product = any(x.op == "*" and not any(y in small for y in x.args) for x in terms)
+    return constant, constant + (constant if has_product else 0) + 3
+
+
+@cache
+def _list_arithmetic(f: Term) -> tuple[Term, ...]:
+    return tuple(x for x in t.subterms(f) if x.op in ("number", "*"))
 
 
 def _call(name: str, arguments: Sequence[str]) -> str:

@@ -241,7 +241,7 @@ def encoder_source_files() -> list[Path]:
     here = Path(__file__).resolve().parents[2]
     folders = ("backends/fol", "induction/obligations", "induction/solving", "ir", "passes")
     files = sorted(f for folder in folders for f in (here / folder).rglob("*.py"))
-    trusted = ("goals", "prover", "query_cache", "search")
+    trusted = ("goals", "instantiation", "orders", "prover", "query_cache", "search")
     files += [here / f"induction/argument/{x}.py" for x in trusted]
     return [*files, here / "induction/proof_scope.py", Path(classes.__file__).resolve()]
 

@@ -220,6 +220,8 @@ def test_the_digest_covers_each_module_that_makes_queries():
         "model_check/backends/z3_limits.py",  # limits the effort, and changes no formula
         "model_check/induction/bounded/cores.py",  # suggests lemmas, which the digest has
         "model_check/induction/argument/small_world.py",  # likewise
+        "model_check/induction/argument/ground_solver.py",  # suggest instances, which Z3 confirms
+        "model_check/induction/argument/partial_model.py",
         "model_check/induction/argument/explanation.py",  # only of failures, which are not kept
         "model_check/induction/file_names.py",
         "model_check/native/machine/cache.py",
