@@ -25,7 +25,7 @@ from ...spec.lang.model import Model, is_class
 from ...spec.lang.mutable_values import has_mutable_fields
 from ...spec.lang.nodes.description import is_cluster, is_in_cluster_model, roles_of
 from ...spec.lang.nodes.extensions import extensions_of
-from ...spec.lang.nodes.handler_advice import advise_on_missing_name
+from ...spec.lang.nodes.handler_advice import advise_on_missing_name, find_wrong_import
 from ...spec.lang.nodes.inheritance import ClusterMeta
 from ...spec.lang.nodes.misplaced import refuse_misplaced_declarations
 from ...spec.lang.protocol import Protocol, methods_of
@@ -112,6 +112,9 @@ def _move_type_errors_to_node_class(errors: SpecError, cluster: Any) -> None:
     for error in (errors, *errors.each):
         if error.code == Diagnostic.FIELD_TYPE.code and is_in_cluster_model(error.span):
             error.span, error.again = class_span(roles_of(cluster)[-1]), ()
+        elif error.code == Diagnostic.SAME_NAME.code and error.span is not None:
+            if (wrong := find_wrong_import(cluster, text_of(error.span))) is not None:
+                error.span, error.message, error.advice = wrong.span, wrong.message, wrong.advice
         elif error.code == Diagnostic.UNKNOWN_NAME.code and error.span is not None:
             error.advised(advise_on_missing_name(text_of(error.span), roles_of(cluster)[0]))
 

@@ -189,5 +189,6 @@ def check_requests(cluster: Any) -> None:
             cls=cluster.__name__,
             problem="does not say which requests clients send",
             advice=f"add `def requests(self, node: {show_type(types.requester)}) "
-            f"-> frozenset[{show_type(kind)}]`, or use a sort for the data in a request",
+            f"-> frozenset[{show_type(kind)}]` to this class, and return a few in it; or use "
+            "a sort for the data in a request",
         )

@@ -160,6 +160,7 @@ class Model:
         errors = ErrorCollector()
         self._check_names(errors)
         sorts = sorts_of(self.protocol, errors)
+        _refuse_sort_of_other_base(self.protocol, sorts)
         sizes = [sort for sort in self.sizes if is_class(sort, Sort)]
         quorums = [sort for sort in self.quorums if is_class(sort, SubsetOf)]
         misnamed = len(sizes) < len(self.sizes)  # an invalid key may be the size that is missing
@@ -425,6 +426,16 @@ def sorts_of(protocol: type[Protocol], errors: ErrorCollector | None = None) -> 
     if errors is None:
         wrong.raise_if_any()
     return list(found)
+
+
+def _refuse_sort_of_other_base(protocol: type[Protocol], sorts: Iterable[type[Sort]]) -> None:
+    """Such a sort has no size in the base's models, which is not what its user should hear."""
+    names = [x.__name__ for x in sorts]
+    for name in (x for i, x in enumerate(names) if x in names[:i]):
+        from .nodes.handler_advice import find_wrong_import  # noqa: PLC0415  # only for an error
+
+        if (error := find_wrong_import(protocol, name)) is not None:
+            raise error
 
 
 def suggested_size(protocol: type[Protocol], sort: type[Sort]) -> int:

@@ -27,6 +27,8 @@ Finding = tuple[ast.AST, str, str]
 """The place, the message and the advice."""
 
 PURE_METHODS = ("union", "difference", "intersection")
+MOST_SECONDS = 10
+"""A delay below this that is a float is taken to be in seconds."""
 
 
 def warn_of_lost_effects(
@@ -129,6 +131,11 @@ def _find_in_statements(role: type[Any], method: Any, names: dict[str, Any]) -> 
                 yield node, f"this is the initial value of {name}", f"write `self.{name}`"
             case ast.Set([ast.Name("self")]) | ast.Assign([ast.Attribute()], ast.Name("self")):
                 yield node, "`self` is the whole node", "its name is `self.me`"
+            case ast.Call(ast.Attribute(_, "set_timer"), [_, ast.Constant() | ast.Name() as delay]):
+                value = names.get(delay.id) if isinstance(delay, ast.Name) else delay.value
+                if isinstance(value, float) and value < MOST_SECONDS:
+                    advice = f"write {round(1000 * value)} in place of {value}"
+                    yield delay, "a delay is in milliseconds, not in seconds", advice
             case ast.match_case(ast.MatchAs(None, str(name)) as pattern):
                 if isinstance(names.get(name), type):
                     yield pattern, "this pattern matches everything", f"write `case {name}():`"

@@ -23,18 +23,22 @@ from ..errors import Span, SpecError
 from ..node import node_types
 from ..source import (
     annotated_names,
+    class_ast,
     innermost_frame,
     member_span,
     method_ast,
+    name_span,
     node_at,
+    span_in,
     span_of,
     text_of,
+    tree_of,
 )
 from .description import is_cluster, is_node_class, roles_of
 from .life_cycle import field_hints, is_users
 from .operand_advice import advise_on_operands
 
-__all__ = ["advise_on_constant", "advise_on_missing_name", "fit_to_handler"]
+__all__ = ["advise_on_constant", "advise_on_missing_name", "find_wrong_import", "fit_to_handler"]
 
 PACKAGE = __name__.partition(".")[0]
 OWN_NAMES = ("id", "node_id", "server_id", "my_id", "name", "node", "pid")
@@ -107,6 +111,27 @@ def advise_on_constant(error: SpecError, name: str, cluster: type[Any]) -> SpecE
         f"here, or copy each model with `replace(model, protocol={owners[0].__name__}, "
         f'constants={{**model.constants, "{name}": ...}}, expect=None)` into your MODELS'
     )
+
+
+def find_wrong_import(cluster: type[Any], name: str) -> SpecError | None:
+    """Return the error of a variant whose file has another class than its base under some name."""
+    classes = [x for role in roles_of(cluster) for x in role.__mro__ if is_node_class(x)]
+    homes = (sys.modules[x.__module__] for x in classes if not is_users(x))
+    meant = next((vars(x)[name] for x in homes if isinstance(vars(x).get(name), type)), None)
+    for cls in filter(is_users, classes) if meant else ():
+        file, _ = class_ast(cls)
+        if getattr(sys.modules.get(cls.__module__), name, meant) is meant:
+            continue
+        for x in ast.walk(tree_of(file)):
+            if isinstance(x, ast.alias | ast.ClassDef) and x.name == name:
+                right = f"`from {meant.__module__} import {name}`"
+                advice = f"remove it here, and write {right}"
+                if isinstance(x, ast.ClassDef):
+                    advice = f"give this class another name, or remove it and write {right}"
+                at = name_span(file, x) if isinstance(x, ast.ClassDef) else span_in(file, x)
+                error = Diagnostic.SAME_NAME.error(at, name=name, module=meant.__module__)
+                return error.advised(advice)
+    return None
 
 
 def _advise(
@@ -191,7 +216,8 @@ def _advise_on_attribute(name: str, owner: Any, cls: type[Any]) -> str | None:
     if name in OTHERS_NAMES:
         return (
             f"all nodes are `{ids}`: write `len({ids})`, or `for peer in {ids}` with `if peer != "
-            "self.me`. A node cannot read the fields of another"
+            "self.me`. A node cannot read the fields of another: leave that test out, or keep a "
+            "field of its own that it sets when the other's message arrives"
         )
     if alike and inspect.isfunction(getattr(cls, alike[0], None)):
         return guess.strip()

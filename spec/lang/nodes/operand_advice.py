@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import re
+import sys
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import Enum, EnumType
@@ -19,7 +20,7 @@ from ..errors import Span, SpecError
 from ..mistakes import UNKNOWN, evaluate_in_frame
 from ..model import is_class
 from ..node import node_types
-from ..source import show_type, span_in, tree_of, written_hints_of
+from ..source import show_type, span_in, suggest_close_name, tree_of, written_hints_of
 from ..values import Const, Map, Sort, TotalOrder
 from .description import is_cluster, is_node_class, roles_of
 from .life_cycle import find_mistyped_part, is_users
@@ -338,6 +339,17 @@ def _advise_in_cluster(operation: ast.AST, cluster: Any, value_of: Any) -> str |
             return f"read each node, as in {loop(name if is_field else 'field')}"
         if is_node_class(type(owner)) and name in ("outputs", "sent", "timers"):
             return f"the cluster has them, with their node: `for node, ... in self.{name}`"
+        if is_node_class(cls := type(owner)) and not hasattr(owner, name):
+            written = getattr(sys.modules.get(type(cluster).__module__), "__dict__", {}).values()
+            for variant in (x for x in written if is_node_class(x) and x not in roles):
+                if name in variant.__dataclass_fields__:
+                    return (
+                        f"this cluster runs {cls.__name__}; add `Cluster[{variant.__name__}]` as "
+                        "its last base, with `Cluster` from ballotproof"
+                    )
+            known = [*cls.__dataclass_fields__]
+            guess = suggest_close_name(name, known, "did you mean `{}`? ") or ""
+            return f"{guess}its fields are {', '.join(known)}"
     if re.search(r"self\.(outputs|sent)(\[|\.(values|items|keys|get)\b)", ast.unparse(operation)):
         return (
             "that is a set of tuples; write `for node, value in self.outputs`, or `for sender, to, "

@@ -59,6 +59,7 @@ IDLE = {
     "def on_request(self, r: Vote): assert not isinstance(r, Hello)": "r: Vote | Hello",
     "def may_commit(self, index): return super().current_term > 0": "self.current_term",
     f"{STANDS}self.votes |= {{self}}": "self.me",
+    f"{STANDS}self.set_timer('timer', 0.15)": "write 150",
     "promise = type(Raft.contract)": "ReplicatedLog(request=",
 }
 ERRORS = {
@@ -99,6 +100,12 @@ ERRORS = {
     f"{LEADS}assert all(x >= 0 for x in self.match_index)": "self.match_index.values()",
     f"n: int = 0,\n    {STANDS}self.n += 1": "remove the comma",
     f"n = Const[int]\n    {STANDS}self.commit_index += self.n": "with parentheses",
+    "leader: 'Id | None' = None\n"
+    "from ballotproof.spec.nodes.paxos import Id": "from ballotproof.spec.nodes.raft import Id",
+    "def may_commit(self, index: int) -> bool: return self.role == Role.LEADER\n"
+    "from ballotproof.spec.nodes.multi_paxos import Role": "nodes.raft import Role",
+    "won: int = 0\nclass Mines(RaftCluster):\n    @invariant\n"
+    "    def mine(self) -> bool: return all(self.nodes[n].won == 0 for n in Id)": "Cluster[Mine]",
     "enter_term: int = 0": "rename the field",
     "def log(self): pass": "rename the method",
     "commit_index = 0": "commit_index: int = ...",
