@@ -56,8 +56,9 @@ MODELS = replace(BY_DEPTH, by_reads=False, by_positions=False)
 """Without our triggers, for model-based instantiation."""
 
 THOUSAND = 1_000
-TINY, SMALL = Bounds(0, 2, 2), Bounds(0, 3, 3)
+SINGLE, TINY, SMALL = Bounds(0, 1, 2), Bounds(0, 2, 2), Bounds(0, 3, 3)
 REAL_WORLDS = {
+    SINGLE: (Bounds(1, 1, 2),),
     TINY: (Bounds(2, 2, 2), Bounds(1, 2, 2), Bounds(3, 2, 4)),
     SMALL: (Bounds(1, 3, 4), Bounds(3, 3, 4), Bounds(4, 2, 4)),
 }
@@ -169,10 +170,14 @@ class ProofSearch:
             if is_guess:
                 return [Failure(subgoal)]
             failure = self._look_for_counterexample(TINY, subgoal)
+            if failure.needed is not None and self._try_with(subgoal, failure.needed, 400):
+                continue
+            if failure.world is None:  # code such as "any other node" may fail only on one
+                single = self._look_for_counterexample(SINGLE, subgoal)
+                failure = failure if single.world is None else single
             if failure.world is not None and not self._doubts_worlds:
                 return [failure]
-            if failure.needed is None or not self._try_with(subgoal, failure.needed, 400):
-                left.append(failure)  # a counterexample to another subgoal would say more
+            left.append(failure)  # a counterexample to another subgoal would say more
         return left
 
     def _try_briefly(self, subgoal: Subgoal) -> bool:

@@ -135,7 +135,8 @@ def write_inferred_proof(
         if is_open and start is not None and may_start_argument(start):
             if not (source.start.inherited or source.method_lines()):  # the theorem of logs failed
                 source = ProofSource(start, dropped=[*made.refuted])
-            text, does = format_starter_file(source), "answers each lemma that you add"
+            broken = [*made.unpreserved, *([made.obstacle.claim] if made.obstacle else [])]
+            text, does = format_starter_file(source, broken), "answers each lemma that you add"
         else:
             text = source.format_proof_file(path.parent, is_proved=made.code is ExitCode.HOLDS)
             does = "checks it without searching"

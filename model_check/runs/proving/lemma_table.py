@@ -143,6 +143,8 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
     failure = row.failures[0]
     if failure.handler == "init" and failure.answer is Answer.NOT_INDUCTIVE:
         return f"weaken {row.name}, or exclude these sizes and constants with an `@assumption`"
+    if failure.answer is Answer.NOT_INDUCTIVE and not row.place:
+        return "exclude that state with a `@lemma`, or its sizes with an `@assumption`"
     if failure.answer is Answer.NOT_INDUCTIVE:
         return "if no run reaches that state, add a `@lemma` that says why; if one may, run `check`"
     keyword = "follows_from" if failure.handler == ANY_STATE else "uses"

@@ -7,6 +7,7 @@ import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 from ....spec.lang.errors import SOURCE_MAPS, Unsupported
@@ -91,8 +92,8 @@ class Status:
         self._report, self.show, self.keep = report, show, keep
         self.stage = self.text = "reading the protocol"
         self._start_s = time.monotonic()
-        self.notice: InferenceResult | None = None
-        """Shown once the attempt has taken ``PATIENCE_S``."""
+        self.notice: Callable[[], InferenceResult] | None = None
+        """Makes what is shown once the attempt has taken ``PATIENCE_S``."""
 
     def begin_stage(self, name: str) -> None:
         self.stage = name
@@ -102,7 +103,7 @@ class Status:
         self._report(self.text)
         if self.notice and self.show and time.monotonic() > self._start_s + PATIENCE_S:
             notice, self.notice = self.notice, None
-            self.show(notice)
+            self.show(notice())
 
     def show_once(self, made: InferenceResult) -> None:
         if self.show:
@@ -129,6 +130,8 @@ class ProofSubject:
         self.last: tuple[ProofSource, ProofResult] | None = None
         self.refuted: dict[str, str] = {}
         self.unpreserved: dict[str, str] = {}
+        if self.is_node_code:
+            status.notice = partial(self.build_incomplete_result, "")
         self.refuter = Refuter(
             start.models,
             self.given.conditions.goals,

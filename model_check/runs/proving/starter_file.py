@@ -4,18 +4,23 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from ....spec.lang.nodes.description import is_cluster
 from ....spec.lang.protocol import methods_of
 from ...induction.inference.compile_subclasses import protocol_types_by_name
+from ...induction.inference.lemma_source import LemmaSource
 from ...induction.inference.proof_source import LANGUAGE, ProofSource, import_lines
 from ...induction.inference.starting_proof import StartingProof
 from ...support.shell import quote_word
 
 __all__ = ["advise_starter_file", "format_starter_file", "is_starter_file", "may_start_argument"]
 
+MOST_INFERRED = 10
+"""With more inferred lemmas, the file would hide the author's own."""
 MARK = "a draft of its lemmas."
 INSTRUCTIONS = """
 Write each sentence of the argument as a lemma, and run `ballotproof prove` on this file.
@@ -52,11 +57,13 @@ def is_starter_file(file: Path) -> bool:
         return False
 
 
-def format_starter_file(source: ProofSource) -> str:
-    """Return a subclass with the lemmas of an unfinished search, and those of the base's proof."""
+def format_starter_file(source: ProofSource, broken: Collection[str] = ()) -> str:
+    """Return a subclass with the lemmas of the base's proof, and a few of an unfinished search,
+    which has not shown that steps preserve the ``broken`` ones."""
     start = source.start
+    source = replace(source, lemmas=_choose_lemmas(source, broken), support=None)
     methods = "\n".join(source.method_lines())
-    methods = re.sub(r"(?m)^    @invariant$", "    @lemma", methods)
+    methods = re.sub(r"(?m)^    @invariant\n(?=    def (\w+))", partial(_declare, source), methods)
     parts = [methods] if methods else []
     parts += _format_empty_lemmas(source, has_lemma="    @lemma" in methods)
     classes = {**protocol_types_by_name(start.proof.of), **{x.__name__: x for x in start.bases}}
@@ -70,6 +77,34 @@ def format_starter_file(source: ProofSource) -> str:
     return "\n".join(
         [head, "", "from __future__ import annotations", "", *imports, "", "", *body, ""]
     )
+
+
+def _choose_lemmas(source: ProofSource, broken: Collection[str]) -> list[LemmaSource]:
+    """Return the simplest inferred lemmas that the steps of the searched instances preserve, with
+    those that they rest on. The author has no use for the dozens that rest on an open one."""
+    support, inferred = source.support or {}, {x.name for x in source.lemmas}
+    chosen: set[str] = set()
+    for lemma in (x for x in source.lemmas if support.get(x.name)):
+        needed = [lemma.name]
+        for name in needed:  # the list grows during iteration
+            needed += [x for x in support.get(name, ()) if x not in needed]
+        if set(needed).isdisjoint(broken) and len(chosen | inferred & {*needed}) <= MOST_INFERRED:
+            chosen |= inferred & {*needed}
+    return [x for x in source.lemmas if x.name in chosen]
+
+
+def _declare(source: ProofSource, method: re.Match[str]) -> str:
+    """Return the decorator of a lemma. A copy of one of the base gets the base's citations."""
+    name, base = method[1], source.start.inherited
+    known = methods_of(base.protocol, "invariant") if base else {}
+    if base is None or name not in known:
+        return "    @lemma\n"
+    in_one_state = base.lemmas.get(f"any state/{name}")
+    cited = [*re.findall(r"`(\w+)`", known[name].__doc__ or ""), *(in_one_state or ())]
+    names = ", ".join(f'"{x}"' for x in dict.fromkeys(cited) if x in known and x != name)
+    if in_one_state is not None:
+        return f"    @lemma(follows_from=[{names}])\n"
+    return f"    @lemma(uses=[{names}])\n" if names else "    @lemma\n"
 
 
 def _is_importable(kind: type) -> bool:

@@ -132,7 +132,8 @@ def announce_other_argument(subject: ProofSubject, turn: Turn) -> Outcome:
     argument, is_urgent = logs.explain_other_argument(start)
     notice = replace(subject.build_incomplete_result(""), other_argument=argument)
     if is_urgent and (show := subject.status.show):
+        subject.status.notice = None
         show(notice)
     else:
-        subject.status.notice = notice
+        subject.status.notice = lambda: notice
     return Passed(argument)

@@ -1,7 +1,9 @@
 """An open proof of node code leaves a file in which its author can write lemmas."""
 
+import re
 import shutil
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -10,11 +12,12 @@ from ballotproof.model_check.induction.inference.proof_source import ProofSource
 from ballotproof.model_check.induction.inference.starting_proof import build_starting_proof
 from ballotproof.model_check.induction.obligations.proof_obligations import generate_obligations
 from ballotproof.model_check.runs.proving import proof_subject
-from ballotproof.model_check.runs.proving.starter_file import format_starter_file
-from ballotproof.model_check.runs.stages import inference
+from ballotproof.model_check.runs.proving.starter_file import _choose_lemmas, format_starter_file
+from ballotproof.model_check.runs.stages import bug_search, inference
 
 from ...docs.command import run_here
 
+DATA = Path(__file__).resolve().parents[2] / "data"
 GUIDE = Path(__file__).resolve().parents[3] / "docs/how_to/argument"
 
 VARIANT = """
@@ -56,3 +59,35 @@ def test_the_draft_for_a_variant_has_the_lemmas_and_hints_of_its_base(tmp_path):
     assert found.proof.instances
     assert [*conditions.justifications] == ["held_kept"]
     assert "created_led" in conditions.invariants_by_name
+
+
+def test_the_draft_has_only_a_few_inferred_lemmas_that_rest_on_no_open_one():
+    support = {"a": ("a",), "b": ("c",), "c": ("open",), "d": ("bound",), "unchecked": ()}
+    support |= {f"x{i}": ("a",) for i in range(20)}
+    lemmas = [SimpleNamespace(name=x) for x in ("bound", *support, "open")]
+    chosen = _choose_lemmas(SimpleNamespace(support=support, lemmas=lemmas), ["open"])
+    assert [x.name for x in chosen] == ["bound", "a", "d", *(f"x{i}" for i in range(7))]
+
+
+@pytest.mark.costly
+def test_a_copy_of_the_lemmas_of_a_base_has_its_citations():
+    """A random choice gives the actions another parameter, so the lemmas cannot be inherited."""
+    models = [x.model for x in find_models(str(DATA / "as_python/pig_paxos.py"))]
+    text = format_starter_file(ProofSource(build_starting_proof(models[0].protocol, models)))
+    assert '@lemma(uses=["ballots_fresh", "proposals_recorded"])\n    def proposals_unique' in text
+    assert re.search(r'follows_from=\["learned_chosen", .*\n    def learned_unique', text)
+
+
+@pytest.mark.costly
+def test_a_long_search_for_a_variant_says_how_to_start_a_file(tmp_path, monkeypatch):
+    def interrupt(subject, _):
+        subject.status.report("sampling")
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(bug_search, "before_proof", interrupt)
+    monkeypatch.setattr(proof_subject, "PATIENCE_S", 0)
+    (tmp_path / "marked_raft.py").write_text(VARIANT, "utf-8")
+    _, said = run_here(["prove", "marked_raft.py", "--jobs=1"], tmp_path)
+    assert re.search(r"open so far; the search goes on\n.*--write marked_raft_lemmas.py", said), (
+        said
+    )

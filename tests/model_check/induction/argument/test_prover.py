@@ -123,3 +123,27 @@ def test_a_project_proves_its_files_of_lemmas(tmp_path):
     for command in ("ci", "prove"):
         code, said = run_here([command, "--jobs=1"], tmp_path)
         assert (code, "draft.py/lemmas" in said, "more.py/lemmas" in said) == (12, True, True), said
+
+
+@pytest.mark.costly
+def test_the_long_attempts_wait_until_no_lemma_has_a_counterexample(tmp_path, monkeypatch):
+    """Only the long attempts are allowed to succeed here."""
+    decided, decide = [], ProofSearch._decide
+    monkeypatch.setattr(ProofSearch, "_try_briefly", lambda *_: False)
+    monkeypatch.setattr(ProofSearch, "_try_with", lambda *_: False)
+    monkeypatch.setattr(ProofSearch, "_list_first_attempts", lambda _: [])
+    monkeypatch.setattr(ProofSearch, "_decide", lambda *x: decided.append(x) or decide(*x))
+    high, low = define("high", FROM_MINUS_ONE), "all(m.stamp.number < 2 for m in self.notes)"
+    _, said = prove(tmp_path, high + define("low", low), "--no-cache", "--json")
+    assert (read_answer(said)[1]["high"]["answer"], decided) == ("undecided", [])
+    code, said = prove(tmp_path, high, "--no-cache")
+    assert (code, bool(decided)) == (0, True), said
+
+
+def test_an_error_with_a_single_element_has_a_counterexample(tmp_path):
+    other = "Stamp(-1, max(x for x in Site if x != site))"
+    protocol = RELAY.replace("Stamp(-1, site)", other)
+    code, said = prove(tmp_path, define("plain", "True"), protocol=protocol)
+    said = " ".join(said.split())
+    assert (code, "defined not inductive begin" in said) == (14, True), said
+    assert "its sizes with an `@assumption`" in said
