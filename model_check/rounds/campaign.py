@@ -54,8 +54,8 @@ PLAN = (
 seven nodes get little, since their runs are slow and few bugs need them."""
 WITH_TAKEOVERS = {(3, 8), (4, 14), (3, 26), (5, 6)}
 """Takeovers find other bugs than plain rounds do, and not more, so only these shards have them."""
-FIRST_ANSWER = 11
-"""The work of the first four shards. Most bugs that sampling finds have been found by then."""
+FIRST_ANSWER = 7
+"""The work of the first two shards. Most bugs that sampling finds have been found by then."""
 WORK = 100_000
 """The unit of the plan: up to half a second."""
 LEAST_WORK = 20_000
