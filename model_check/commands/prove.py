@@ -35,7 +35,11 @@ from ..runs.proving.proof_report import format_headline, format_proof_report
 from ..runs.proving.proofs import ProofAnswer, ProofRun
 from ..runs.proving.prove import ProofResult
 from ..runs.proving.prove_json import ProofJson, ProveRunJson, answer_to_json
-from ..runs.proving.starter_file import advise_starter_file, may_start_argument
+from ..runs.proving.starter_file import (
+    advise_starter_file,
+    leaving_starter_file,
+    may_start_argument,
+)
 from ..support.supervision import is_supervised, keep_result, tell_supervisor
 from .common import (
     default_to_project,
@@ -96,13 +100,11 @@ def run_prove(options: Options) -> int:
     answers: list[ProofJson] = []
 
     def prove_and_print(one: FoundProof) -> ProofAnswer:
-        with caching_reflection({**starts.reflection}):
-            answer = run.prove(
-                one, starts.starting_proof_for(one), choose_query_folder(options, one, found)
-            )
+        start = starts.starting_proof_for(one)
+        with caching_reflection({**starts.reflection}), leaving_starter_file(options.write, start):
+            answer = run.prove(one, start, choose_query_folder(options, one, found))
         notes = []
         if options.write is not None and answer.inference and not answer.result.witnesses.broken:
-            start = starts.starting_proof_for(one)
             notes.append(f"  {write_inferred_proof(answer.inference, Path(options.write), start)}")
         if options.json:
             answers.append(

@@ -89,12 +89,12 @@ def solve_with_z3(
 
 
 def solve_to_depth(
-    signature: Signature, problem: Problem, *, depth: int, resources: int, seed: int, models: bool
+    signature: Signature, problem: Problem, *, depth: int, resources: int, seed: int
 ) -> SolverResult:
     """Run a query on Z3 with chains of at most ``depth`` instances, which ends matching loops."""
-    tuning = {} if models else BY_RELEVANCE | BY_SIMPLEX
+    tuning = BY_RELEVANCE | BY_SIMPLEX
     with global_z3_options({"smt.qi.eager_threshold": depth, "smt.qi.lazy_threshold": depth}):
-        return _run_z3(signature.to_smtlib(problem), problem, resources, seed, models, tuning)
+        return _run_z3(signature.to_smtlib(problem), problem, resources, seed, False, tuning)
 
 
 @contextmanager

@@ -172,7 +172,9 @@ class ArgumentProver(Prover):
         if name in conditions.justifications and not self._is_derived(name):
             return []
         names = self._list_citations(conditions.invariants_by_name[name], f"any state/{name}")
-        if not self._is_guess(name):
+        if self._is_guess(name):  # or those between could not assume it after a step
+            names = [x for x in names if order.get(x, 0) < order[name]]
+        else:
             names += [x for x in order if order[x] < order[name]]
             names += [x for x in order if self._is_guess(x)]
         return [x for x in order if x in names and not self.is_derived_from_invariant(x, name)]

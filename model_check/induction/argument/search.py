@@ -1,12 +1,13 @@
 """Decide one query of a written argument. One strategy serves them all:
 
 1. Try the whole goal briefly, and otherwise split it (:mod:`.goals`).
-2. Try each subgoal from the lemmas that are cited, or that proved its neighbours.
-3. Solve it in a small world. That refutes it, or shows which lemmas it needs; try those.
-4. Split it by the paths through the handler, and repeat with a larger world and higher limits.
+2. Try each subgoal by E-matching, from the lemmas that are cited or that proved its neighbours.
+3. Try it from all lemmas, with instances that are chosen by models (:mod:`.instantiation`).
+4. Solve it in a small world. That refutes it, or shows which lemmas it needs; try those.
+5. Repeat with a larger world and higher limits, for each path through the handler.
 
-Every attempt limits the depth of instantiation, so no choice of triggers can loop. An attempt only
-drops or weakens hypotheses, and only Z3's "unsat" for every size counts as a proof.
+E-matching is limited in depth, so no choice of triggers can loop. An attempt only drops or weakens
+hypotheses, or adds their instances, and only Z3's "unsat" for every size counts as a proof.
 """
 
 from __future__ import annotations
@@ -53,7 +54,7 @@ WITNESSES = replace(BY_DEPTH, integers="witnesses")
 LOCAL = replace(BARE, integers="local")
 """Lemmas about all nodes otherwise lead from a node to its ballot, to its owner, and so on."""
 MODELS = replace(BY_DEPTH, by_reads=False, by_positions=False)
-"""Without our triggers, for model-based instantiation."""
+"""Without our triggers, for instances that are chosen by models."""
 
 THOUSAND = 1_000
 SINGLE, TINY, SMALL = Bounds(0, 1, 2), Bounds(0, 2, 2), Bounds(0, 3, 3)
@@ -170,7 +171,7 @@ class ProofSearch:
             if is_guess:
                 return [Failure(subgoal)]
             failure = self._look_for_counterexample(TINY, subgoal)
-            if failure.needed is not None and self._try_with(subgoal, failure.needed, 400):
+            if failure.world is None and not left and self._try_with(subgoal, failure.needed, 400):
                 continue
             if failure.world is None:  # code such as "any other node" may fail only on one
                 single = self._look_for_counterexample(SINGLE, subgoal)
@@ -181,15 +182,13 @@ class ProofSearch:
         return left
 
     def _try_briefly(self, subgoal: Subgoal) -> bool:
-        return (
-            self._try(subgoal, self._list_likely_attempts(subgoal))
-            or self.try_instances(subgoal, [*self.query.hypotheses, *self._later], 1_000)
-            or self._try(subgoal, self._list_quick_attempts(subgoal))
-        )
+        if self._try(subgoal, self._list_likely_attempts(subgoal)):
+            return True
+        return self.try_instances(subgoal, [*self.query.hypotheses, *self._later], 1_000)
 
     def _try_with(self, subgoal: Subgoal, needed: Iterable[str] | None, effort: int) -> bool:
         """Try the lemmas that a small world has needed, or without those all that may help."""
-        names = {self._own, *(needed or self._hints)}
+        names = {self._own, *(self._hints if needed is None else needed)}
         return self.try_instances(subgoal, names, 4 * effort) or self._try(
             subgoal, self._list_attempts(subgoal, names, effort)
         )
@@ -208,7 +207,8 @@ class ProofSearch:
     def _decide(self, failure: Failure) -> Failure | None:
         subgoal, _, needed = failure
         self._hints.update(needed or ())
-        if needed is None and self._try_with(subgoal, None, 400):
+        is_tried = self._left is not None and failure is self._left[0]
+        if not is_tried and self._try_with(subgoal, needed, 400):
             return None
         if self.try_instances(subgoal, self.query.hypotheses, 4_000):
             return None
@@ -220,7 +220,7 @@ class ProofSearch:
             if not (
                 (path.path and self._try_briefly(path))
                 or self._try_with(path, self._find_needed_lemmas(path) or needed, 1_200)
-                or self._try(path, self._list_last_attempts(path))
+                or self._try(path, self._list_last_attempts())
             ):
                 return small if small.world is not None else Failure(path, None, needed)
         return None
@@ -259,30 +259,18 @@ class ProofSearch:
             same = self._select(last.used, None if is_whole else subgoal)
             yield last.attempt._replace(hypotheses=same, effort=250)
 
-    def _list_quick_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
-        yield Attempt(self._light, LOCAL, 500, 4, 8)
-        yield Attempt(self._light, BARE, 200, 4, 8)
-        yield Attempt(self._select(self._likely, subgoal), BY_DEPTH, 250, 8, 12)
-        yield Attempt(self._select(self._hints, subgoal), BARE, 200, 10)
-        yield Attempt(self.query.hypotheses, BY_DEPTH, 200, 4, 12)
-
     def _list_attempts(self, subgoal: Subgoal, names: set[str], effort: int) -> Iterator[Attempt]:
         more = {*names, *self._cited} - self._later.keys()
-        yield Attempt(self._select(more, subgoal), BARE, effort, 6, 12)
+        yield Attempt(self._light, LOCAL, effort + 100, 4, 8)
         yield Attempt(self._select(more, subgoal), replace(LOCAL, laws=True), effort, 8, 12)
         yield Attempt(self._select(names), BY_DEPTH, effort, 8, 14)
         yield Attempt(self._select(more, subgoal), WITNESSES, effort // 2, 6, 12)
         yield Attempt(self._select(names, subgoal), ALL_TERMS, effort, 5, 10)
         yield Attempt(self._select(names), BARE, effort, 7)
-        yield Attempt(self._select(more, subgoal), MODELS, effort, 10)
 
-    def _list_last_attempts(self, subgoal: Subgoal) -> Iterator[Attempt]:
+    def _list_last_attempts(self) -> Iterator[Attempt]:
         yield Attempt({**self._light, **self._select(self._hints)}, LOCAL, 1_000, 5, 9)
         yield Attempt(self.query.hypotheses, LOCAL, 1_500, 5, 9)
-        for name in self._later:  # each is as large as the goal, so they are tried singly
-            yield Attempt(self._select([*self._likely, name], subgoal), LOCAL, 100, 6)
-        for name in self._later:
-            yield Attempt({**self._light, **self._select([name])}, LOCAL, 200, 6)
         yield Attempt(self._light, BARE, 1_000, 5, 9)
         yield Attempt(self._select(self._cited), BY_DEPTH, 1_000, 8, 12)
         yield Attempt(self.query.hypotheses, BY_DEPTH, 1_000, 5, 12)
@@ -333,14 +321,14 @@ class ProofSearch:
         encoder = self._encoders(style)
         query = replace(self.query, hypotheses=hypotheses, goal=goal)
         problem = hoist_closed_quantifiers(encoder.query_to_named_assertions(query))
-        problem, models = embed_orders(problem, self._signature.laws), style == MODELS
+        problem = embed_orders(problem, self._signature.laws)
         resources, work = self._resources(effort), 0
         for limit in range(depth, max(depth, deepest) + 1, 2):
-            given, spent = self._failed.get(key := (*problem, models, limit), (0, 0))
+            given, spent = self._failed.get(key := (*problem, limit), (0, 0))
             if given <= spent < resources:  # it was not tried, or has run out of resources
                 reply = solve_to_depth(
                     self._signature, problem,
-                    depth=limit, resources=resources, seed=self._seed, models=models,
+                    depth=limit, resources=resources, seed=self._seed,
                 )  # fmt: skip
                 self.work += (spent := reply.work)
                 if reply.answer is SolverAnswer.UNSATISFIABLE:
@@ -371,7 +359,7 @@ class ProofSearch:
         ground = [(name, hide_quantifiers(f)) for name, f in (*search.problem, *facts)]
         reply = solve_to_depth(
             self._signature, embed_orders(ground, self._signature.laws),
-            depth=attempt.depth, resources=self._resources(10 * effort), seed=0, models=False,
+            depth=attempt.depth, resources=self._resources(10 * effort), seed=0,
         )  # fmt: skip
         self.work += reply.work
         if reply.answer is SolverAnswer.UNSATISFIABLE:

@@ -123,7 +123,7 @@ def _list_variations(proved: ProvedSubgoal) -> Iterator[tuple[EncodingOptions, i
     has the axioms of orders, and an atom for each quantifier. So it may need longer chains."""
     own, depth = proved.attempt.style, proved.attempt.depth
     for seed, effort in enumerate((600, 3_000, 10_000)):
-        for more in (2,) if own == MODELS else (2, 0, 6):
+        for more in (2, 0, 6):
             yield own, effort, depth + more, 2 * seed
         for style in (BY_DEPTH, WITNESSES, ALL_TERMS, MODELS):
             if style != own:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -72,7 +73,10 @@ def format_open_obligations(
     if _has_lemma_table(answer):
         yield from format_lemma_table(tabulate_lemmas(p), paint, details=details)
         return
-    asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED]
+    if answered := {x.name: x for x in p.unproved if x.handlers}:  # before a limit or a refusal
+        rows = tabulate_lemmas(replace(p, results=answered, edited=()))
+        yield from format_lemma_table(rows, paint, details=details)
+    asked = [r for r in p.unproved if r.status is not ProofStatus.UNSUPPORTED and not r.handlers]
     explained = cti or answer.candidate
     asked.sort(key=lambda r: explained is None or r.name != explained.obligation)
     groups += [([r.name], r.reason) for r in asked]

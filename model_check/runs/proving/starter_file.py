@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Generator, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -17,7 +18,13 @@ from ...induction.inference.proof_source import LANGUAGE, ProofSource, import_li
 from ...induction.inference.starting_proof import StartingProof
 from ...support.shell import quote_word
 
-__all__ = ["advise_starter_file", "format_starter_file", "is_starter_file", "may_start_argument"]
+__all__ = [
+    "advise_starter_file",
+    "format_starter_file",
+    "is_starter_file",
+    "leaving_starter_file",
+    "may_start_argument",
+]
 
 MOST_INFERRED = 10
 """With more inferred lemmas, the file would hide the author's own."""
@@ -55,6 +62,22 @@ def is_starter_file(file: Path) -> bool:
         return file.read_text("utf-8").partition("\n")[0].endswith(MARK)
     except (OSError, ValueError):
         return False
+
+
+@contextmanager
+def leaving_starter_file(name: str | None, start: StartingProof | None) -> Generator[None]:
+    """Within the block, a new file of this name has the lemmas that the search starts from. So the
+    author gets that much even if a limit kills the process."""
+    if name is None or start is None or not may_start_argument(start) or Path(name).exists():
+        yield
+        return
+    with suppress(OSError):  # the final write reports it
+        Path(name).write_text(format_starter_file(ProofSource(start)), encoding="utf-8")
+    try:
+        yield
+    finally:
+        with suppress(OSError):
+            Path(name).unlink()
 
 
 def format_starter_file(source: ProofSource, broken: Collection[str] = ()) -> str:

@@ -32,6 +32,7 @@ class Mine(Raft):
 @pytest.mark.costly
 def test_an_interrupted_search_says_why_and_writes_a_draft(tmp_path, monkeypatch):
     def interrupt(subject, _):
+        assert "@lemma" in (tmp_path / "draft.py").read_text("utf-8")  # in case of a kill
         subject.status.report("sampling")
         raise KeyboardInterrupt
 

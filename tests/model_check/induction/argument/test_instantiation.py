@@ -97,7 +97,7 @@ def refute(formulas, model):
             *((f"i.{i}", x.formula) for i, x in enumerate(search.instances)),
         ]
         ground = [(name, hide_quantifiers(f)) for name, f in problem]
-        reply = solve_to_depth(signature, ground, depth=1, resources=10**7, seed=0, models=False)
+        reply = solve_to_depth(signature, ground, depth=1, resources=10**7, seed=0)
         assert reply.answer is answer
     return answer, search
 

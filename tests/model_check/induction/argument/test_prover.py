@@ -147,3 +147,20 @@ def test_an_error_with_a_single_element_has_a_counterexample(tmp_path):
     said = " ".join(said.split())
     assert (code, "defined not inductive begin" in said) == (14, True), said
     assert "its sizes with an `@assumption`" in said
+
+
+def test_an_interrupted_draft_shows_the_answers_that_it_has(tmp_path, monkeypatch):
+    run = ProofSearch.run
+
+    def interrupt(search, **options):
+        if search.query.name.startswith("copy/late"):
+            raise KeyboardInterrupt
+        return run(search, **options)
+
+    monkeypatch.setattr(ProofSearch, "run", interrupt)
+    low = define("low", "all(m.stamp.number < 2 for m in self.notes)")
+    code, said = prove(tmp_path, low + define("late", FROM_MINUS_ONE), "--no-cache")
+    said = " ".join(said.split())
+    assert (code, "low not inductive copy(Note)" in said) == (130, True), said
+    assert "copy/late: interrupted" in said
+    assert "no handler breaks" not in said
