@@ -534,8 +534,11 @@ def find_unchecked_bases(found: Iterable[FoundModel | FoundProof]) -> list[str]:
     """Return as targets the protocols that a file without models or proofs does not stand for,
     because it extends them: typically the version with a bug, beside a subclass with the fix."""
     files = {
-        (f.model if isinstance(f, FoundModel) else f.proof).protocol: f.module.partition("::")[0]
+        protocol: f.module.partition("::")[0]
         for f in found
+        for protocol in (
+            (f.model.protocol,) if isinstance(f, FoundModel) else (f.proof.protocol, f.proof.of)
+        )
     }
     left_out: list[str] = []
     for file in dict.fromkeys(x for x in files.values() if x.lower().endswith(".py")):

@@ -149,10 +149,15 @@ def advise_on_lemmas(rows: Sequence[LemmaRow]) -> str:
         return "if no run reaches that state, add a `@lemma` that says why; if one may, run `check`"
     keyword = "follows_from" if failure.handler == ANY_STATE else "uses"
     if needed := [x for x in failure.suggested or () if x != row.name]:
-        chain = "; a chain of ballots needs `induction=`" if failure.handler == ANY_STATE else ""
+        enough = f"in small instances it needs only `{keyword}=[{', '.join(needed)}]`"
+        if failure.handler == ANY_STATE:
+            return (
+                f"{enough}; if the argument goes from each ballot or round to an earlier one, "
+                "state it as a lemma with `induction=`; otherwise derive the hard part first"
+            )
         return (
-            f"in small instances it needs only `{keyword}=[{', '.join(needed)}]`; cite just those, "
-            f"or derive the hard part from them in a lemma of its own, with `follows_from`{chain}"
+            f"{enough}; cite just those, or derive the hard part from them in a lemma of its own, "
+            "with `follows_from`"
         )
     return (
         f"name the lemmas that it needs in `{keyword}=[...]`, state the hard part as a lemma of "

@@ -11,6 +11,7 @@ from ....docs.command import run_here
 from .drafts import BACKED, RELAY, define, list_failures, prove, read_answer
 
 GUIDE = Path(__file__).resolve().parents[4] / "docs/how_to/argument"
+GOOD = "all(m.is_good for m in self.notes)"
 FROM_MINUS_ONE = "all(m.stamp.number >= -1 for m in self.notes)"
 
 
@@ -164,3 +165,13 @@ def test_an_interrupted_draft_shows_the_answers_that_it_has(tmp_path, monkeypatc
     assert (code, "low not inductive copy(Note)" in said) == (130, True), said
     assert "copy/late: interrupted" in said
     assert "no handler breaks" not in said
+
+
+@pytest.mark.costly
+def test_a_missing_induction_is_suggested_and_the_protocol_is_not_called_left_out(tmp_path):
+    """Only an infinite chain of notes refutes the lemma `good`."""
+    protocol = RELAY.partition("MODELS")[0]
+    _, said = prove(tmp_path, BACKED + define("good", GOOD, "follows_from=[]"), protocol=protocol)
+    said = " ".join(said.split())
+    assert "state it as a lemma with `induction=`" in said
+    assert "is left out" not in said
