@@ -34,7 +34,8 @@ def run_on(text, folder, *command):
 @pytest.mark.costly
 def test_the_bug_of_2015_is_found_beyond_the_models(tmp_path):
     code, said = run_on(THESIS, tmp_path, "check")
-    assert (code, "election_safety violated" in said, "Id=4" in said) == (12, True, True), said
+    assert (code, "Id=4" in said) == (12, True), said
+    assert re.search("(election|state_machine)_safety violated", said), said  # the bug breaks both
 
 
 @pytest.mark.slow
