@@ -33,6 +33,7 @@ from ...spec.lang.source import (
     valid_hints_and_errors,
 )
 from ...spec.lang.stored_types import adopt_record_class
+from ...spec.lang.ties import defines_node
 from ...spec.lang.type_arguments import resolve_type
 from ...spec.lang.values import Sort
 from ..ir import nodes as n
@@ -243,6 +244,15 @@ class MethodContext:
         receiver = self.callee.receiver
         cls = receiver and self.declared.annotations.python_class_of_sort(receiver)
         return is_node_class(cls)
+
+    @property
+    def refuses_ties(self) -> bool:
+        """Whether this code has the ties of ``spec/lang/ties``: a method of a node, or a function
+        of its module."""
+        is_function = self.method.__qualname__ == self.method.__name__ and self.node.args.args
+        if is_function and not self.callee.is_method and self.callee.receiver is None:
+            return defines_node(self.method.__globals__)
+        return self.is_node_method
 
     @property
     def fixes_order(self) -> bool:

@@ -81,7 +81,7 @@ CHOSEN_FIRST, BEST_ELEMENTS, INTERVAL = "__chosen_first__", "__best_elements__",
 ONLY_BEST, PREPARE_DRAW, SILENCE = "__only_best__", "__prepare_draw__", "__silence_in_model__"
 EQUAL_VALUES, MARK_TIED, REFUSE_TIED = "__equal_values__", "__mark_tied__", "__refuse_tied__"
 TIED_ROUNDS, FIRST_MATCH, ENTRIES = "__refuse_tied_rounds__", "__first_match__", "__entries__"
-NEW_DICT, SORT = "__new_dict__", "__sort_without_ties__"
+NEW_DICT, SORT, GLOBALS = "__new_dict__", "__sort_without_ties__", "__globals_of_caller__"
 
 MAX_ITERATIONS = 32
 """A ``while`` must end before it tests its condition more often than this."""
@@ -179,6 +179,7 @@ class _Instrumenter(ast.NodeTransformer):
         self.limit = limit
         self.sources: dict[ast.AST, list[ast.expr]] = {}  # the first arguments of `only_best`
         self.may_be_tied: set[ast.expr] = set()  # the reads of a most common value
+        self.of_module: set[ast.stmt] = set()
         self.before_loops: dict[ast.For, ast.stmt] = {}
 
     def visit_For(self, node: ast.For) -> list[ast.AST]:
@@ -196,6 +197,7 @@ class _Instrumenter(ast.NodeTransformer):
         return node
 
     def visit_Module(self, node: ast.Module) -> ast.Module:
+        self.of_module.update(node.body)
         return self._keep_functions(node)
 
     def visit_ClassDef(self, node: ast.ClassDef) -> ast.ClassDef:
@@ -229,7 +231,9 @@ class _Instrumenter(ast.NodeTransformer):
 
         def describe(source: ast.expr) -> list[ast.expr]:
             is_view = isinstance(source, ast.Call | ast.SetComp)
-            owner = ast.Name(function.args.args[0].arg, ast.Load())
+            owner: ast.expr = ast.Name(function.args.args[0].arg, ast.Load())
+            if function in self.of_module:
+                owner = _call(GLOBALS, [], function)
             return [owner, ast.Dict([], []) if is_view else source]
 
         inner_loops = set[ast.AST]()  # the check of the outermost loop covers them
@@ -279,8 +283,7 @@ class _Instrumenter(ast.NodeTransformer):
             elif found := match_most_common(function, x):
                 value, _, call = found
                 assert isinstance(call.func, ast.Attribute)
-                owner = ast.Name(function.args.args[0].arg, ast.Load())
-                call.func.value = _call(MARK_TIED, [owner, call.func.value], call)
+                call.func.value = _call(MARK_TIED, [describe(call)[0], call.func.value], call)
                 names = (y for y in parts if isinstance(y, ast.Name) and y is not value)
                 self.may_be_tied.update(y for y in names if y.id == value.id)
 
@@ -396,6 +399,7 @@ def instrumented_globals(method: Callable[..., Any]) -> dict[str, Any]:
             FIRST_MATCH: first_match,
             ENTRIES: dict_without_ties,
             NEW_DICT: dict,
+            GLOBALS: globals,
             SORT: sort_without_ties,
             TIED_ROUNDS: refuse_tied_rounds,
             PREPARE_DRAW: prepare_draw,

@@ -15,7 +15,7 @@ from __future__ import annotations
 import ast
 import dataclasses
 from collections import Counter
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from enum import Enum
 from functools import lru_cache
@@ -40,6 +40,7 @@ __all__ = [
     "TieChoice",
     "best_elements",
     "chosen_first",
+    "defines_node",
     "describe_ties",
     "find_tied_loops",
     "first_match",
@@ -143,30 +144,99 @@ def best_elements(
 def source_of_values(function: ast.AST, values: ast.expr) -> ast.expr | None:
     """Return the collection whose order the argument of a keyed call has: a view of a dict, or a
     dotted name. Return None if that is not evident."""
-    match values:
-        case (
-            ast.Call(ast.Attribute(_, "keys" | "values" | "items"), [], [])
-            | ast.Call(ast.Name("set" | "frozenset"), [_], [])
-            | ast.SetComp()
+    found = _follow_source(function, values)
+    if found is None or isinstance(found, ast.Name):
+        views = _list_views(function, values, set())
+        return min(views, key=lambda x: (x.lineno, x.col_offset), default=found)
+    return found
+
+
+def _is_view(e: ast.AST) -> bool:
+    match e:
+        case ast.Call(ast.Attribute(_, "keys" | "values" | "items"), [], []) | ast.Call(
+            ast.Name("set" | "frozenset"), [_], []
         ):
+            return True
+        case _:
+            return isinstance(e, ast.SetComp)
+
+
+def _list_views(function: ast.AST, e: ast.expr, seen: set[str]) -> Iterator[ast.expr]:
+    """Yield the views and sets from which a list is put together, in any number of steps."""
+    parts: list[ast.expr] = []
+    match e:
+        case _ if _is_view(e):
+            yield e
+        case ast.List(items):
+            parts = [x.value for x in items if isinstance(x, ast.Starred)]
+        case ast.BinOp(left, ast.Add(), right):
+            parts = [left, right]
+        case ast.ListComp(_, each) | ast.GeneratorExp(_, each):
+            parts = [x.iter for x in each]
+        case ast.Call(ast.Name("list"), [inner], []):
+            parts = [inner]
+        case ast.Name(name) if name not in seen:
+            seen.add(name)
+            parts = _list_contributions(function, name)
+        case _:
+            pass
+    for x in parts:
+        yield from _list_views(function, x, seen)
+
+
+def _list_contributions(function: ast.AST, name: str) -> list[ast.expr]:
+    """Return the values of a local list, and what decides the order in which it grows. There are
+    none unless it is only ever a display or a comprehension, so not if it is sorted."""
+    found: list[ast.expr] = []
+    for x in ast.walk(function):
+        match x:
+            case ast.Name(own, ast.Store()) if own == name:
+                value = _value_assigned_to(function, x)
+                is_copy = isinstance(value, ast.Call) and ast.unparse(value.func) == "list"
+                if value is None or not (
+                    is_copy or isinstance(value, ast.List | ast.ListComp | ast.BinOp)
+                ):
+                    return []
+                found.append(value)
+            case ast.Call(ast.Attribute(ast.Name(own), verb), given) if own == name:
+                if verb == "sort":
+                    return []
+                if verb in ("append", "extend"):
+                    loops = (
+                        y for y in ast.walk(function) if isinstance(y, ast.For) and x in ast.walk(y)
+                    )
+                    found += (y.iter for y in loops if name not in _names_stored_in(y))
+                    found += given if verb == "extend" else ()
+            case _:
+                pass
+    return found
+
+
+def _names_stored_in(code: ast.AST) -> set[str]:
+    return {x.id for x in ast.walk(code) if isinstance(x, ast.Name) and type(x.ctx) is ast.Store}
+
+
+def _follow_source(function: ast.AST, values: ast.expr) -> ast.expr | None:
+    match values:
+        case _ if _is_view(values):
             return values
         case (
             ast.ListComp(_, [ast.comprehension(_, inner)])
             | ast.GeneratorExp(_, [ast.comprehension(_, inner)])
             | ast.Call(ast.Name("list"), [inner], [])
         ):
-            return source_of_values(function, inner)
+            return _follow_source(function, inner)
         case ast.Name(name):
             stores = (x for x in ast.walk(function) if isinstance(x, ast.Name) and x.id == name)
             match [x for x in stores if isinstance(x.ctx, ast.Store)]:
                 case [store] if (value := _value_assigned_to(function, store)) is not None:
                     if isinstance(value, ast.List) and not value.elts:
                         loop = _find_appending_loop(function, values)
-                        return (loop and source_of_values(function, loop.iter)) or values
+                        return (loop and _follow_source(function, loop.iter)) or values
                     is_view = (
                         isinstance(value, ast.ListComp | ast.Call) and value.lineno < values.lineno
                     )
-                    return (is_view and source_of_values(function, value)) or values
+                    return (is_view and _follow_source(function, value)) or values
                 case _:
                     return values
         case ast.Attribute(ast.Name()):
@@ -191,7 +261,7 @@ def _find_appending_loop(function: ast.AST, use: ast.Name) -> ast.For | None:
 
 def _value_assigned_to(function: ast.AST, target: ast.Name) -> ast.expr | None:
     assignments = (x for x in ast.walk(function) if isinstance(x, ast.Assign))
-    declared = (x for x in ast.walk(function) if isinstance(x, ast.AnnAssign))
+    declared = (x for x in ast.walk(function) if isinstance(x, ast.AnnAssign | ast.NamedExpr))
     annotated = next((x.value for x in declared if x.target is target), None)
     return next((x.value for x in assignments if x.targets == [target]), annotated)
 
@@ -215,7 +285,14 @@ def _is_unordered_in_node(owner: object, source: object) -> bool:
 
 
 def _refuses_ties_in(owner: object) -> bool:
-    return is_node_class(type(owner)) and is_strict()
+    """The owner of a module's function is the dict of its globals."""
+    is_own = defines_node(owner) if type(owner) is dict else is_node_class(type(owner))
+    return is_own and is_strict()
+
+
+def defines_node(names: Mapping[str, Any]) -> bool:
+    """Return whether a module defines a node class. Its functions then refuse ties too."""
+    return any(is_node_class(x) and x.__module__ == names.get("__name__") for x in names.values())
 
 
 def _refuse_different(choice: str, values: Iterable[Any], advice: str) -> None:

@@ -17,7 +17,7 @@ __all__ = ["is_unordered_in_node"]
 
 def is_unordered_in_node(m: MethodContext, source: ast.expr | None, scope: Scope) -> bool:
     """Return whether plain Python refuses a tie among the values that come from a source."""
-    if source is None or not m.is_node_method or m.fixes_order:
+    if source is None or not m.refuses_ties or m.fixes_order:
         return False
     if isinstance(source, ast.Call | ast.SetComp):
         return True

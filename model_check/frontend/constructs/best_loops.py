@@ -215,7 +215,9 @@ def has_private_targets(
         match root:
             case ast.Name(name):
                 is_private = name in assigned and (root is target or _is_new_dict(m, name, node))
-            case ast.Attribute(ast.Name(owner), name) if owner == m.node.args.args[0].arg:
+            case ast.Attribute(ast.Name(owner), name) if (
+                m.is_node_method and owner == m.node.args.args[0].arg
+            ):
                 calls = (x for x in parts if isinstance(x, n.Call))
                 is_private = all(
                     x.name != name

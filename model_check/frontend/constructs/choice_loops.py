@@ -40,7 +40,7 @@ __all__ = ["translate_choice_loop"]
 
 def translate_choice_loop(m: MethodContext, node: ast.For, scope: Scope) -> list[n.Stmt] | None:
     """Return None if the loop is of another kind."""
-    source = find_tied_loops(m.node).get(node) if m.is_node_method else None
+    source = find_tied_loops(m.node).get(node) if m.refuses_ties else None
     if not is_unordered_in_node(m, source, scope) or (loop := match_choice_loop(node)) is None:
         return None
     if not calls_only_pure_methods(m, loop.list_rows()):

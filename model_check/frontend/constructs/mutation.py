@@ -84,7 +84,7 @@ def translate_mutating_call(
 ) -> Effect | None:
     """Translate the call of a method that changes ``of``, or return None if it is not one."""
     sort = of.sort
-    if isinstance(sort, MutableSetSort) and func.attr == "pop" and m.is_node_method:
+    if isinstance(sort, MutableSetSort) and func.attr == "pop" and m.refuses_ties:
         m.expect_arguments(node, 0, "pop")
         change = _MutationBuilder(m, of, func.value, scope)
         first, x = change.evaluate_into_local(make_only_value(m, of, node, scope), "removed")

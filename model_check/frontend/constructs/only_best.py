@@ -95,7 +95,7 @@ def translate_only_value(
 def calls_only_pure_methods(m: MethodContext, code: ast.AST) -> bool:
     """Return whether plain Python may evaluate some code of a node once more, to look for a tie."""
     cls = m.callee.receiver and m.declared.annotations.python_class_of_sort(m.callee.receiver)
-    return cls is not None and are_pure(cls, tuple(list_called_methods(code) or ()))
+    return are_pure(cls or dict, tuple(list_called_methods(code) or ()))
 
 
 def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -> bool:
@@ -170,7 +170,7 @@ def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
     if is_unordered_in_node(m, source_of_matches(m.node, node), scope):
         return _translate_first_match(m, node, scope)
     inner = match_first_of_set(node)
-    if inner is None or not m.is_node_method or m.resolve_object(inner.func, scope) is not iter:
+    if inner is None or not m.refuses_ties or m.resolve_object(inner.func, scope) is not iter:
         return None
     if m.fixes_order:
         return translate_expression(m, template("[*xs][0]", node, xs=inner.args[0]), scope)
@@ -216,7 +216,7 @@ def translate_first_item(
         values = translate_expression(m, node.value, scope)
         if isinstance(values.sort, UnorderedListSort) and is_hashable(values.sort.of):
             return make_only_value(m, values, node, scope)
-    if (method := match_most_common_value(node)) and m.is_node_method:
+    if (method := match_most_common_value(node)) and m.refuses_ties:
         counts = translate_expression(m, method.value, scope)
         if isinstance(counts.sort, CounterSort) and not has_unknown_element_sort(counts.sort):
             best = make_let_expression(scope, counts, lambda x: _make_most_common_keys(x, scope))
@@ -262,7 +262,7 @@ def translate_most_common(
     """Translate a node's ``value, count = counts.most_common(1)[0]``. The count is always defined,
     and a tie is an error only where ``value`` is read."""
     found = match_most_common(m.node, node)
-    if found is None or not m.is_node_method:
+    if found is None or not m.refuses_ties:
         return [], False
     value, count, call = found
     assert isinstance(call.func, ast.Attribute)

@@ -252,8 +252,8 @@ def _translate_pattern(
             return [make_equality_test(m, e, n.Literal(b, ir.BOOL, span=span), pattern)]
         case ast.MatchValue(value=value):
             return [make_equality_test(m, e, translate_expression(m, value, scope), pattern)]
-        case ast.MatchOr(patterns=patterns) if not any(_has_captures(p) for p in patterns):
-            return _translate_or_pattern(m, patterns, e, scope, text, span)
+        case ast.MatchOr(patterns=patterns):
+            return _translate_or_pattern(m, patterns, e, scope, text, span, captured)
         case ast.MatchClass():
             return _translate_class_pattern(m, pattern, e, scope, text, captured)
         case ast.MatchSequence() if isinstance(e.sort, ir.SeqSort | ir.TupleSort):
@@ -289,16 +289,28 @@ def _translate_or_pattern(
     scope: Scope,
     text: str | None,
     span: Span,
+    captured: Captured,
 ) -> list[n.Expr]:
-    """Translate an or-pattern, such as ``case Prepare() | Accept():``."""
+    """Translate an or-pattern, such as ``case Prepare(ballot) | Accept(ballot, _):``."""
+    bindings: list[Captured] = []
     parts: list[n.Expr] = []
     shown: list[ir.Sort] = []
     for p in patterns:
         inner = scope.fork()
-        tests = _translate_pattern(m, p, e, inner, text, [])
+        bindings.append([])
+        tests = _translate_pattern(m, p, e, inner, text, bindings[-1])
         if text is not None and text in inner.narrowed:
             shown.append(inner.narrowed[text])
         parts.append(tests[0] if len(tests) == 1 else n.And(tuple(tests), span=span))
+    for at, name, value in bindings[-1]:  # Python requires the same names in each alternative
+        chosen = value
+        for test, own in zip(parts[-2::-1], bindings[-2::-1], strict=True):
+            first = next(x for _, its, x in own if its == name)
+            if (common := join_sorts(first.sort, chosen.sort)) is None:
+                raise m.type_change_error(at, name, first.sort, chosen.sort)
+            a, b = (m.coerce(x, common, at) for x in (first, chosen))
+            chosen = n.If(test, a, b, common, span=span)
+        captured.append((at, name, chosen))
     if text is not None and len(shown) == len(patterns):
         sort = shown[0]
         for other in shown[1:]:

@@ -127,6 +127,12 @@ def _to_comprehension(loop: ast.For, name: str) -> ast.expr | None:
                 block = block[1:]
             case [ast.If(test, block, [])]:
                 clauses[-1].ifs.append(substitute(test, values))
+            case [ast.Expr() | ast.AugAssign()] if more := list_appended(block, name):
+                own = f"item {len(clauses)} of {name}"
+                clauses.append(
+                    ast.comprehension(ast.Name(own, ast.Store()), substitute(more, values), [], 0)
+                )
+                return locate(ast.ListComp(ast.Name(own, ast.Load()), clauses), loop.iter)
             case [ast.Assign([ast.Name(local)], value), _, *_] if local != name:
                 values[local], block = substitute(value, values), block[1:]
                 clauses[-1].ifs.append(bind({local: values[local]}, template("True", value)))

@@ -172,6 +172,16 @@ class _ReachingDefinitions:
                 self._define(name, node, state)
             case ast.Name():
                 self._read(node, state)
+            case ast.MatchOr():  # its alternatives bind the same variables
+                captures = [x for x in ast.walk(node) if isinstance(x, ast.MatchAs) and x.name]
+                first = {x.name: x for x in captures}
+                self._parent.update(
+                    {
+                        x: first[x.name]
+                        for x in captures
+                        if x not in self._parent and x is not first[x.name]
+                    }
+                )
             case ast.Assign(targets, value):
                 parts = [value, *targets]
             case ast.AnnAssign(value=None):
