@@ -43,7 +43,9 @@ from .ties import (
     find_tied_loops,
     first_match,
     is_keyed_call,
+    is_keyed_choice,
     is_pop,
+    is_values_or_set,
     mark_tied_counts,
     match_first_of_set,
     match_most_common,
@@ -238,7 +240,7 @@ class _Instrumenter(ast.NodeTransformer):
 
         inner_loops = set[ast.AST]()  # the check of the outermost loop covers them
         for x in parts:
-            if isinstance(x, ast.Call) and is_keyed_call(x):
+            if isinstance(x, ast.Call) and is_keyed_choice(x):
                 if (source := source_of_values(function, x.args[0])) is not None:
                     part = ast.Constant(part_used_of_best(function, x))
                     self.sources[x] = [*describe(source), part]
@@ -274,7 +276,8 @@ class _Instrumenter(ast.NodeTransformer):
             elif isinstance(x, ast.Call) and isinstance(x.func, ast.Attribute) and is_pop(x):
                 x.func.value = _call(EQUAL_VALUES, [*describe(ast.Constant(None)), x.func.value], x)
             elif inner := match_first_of_set(x):
-                inner.args = [_call(EQUAL_VALUES, [*describe(ast.Constant(None)), *inner.args], x)]
+                source = inner.args[0] if is_values_or_set(inner.args[0]) else ast.Constant(None)
+                inner.args = [_call(EQUAL_VALUES, [*describe(source), *inner.args], x)]
             elif isinstance(x, ast.Subscript) and (source := source_of_first_item(function, x)):
                 x.value = _call(EQUAL_VALUES, [*describe(source), x.value], x)
             elif isinstance(x, ast.Subscript) and (method := match_most_common_value(x)):
@@ -314,7 +317,7 @@ class _Instrumenter(ast.NodeTransformer):
         if node in self.sources:
             arguments = [node.func, *self.sources[node], *node.args]
             call = ast.Call(
-                ast.Name(ONLY_BEST if is_keyed_call(node) else SORT, ast.Load()),
+                ast.Name(ONLY_BEST if is_keyed_choice(node) else SORT, ast.Load()),
                 arguments,
                 node.keywords,
             )

@@ -46,6 +46,8 @@ __all__ = [
     "first_match",
     "dict_without_ties",
     "is_pop",
+    "is_values_or_set",
+    "is_keyed_choice",
     "sort_without_ties",
     "source_of_sorted",
     "source_of_entries",
@@ -115,6 +117,16 @@ def is_keyed_call(node: ast.AST) -> bool:
             | [ast.keyword("default", ast.Constant(None)), ast.keyword("key")]
         )):  # fmt: skip
             return not isinstance(values, ast.Starred)
+        case _:
+            return False
+
+
+def is_keyed_choice(node: ast.AST) -> bool:
+    """As :func:`is_keyed_call`, but with any default."""
+    match node:
+        case ast.Call(ast.Name("max" | "min"), [values], given):
+            is_keyed = {x.arg for x in given} - {"default"} == {"key"}
+            return is_keyed and not isinstance(values, ast.Starred)
         case _:
             return False
 
@@ -320,7 +332,9 @@ def only_best(
     """
     if not (_is_unordered_in_node(owner, source) and extremum in (max, min)):
         return extremum(values, **keywords)
-    best = best_elements(extremum, values, keywords["key"], "default" in keywords)
+    if not (values := list(values)):
+        return extremum(values, **keywords)
+    best = best_elements(extremum, values, keywords["key"], False)
     name = f"{extremum.__name__}()"
     advice = f"add what tells them apart to the key, or take the {name} of the parts that you use"
     _refuse_different(name, (x if part is None else getattr(x, part) for x in best), advice)
@@ -340,8 +354,8 @@ def source_of_first_item(function: ast.AST, node: ast.AST) -> ast.expr | None:
     """Return :func:`source_of_values` for ``[r.value for r in replies][0]``, also if a local names
     the list. Return None for any other node.
 
-    The list must select a field. The first of a dict's own keys or values is commonly meant to be
-    the oldest, so such code keeps running as plain Python, which keeps that order.
+    The first of all keys of a dict is commonly meant to be the oldest, so such code keeps running
+    as plain Python, which keeps that order.
     """
     match node:
         case ast.Subscript(values, ast.Constant(0), ast.Load()):
@@ -350,13 +364,24 @@ def source_of_first_item(function: ast.AST, node: ast.AST) -> ast.expr | None:
             return None
     if isinstance(values, ast.Name):
         methods = (x for x in ast.walk(function) if isinstance(x, ast.Attribute))
-        if any(isinstance(x.value, ast.Name) and x.value.id == values.id for x in methods):
+        if any(ast.unparse(x.value) == values.id and x.attr != "count" for x in methods):
             return None  # as `values.sort()`
         store = _only_binding(function, values.id)
         made = store and _value_assigned_to(function, store)
-    if isinstance(made, ast.ListComp) and isinstance(made.elt, ast.Attribute):
-        return source_of_values(function, made)
-    return None
+    match made:
+        case ast.ListComp(item, [first, *_]) if first.ifs or isinstance(item, ast.Attribute):
+            return source_of_values(function, made)
+        case ast.ListComp(_, [ast.comprehension(_, inner)]) | ast.Call(ast.Name("list"), [inner]):
+            source = source_of_values(function, inner)
+            return source if source and is_values_or_set(source) else None
+        case _:
+            return None
+
+
+def is_values_or_set(e: ast.expr) -> bool:
+    """Return whether an expression makes a set, or is the view of a dict's values."""
+    is_keys = isinstance(e, ast.Call) and getattr(e.func, "attr", "") in ("keys", "items")
+    return _is_view(e) and not is_keys
 
 
 def _only_binding(function: ast.AST, name: str) -> ast.Name | None:
@@ -397,6 +422,12 @@ def match_most_common(
                 ast.Call(ast.Attribute(_, "most_common"), [] | [ast.Constant(1)], []) as call,
                 ast.Constant(0),
             ),
+        ) | ast.Assign(
+            [
+                ast.Tuple([ast.Tuple([ast.Name() as value, ast.Name() as count])])
+                | ast.List([ast.Tuple([ast.Name() as value, ast.Name() as count])])
+            ],
+            ast.Call(ast.Attribute(_, "most_common"), [ast.Constant(1)], []) as call,
         ) if _only_binding(function, value.id):
             return value, count, call
         case _:
@@ -549,7 +580,7 @@ def describe_ties(function: ast.AST) -> set[tuple[object, ...]]:
         source, part = loops.get(x) or source_of_first_item(function, x), None
         source = source or source_of_matches(function, x) or source_of_entries(function, x)
         source = source or source_of_sorted(function, x)
-        if isinstance(x, ast.Call) and is_keyed_call(x):
+        if isinstance(x, ast.Call) and is_keyed_choice(x):
             source, part = source_of_values(function, x.args[0]), part_used_of_best(function, x)
         elif isinstance(x, ast.For) and match_best_loop(x):
             source = source_of_values(function, x.iter)

@@ -163,9 +163,9 @@ GRAMMAR = {
 }  # fmt: skip
 
 NODE = """
-import itertools
+import bisect, functools, heapq, itertools, math, operator, statistics, typing
 import random
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from dataclasses import replace
 from ballotproof import *
 from ballotproof import Cluster, Node

@@ -12,6 +12,8 @@ from ....spec.lang.choice_loops import are_pure, list_called_methods
 from ....spec.lang.syntax_trees import template
 from ....spec.lang.ties import (
     is_keyed_call,
+    is_keyed_choice,
+    is_values_or_set,
     match_first_of_set,
     match_most_common,
     match_most_common_value,
@@ -28,7 +30,7 @@ from ..builders import (
     make_generator,
     make_let_expression,
 )
-from ..coercion import has_unknown_element_sort, strip_optional, unwrap_with_none_check
+from ..coercion import has_unknown_element_sort, join_sorts, unwrap_with_none_check
 from ..context import MethodContext
 from ..dispatch import (
     BUILTINS,
@@ -101,7 +103,7 @@ def calls_only_pure_methods(m: MethodContext, code: ast.AST) -> bool:
 def is_over_collection_of_node(m: MethodContext, node: ast.Call, scope: Scope) -> bool:
     """Return whether plain Python refuses a tie in this call; see ``only_best`` in
     ``spec/lang/ties``."""
-    source = source_of_values(m.node, node.args[0]) if is_keyed_call(node) else None
+    source = source_of_values(m.node, node.args[0]) if is_keyed_choice(node) else None
     return is_unordered_in_node(m, source, scope)
 
 
@@ -138,8 +140,13 @@ def translate_only_best(
         return best
     rounds = translate_to_generators_and_element(m, node.args[0], scope)[0]
     some = n.Fold(n.FoldOp.ANY, n.Literal(True, ir.BOOL, span=at), rounds, ir.BOOL, span=at)
-    sort = ir.OptionSort(strip_optional(best.sort))
-    return n.If(some, m.coerce(best, sort, node), n.Literal(None, sort, span=at), sort, span=at)
+    default = translate_immutable_value(m, given["default"], scope)
+    sort = join_sorts(best.sort, default.sort) or best.sort
+
+    def or_else(other: n.Expr) -> n.Expr:
+        return n.If(some, m.coerce(best, sort, node), other, sort, span=at)
+
+    return make_let_expression(scope, m.coerce(default, sort, given["default"]), or_else)
 
 
 @register_expression(ast.Attribute)
@@ -176,6 +183,9 @@ def translate_first_of_set(m: MethodContext, node: ast.Call, scope: Scope) -> n.
         return translate_expression(m, template("[*xs][0]", node, xs=inner.args[0]), scope)
     if m.resolve_class(inner.args[0], scope) is not None:
         return None
+    if is_values_or_set(inner.args[0]):
+        each = template("(value for value in xs)", node, xs=inner.args[0])
+        return translate_expression(m, only_value_of(each), scope)
     values = unwrap_with_none_check(translate_expression(m, inner.args[0], scope))
     if type(values.sort) not in (ir.SetSort, MutableSetSort):
         return None

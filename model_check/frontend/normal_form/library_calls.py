@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import ast
 import builtins
+import itertools
 import sys
 from collections.abc import Callable
 from typing import Any
 
 from ....spec.lang.nodes.draws import is_draw
 from ....spec.lang.resolution import resolve_expression, resolve_name
-from ....spec.lang.syntax_trees import locate, rewrite, substitute, template
+from ....spec.lang.syntax_trees import locate, names_in, rewrite, substitute, template
 from .variables import Function, Versions, rename_bound_variables
 
 __all__ = ["expand_library_calls", "has_usual_builtins"]
@@ -23,6 +24,9 @@ DEFINITIONS = {
     ("heapq", "nlargest", 2): "sorted(b, reverse=True)[: a if a > 0 else 0]",
     ("heapq", "nsmallest", 2): "sorted(b)[: a if a > 0 else 0]",
     ("itertools", "chain", 2): "(x for x in [*a, *b])",
+    ("itertools", "pairwise", 1): "zip(tuple(a), tuple(a)[1:])",
+    ("itertools", "product", 2): "[(x, y) for x in a for y in b]",
+    ("typing", "cast", 2): "b",
     ("statistics", "median_high", 1): "sorted(a)[len(sorted(a)) // 2]",
     ("statistics", "median_low", 1): "sorted(a)[(len(sorted(a)) - 1) // 2]",
 }
@@ -31,7 +35,7 @@ DEFINITIONS = {
 
 def has_usual_builtins(method: Callable[..., Any]) -> bool:
     """Return whether the names that the rewrites use mean the built-in functions."""
-    names = ("len", "list", "set", "sorted", "sum")
+    names = ("all", "len", "list", "max", "set", "sorted", "sum", "tuple", "zip")
     return all(resolve_name(method, x) is getattr(builtins, x) for x in names)
 
 
@@ -55,6 +59,13 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
         match node.args:
             case [ast.Constant(None), _] if is_call(node, "builtins", "filter"):
                 return "(x for x in b if x)"
+            case [_, ast.List([])] if is_call(node, "builtins", "sum"):
+                return "[y for x in a for y in x]"
+            case [_] if (
+                getattr(node.func, "attr", "") == "from_iterable"
+                and resolve_expression(method, getattr(node.func, "value", node)) is itertools.chain
+            ):
+                return "(y for x in a for y in x)"
             case [ast.Constant(int())] if is_call(node, "operator", "itemgetter"):
                 return "lambda x: x[a]"
             case [ast.Constant(str(name))] if is_call(node, "operator", "attrgetter"):
@@ -63,7 +74,21 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 fitting = (x for x in DEFINITIONS if x[2] == len(node.args))
                 return next((DEFINITIONS[x] for x in fitting if is_call(node, *x[:2])), None)
 
-    def instead(node: ast.AST) -> ast.expr | None:
+    def instead(node: ast.AST) -> ast.AST | None:
+        match node:
+            case ast.List(items, ast.Store()):
+                return locate(ast.Tuple(rewrite(items, instead), ast.Store()), node)
+            case ast.Expr(
+                ast.Call(ast.Attribute(ast.Attribute(ast.Name(owner)) as of, "sort"), [], given)
+            ) if (
+                given and owner not in names_in(*given)  # so no key sees the list emptied
+            ):
+                whole = locate(ast.Subscript(of, ast.Slice(), ast.Store()), of)
+                items = [template("xs[:]", of, xs=of)]
+                ordered = ast.Call(ast.Name("sorted", ast.Load()), items, rewrite(given, instead))
+                return locate(ast.Assign([whole], ordered), node)
+            case _:
+                pass
         if isinstance(node, ast.Set) and any(isinstance(x, ast.Starred) for x in node.elts):
             items = locate(ast.List(rewrite(node.elts, instead), ast.Load()), node)
             return expand("{x for x in a}", node, [items])
@@ -76,6 +101,18 @@ def expand_library_calls(tree: Function, method: Callable[..., Any], versions: V
                 node in copied and is_call(node, "builtins", "list")
             ):
                 return expand("{**a}.items()", node, [rewrite(of, instead)])
+            case ast.Call(
+                ast.Attribute(ast.Name("set"), "union" | "intersection" as verb),
+                [ast.Starred(a)],
+                [],
+            ):
+                test = "all(y in z for z in a)" if verb == "intersection" else "True"
+                text = f"set(y for _ in [max(0 for x in a)] for x in a for y in x if {test})"
+                return expand(text, node, [rewrite(a, instead)])  # the `max` fails if there is none
+            case ast.Dict([None, None], [a, b]):
+                return expand("{**a} | b", node, rewrite([a, b], instead))
+            case ast.BinOp(ast.Constant(2), ast.Pow(), a):
+                return expand("1 << a", node, [rewrite(a, instead)])
             case ast.BoolOp(ast.Or(), [a, b]) if node in values and _are_collections(a, b):
                 return expand("a if a else b", node, rewrite([a, b], instead))
             case ast.Call(ast.Attribute(_, "keys"), [], []) if node in operands:
